@@ -37,7 +37,7 @@ final class LeaseActions {
         String owner = fields.has(FOR) ? fields.text(FOR) : call.userId();
         Request.AcquireLock allowed = (Request.AcquireLock) call.authorize(asked);
         if (!owner.equals(call.userId())) {
-            checkDelegation(call, asked.channel(), asked.hasList() ? asked.lockNames() : List.of(asked.lockName()));
+            checkDelegation(call, asked.channel(), asked.allLockNames());
             // The profile is that of the backend.
             allowed = allowed.withTerms(asked.terms());
         }

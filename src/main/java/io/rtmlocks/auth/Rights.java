@@ -54,9 +54,23 @@ public record Rights(
                 isUnrestricted, rules, lines.stream().map(LocksMax::parse).toList());
     }
 
-    /** Adds to an acquire the lowest limit of {@code atMost} that matches its channel. The shard enforces it. */
+    /**
+     * Adds to an acquire what its shard has to enforce: the lowest limit of {@code atMost} that matches its channel, and that only the
+     * right {@code set} makes a lock permanent. A permanent lock outlives its user, and takes a place in its channel until it is removed.
+     */
     public Request limited(Request request) {
-        if (locksMax.isEmpty() || !(request instanceof Request.AcquireLock acquire)) {
+        if (!(request instanceof Request.AcquireLock acquire)) {
+            return request;
+        }
+        boolean keepsTemporary = !isUnrestricted
+                && !acquire.newLock().create()
+                && !acquire.allLockNames().stream()
+                        .allMatch(name -> has(Right.SET, acquire.channel().name(), name));
+        return withLocksMax(keepsTemporary ? acquire.withKeepsTemporary(true) : acquire);
+    }
+
+    private Request withLocksMax(Request.AcquireLock request) {
+        if (locksMax.isEmpty()) {
             return request;
         }
         int smallest = locksMax.stream()
@@ -64,7 +78,7 @@ public record Rights(
                 .mapToInt(LocksMax::count)
                 .min()
                 .orElse(0);
-        return smallest == 0 ? request : acquire.withLocksMax(smallest);
+        return smallest == 0 ? request : request.withLocksMax(smallest);
     }
 
     /**

@@ -9,13 +9,15 @@ public final class Account {
     private final String userId;
     private final Allowance allowance;
     private final SharedFloodLimit floodLimit;
+    private final Credit credit;
     private final AtomicInteger sessions = new AtomicInteger();
     private final AtomicInteger subscriptions = new AtomicInteger();
 
-    Account(String userId, Allowance allowance, SharedFloodLimit floodLimit) {
+    Account(String userId, Allowance allowance, SharedFloodLimit floodLimit, Credit credit) {
         this.userId = userId;
         this.allowance = allowance;
         this.floodLimit = floodLimit;
+        this.credit = credit;
     }
 
     public String userId() {
@@ -28,6 +30,10 @@ public final class Account {
 
     public SharedFloodLimit floodLimit() {
         return floodLimit;
+    }
+
+    public Credit credit() {
+        return credit;
     }
 
     /** The number of sessions that have a connection. */
@@ -59,6 +65,10 @@ public final class Account {
 
     /** Whether the account has nothing to remember, so that it can be removed. */
     boolean isUnused() {
-        return sessions() == 0 && subscriptions.get() == 0 && allowance.hasRecovered() && floodLimit.hasRecovered();
+        return sessions() == 0
+                && subscriptions.get() == 0
+                && allowance.hasRecovered()
+                && floodLimit.hasRecovered()
+                && credit.hasRecovered();
     }
 }

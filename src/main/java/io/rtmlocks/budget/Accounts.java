@@ -51,7 +51,8 @@ public final class Accounts {
         return new Account(
                 userId,
                 new Allowance(perSecond, limits.requestBurst() * UNITS_PER_BURST_REQUEST, monotonicMillis),
-                new SharedFloodLimit(perSecond, monotonicMillis));
+                new SharedFloodLimit(perSecond, monotonicMillis),
+                new Credit(monotonicMillis));
     }
 
     /** Creates no account, so it is safe for an unauthenticated user id. Returns null if the user has not been active recently. */

@@ -24,6 +24,8 @@ public final class ConnectionMemory {
     /** A rule of a login token, with names of ordinary length. */
     public static final int RULE_BYTES = 256;
 
+    private static final int LEFTOVERS_MIN_DIVISOR = 8;
+
     private final long shareBytes;
     private final long bytesPerConnection;
     private final LongAdder addedBytes = new LongAdder();
@@ -39,8 +41,20 @@ public final class ConnectionMemory {
         addedBytes.add(bytes);
     }
 
+    /**
+     * The budget for what sessions keep beyond their connections. It is half of the room that the connections leave free, so it costs no
+     * connection its place. A minimum lets owners return to a node that is full.
+     */
+    public long leftoverBytesMax(int connections) {
+        return Math.max(shareBytes / LEFTOVERS_MIN_DIVISOR, (shareBytes - bytesOf(connections)) / 2);
+    }
+
+    private long bytesOf(int connections) {
+        return connections * bytesPerConnection + addedBytes.sum();
+    }
+
     /** @param spareBytes what the connections may take beyond their share, because the state does not use it */
     public boolean hasRoomFor(int connections, long spareBytes) {
-        return connections * bytesPerConnection + addedBytes.sum() <= shareBytes + Math.max(0, spareBytes);
+        return bytesOf(connections) <= shareBytes + Math.max(0, spareBytes);
     }
 }

@@ -75,7 +75,7 @@ public final class Cost {
         return (int) (bytes / BYTES_IN_PER_UNIT);
     }
 
-    /** On top of an operation, for the items of storage that it names. */
+    /** On top of an operation, for the items of storage that it names, or the grants and waits of its session that it concerns. */
     public static int ofItems(int count) {
         return count / ITEMS_PER_UNIT;
     }

@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class NodeBus {
 
     private static final String PREFIX = "node.";
-    private static final Pattern GATEWAY = Pattern.compile("([0-9]+[.])?node[.].+");
 
     private final Vertx vertx;
     private final Context busContext;
@@ -95,11 +93,6 @@ public final class NodeBus {
 
     public static String addressOf(String id) {
         return PREFIX + id;
-    }
-
-    /** Whether a gateway can have this address. Other parts of a node have others. */
-    public static boolean isGateway(String address) {
-        return GATEWAY.matcher(address).matches();
     }
 
     /** The address of the node that has this gateway. */

@@ -214,6 +214,7 @@ public record Config(
             int refusalsInARow,
             int queuedBytesPerConnection,
             int bufferBytes,
+            int closedSessionBytes,
             int connections,
             int connectionsPerAddress,
             int handshakesPerSecond,

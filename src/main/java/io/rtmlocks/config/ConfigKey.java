@@ -140,6 +140,7 @@ public enum ConfigKey {
     LIMITS_REFUSALS_IN_A_ROW("limits.refusalsInARow", "500", integer(1, 100_000_000)),
     LIMITS_QUEUED_BYTES_PER_CONNECTION("limits.queuedBytesPerConnection", "1048576", integer(65_536, 1_073_741_824)),
     LIMITS_BUFFER_BYTES("limits.bufferBytes", "0", integer(0, Integer.MAX_VALUE)),
+    LIMITS_CLOSED_SESSION_BYTES("limits.closedSessionBytes", "0", integer(0, Integer.MAX_VALUE)),
     LIMITS_CONNECTIONS("limits.connections", "0", integer(0, 10_000_000)),
     LIMITS_CONNECTIONS_PER_ADDRESS("limits.connectionsPerAddress", "10000", integer(0, 10_000_000)),
     LIMITS_HANDSHAKES_PER_SECOND("limits.handshakesPerSecond", "2000", integer(0, 1_000_000)),

@@ -128,8 +128,9 @@ final class Admission {
             return switch (frame.operation()) {
                 case HEARTBEAT -> Demand.KEEPS;
                 case LOGOUT -> Demand.FREES;
-                case PING -> limit == Limit.WORK_PER_USER ? excuses.demandOf(session, Operation.PING) : Demand.OTHER;
-                case RENEW_TOKEN -> isTokenDue ? excuses.demandOf(session, Operation.RENEW_TOKEN) : Demand.OTHER;
+                case PING ->
+                    limit == Limit.WORK_PER_USER ? excuses.demandOf(session.id(), Operation.PING) : Demand.OTHER;
+                case RENEW_TOKEN -> isTokenDue ? excuses.demandOf(session.id(), Operation.RENEW_TOKEN) : Demand.OTHER;
                 case LOGIN -> Demand.OTHER;
                 default -> {
                     Request request = frame.toRequest();
@@ -156,7 +157,7 @@ final class Admission {
     @Nullable
     Refusal refusalOf(Account user, Request request) {
         Refusal refusal = refusalOf(user);
-        return refusal == null || excuses.demandOf(user.userId(), request).keepsOrFrees() ? null : refusal;
+        return refusal == null || excuses.demandOf(user, request).keepsOrFrees() ? null : refusal;
     }
 
     /**
@@ -182,6 +183,22 @@ final class Admission {
         }
         Refusal refusal = refusalOf(user);
         return refusal == null || isResume.getAsBoolean() ? null : refusal;
+    }
+
+    /**
+     * Decides on a login that {@link #refusalOfLogin} has let through for its resume token, once the gateway knows what the token leads to.
+     *
+     * @param sessionId the session that it resumes; null if it begins a new one
+     * @return null if the login may proceed
+     */
+    @Nullable
+    Refusal refusalOfResume(String userId, @Nullable String sessionId) {
+        Refusal refusal = refusalOf(accountOf(userId));
+        return refusal == null
+                        || (sessionId != null
+                                && excuses.demandOf(sessionId, Operation.LOGIN).keepsOrFrees())
+                ? null
+                : refusal;
     }
 
     /** The user is about to be sent this refusal. */
@@ -229,6 +246,13 @@ final class Admission {
                 user.userId(),
                 work::finish,
                 repeats == 0 ? 0 : Math.max(1, load.shareOf(limits.bufferBytes(), user.allowance()) / repeats));
+    }
+
+    /** Charges for the reports that a login asks the shards for. They count as backlog until they have arrived, or the login times out. */
+    GatewayLoad.Work beginResume(ClientSession session) {
+        int cost = Cost.FRAME * session.shards().registered().size()
+                + Cost.ofItems(session.grants().size() + session.requests().size());
+        return load.begin(session.account().allowance(), cost, settings.deliveryTimeoutMs());
     }
 
     /** @param lateMillis see {@link GatewayLoad#onTick} */

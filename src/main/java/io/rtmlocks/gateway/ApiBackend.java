@@ -86,11 +86,17 @@ record ApiBackend(
     @Override
     public Future<Reply> call(Access access, CallId id, String userId, Request request) {
         Account user = accountOf(access);
+        boolean isOnCredit = request instanceof Request.OfLease && admission.refusalOf(user) != null;
         admit(user, request);
         int cost = Cost.REQUEST
                 + Math.max(0, request.lockNames().size() - 1)
                 + Cost.ofItems(Metadata.changesOf(request).size());
-        return calls.call(id, userId, request, admission.begin(user, request, cost));
+        return calls.call(id, userId, request, admission.begin(user, request, cost))
+                .onSuccess(reply -> {
+                    if (isOnCredit && reply.rejection() != null) {
+                        accountOf(access).credit().onUnconfirmedClaim();
+                    }
+                });
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
+import io.rtmlocks.gateway.session.SessionBytes;
 import io.rtmlocks.gateway.socket.ClientRefusalLog;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.lock.model.Demand;
@@ -112,7 +113,7 @@ final class ClientConnection implements ClientSocket.Listener {
 
     /** Counts these rights in the node's {@link ConnectionMemory}, in place of the connection's earlier ones. */
     private void countMemoryOf(Rights rights) {
-        long bytes = (long) (rights.rules().size() + rights.locksMax().size()) * ConnectionMemory.RULE_BYTES;
+        long bytes = SessionBytes.ofRights(rights);
         gateway.memory().add(bytes - rightsBytes);
         rightsBytes = bytes;
     }
@@ -151,7 +152,7 @@ final class ClientConnection implements ClientSocket.Listener {
     private void onFrameBeforeLogin(RequestFrame frame, int length) throws BadFrameException {
         if (socket.isOverByteRate() && frame.operation() != Operation.HEARTBEAT) {
             socket.onOverByteRate();
-            sendRefusal(frame, TOO_MANY_BYTES);
+            sendRefusal(frame.id(), frame.operation(), TOO_MANY_BYTES);
         } else if (frame.operation() == Operation.LOGIN) {
             onLogin(frame, length);
             return;
@@ -172,12 +173,16 @@ final class ClientConnection implements ClientSocket.Listener {
     private boolean admitLogin(RequestFrame frame, Login login, String userId) {
         Admission.Refusal refusal = admission.refusalOfLogin(userId, login::isResume);
         if (refusal != null) {
-            gateway.meters().login(LoginResult.FAILED);
-            gateway.meters().limits().requestRefused(refusal.limit(), userId);
-            sendRefusal(frame, refusal);
-            socket.close(CloseCode.OVERLOADED);
+            refuseLogin(frame.id(), userId, refusal);
         }
         return refusal == null;
+    }
+
+    void refuseLogin(long id, String userId, Admission.Refusal refusal) {
+        gateway.meters().login(LoginResult.FAILED);
+        gateway.meters().limits().requestRefused(refusal.limit(), userId);
+        sendRefusal(id, Operation.LOGIN, refusal);
+        socket.close(CloseCode.OVERLOADED);
     }
 
     /** Refuses a frame that is not admitted. Renewals that are exempt from a limit still count towards the flood limit. */
@@ -207,7 +212,10 @@ final class ClientConnection implements ClientSocket.Listener {
 
     /** These frames are handled at once and leave no backlog that would reveal an overload, so the flood limit has to bound them. */
     private void onSessionRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
-        int cost = admission.costOf(frame, length);
+        // After a renewal, the shards check each wait against the new rights.
+        int waitsToCheck =
+                frame.operation() == Operation.RENEW_TOKEN ? session.requests().size() : 0;
+        int cost = admission.costOf(frame, length) + Cost.ofItems(waitsToCheck);
         admission.charge(session.account(), cost);
         socket.chargeFloodLimit(cost);
         switch (frame.operation()) {
@@ -307,15 +315,15 @@ final class ClientConnection implements ClientSocket.Listener {
 
     void refuseForRate(ClientSession sender, RequestFrame frame, Admission.Refusal refusal) {
         admission.onRefused(sender.account(), refusal);
-        sendRefusal(frame, refusal);
+        sendRefusal(frame.id(), frame.operation(), refusal);
     }
 
-    private void sendRefusal(RequestFrame frame, Admission.Refusal refusal) {
-        gateway.meters().countReply(frame.operation(), ErrorCode.RATE_LIMITED);
+    private void sendRefusal(long id, Operation operation, Admission.Refusal refusal) {
+        gateway.meters().countReply(operation, ErrorCode.RATE_LIMITED);
         socket.send(FrameWriter.rateLimited(
-                frame.id(),
+                id,
                 gateway.timers().utcMillis(),
-                frame.operation(),
+                operation,
                 refusal.reason(),
                 refusal.cause(),
                 refusal.retryAfterMillis()));

@@ -85,12 +85,18 @@ record EffectHandler(
         } else if (effect instanceof Effect.LockLost lost) {
             subscriptions.beforeReply(session, lost.loss().channel());
             session.delivery().sendLockLost(lost.loss());
+            if (session.isConnected()) {
+                sessions.countLeftovers(session);
+            }
         } else if (effect instanceof Effect.SessionEvent event) {
             sendEvent(session, event.channel(), event);
         } else if (effect instanceof Effect.PositionReported reported) {
             sendEvent(session, reported.position().channel(), reported.position());
         } else if (effect instanceof Effect.Resumed resumed) {
             reports.onResumed(session, shard, resumed);
+            if (!session.isConnected()) {
+                sessions.countLeftovers(session);
+            }
         } else if (effect instanceof Effect.SessionLoggedOut loggedOut) {
             reports.onLoggedOut(session, shard, loggedOut);
         } else if (effect instanceof Effect.OfflineApplied applied) {

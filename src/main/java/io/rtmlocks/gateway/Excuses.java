@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.budget.Account;
+import io.rtmlocks.budget.Credit;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.upstream.ShardSender;
@@ -12,12 +14,14 @@ import io.rtmlocks.lock.model.Request;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exempts requests that keep or free a lock from a limit. The exemption is itself limited: each grant, wait or lease of the sender allows
  * {@value #USES_MAX} requests per operation and second. Only requests that a limit would refuse are counted here.
  *
- * <p>Confined to the gateway's context.
+ * <p>A holding is looked up among those that the shards have reported. Where that is impossible, the client is believed while its user has
+ * {@link Credit}. Confined to the gateway's context.
  */
 final class Excuses {
 
@@ -42,19 +46,19 @@ final class Excuses {
         return Demand.of(request, new SessionHoldings(session, request.operation()));
     }
 
-    /** The same for a request of the HTTP API. Only its shard knows whether a lease exists, so any id will do here. */
-    Demand demandOf(String userId, Request request) {
+    /** The same for a request of the HTTP API. Only its shard knows whether a lease exists; the caller reports it if not. */
+    Demand demandOf(Account user, Request request) {
         return Demand.of(request, new Demand.Holdings() {
             @Override
             public boolean hasLease(Request.OfLease ofLease) {
-                return use(userId, request.operation(), ofLease.leaseId());
+                return user.credit().isLeft() && use(user.userId(), request.operation(), ofLease.leaseId());
             }
         });
     }
 
     /** For a frame that keeps the session itself alive. */
-    Demand demandOf(ClientSession session, Operation operation) {
-        return use(session.id(), operation, session) ? Demand.KEEPS : Demand.OTHER;
+    Demand demandOf(String sessionId, Operation operation) {
+        return use(sessionId, operation, sessionId) ? Demand.KEEPS : Demand.OTHER;
     }
 
     private boolean use(String sender, Operation operation, Object holding) {
@@ -77,13 +81,22 @@ final class Excuses {
             this.operation = operation;
         }
 
-        /** If a shard was down at the login, the gateway does not know the grants there, and trusts the client. */
+        /** If a shard was down at the login, the gateway does not know the grants there. */
         @Override
         public boolean owns(ChannelKey channel, String lockName) {
             GrantRef grant = session.shards().isUnreported(shardSender.shardOf(channel))
-                    ? new GrantRef(channel, lockName, 0)
+                    ? onCredit(channel, lockName)
                     : session.grants().find(channel, lockName);
             return grant != null && use(session.id(), operation, List.of(grant, lockName));
+        }
+
+        private @Nullable GrantRef onCredit(ChannelKey channel, String lockName) {
+            Credit credit = session.account().credit();
+            if (!credit.isLeft()) {
+                return null;
+            }
+            credit.onUnconfirmedClaim();
+            return new GrantRef(channel, lockName, 0);
         }
 
         @Override

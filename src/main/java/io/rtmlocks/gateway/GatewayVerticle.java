@@ -16,8 +16,10 @@ import io.rtmlocks.gateway.fanout.SubscriptionLimits;
 import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
+import io.rtmlocks.gateway.session.Leftovers;
 import io.rtmlocks.gateway.session.NodeSessions;
 import io.rtmlocks.gateway.session.SessionRegistry;
+import io.rtmlocks.gateway.session.Signatures;
 import io.rtmlocks.gateway.socket.ClientServer;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.NodeLimits;
@@ -60,6 +62,7 @@ public final class GatewayVerticle extends VerticleBase {
      * @param trackedRequests requests whose timeout runs
      * @param queuedLogins logins that wait for their turn
      * @param overloaded the number of overloaded gateways
+     * @param leftoverBytes see {@link Leftovers}
      */
     public record Counts(
             int connections,
@@ -70,7 +73,8 @@ public final class GatewayVerticle extends VerticleBase {
             int pendingRequests,
             int trackedRequests,
             int queuedLogins,
-            int overloaded) {
+            int overloaded,
+            long leftoverBytes) {
 
         /** Adds up the counts of two gateways. */
         public Counts plus(Counts other) {
@@ -83,7 +87,8 @@ public final class GatewayVerticle extends VerticleBase {
                     pendingRequests + other.pendingRequests,
                     trackedRequests + other.trackedRequests,
                     queuedLogins + other.queuedLogins,
-                    overloaded + other.overloaded);
+                    overloaded + other.overloaded,
+                    leftoverBytes + other.leftoverBytes);
         }
     }
 
@@ -98,6 +103,7 @@ public final class GatewayVerticle extends VerticleBase {
             NodeClocks clocks,
             Meters meters,
             NodeLimits limits,
+            AtomicInteger gateways,
             AtomicInteger clients,
             NodeSessions sessions) {
 
@@ -108,6 +114,7 @@ public final class GatewayVerticle extends VerticleBase {
                     clocks,
                     meters,
                     NodeLimits.of(settings.config(), settings.connectionsMax(), clocks),
+                    new AtomicInteger(),
                     new AtomicInteger(),
                     new NodeSessions());
         }
@@ -159,6 +166,7 @@ public final class GatewayVerticle extends VerticleBase {
     @SuppressWarnings("NullAway.Init")
     private GatewayVerticle(SharedState shared, TicketSigner tickets, NodeBus bus) {
         this.shared = shared;
+        shared.gateways.incrementAndGet();
         this.config = shared.settings.config();
         this.tickets = tickets;
         this.bus = bus;
@@ -226,7 +234,8 @@ public final class GatewayVerticle extends VerticleBase {
         logins = new LoginQueue(context, timers, settings.resumesMax());
         heartbeats = new Heartbeats(shardSender, timers, config.session().heartbeatMs(), shared.clients::get);
         publicUrls = new PublicUrls(bus, config.node().name(), config.http().publicUrl());
-        requestForwarder = new RequestForwarder(bus, sessions, timers, () -> server.httpConnections());
+        requestForwarder = new RequestForwarder(
+                bus, sessions, new Signatures(settings.resumeSecrets()), timers, () -> server.httpConnections());
     }
 
     private EffectHandler createEffectHandler() {
@@ -253,6 +262,7 @@ public final class GatewayVerticle extends VerticleBase {
         Login.Services login = new Login.Services(
                 shared.settings,
                 authenticator,
+                admission,
                 signOuts,
                 logins,
                 sessions,
@@ -305,8 +315,19 @@ public final class GatewayVerticle extends VerticleBase {
         logins.sweep();
         signOuts.sweep(nowMillis);
         heartbeats.sweep();
+        shedLeftovers();
         if (publicUrls.refresh()) {
             sessions.all().forEach(publicUrls::sendTo);
+        }
+    }
+
+    /** The gateways of a node get equal numbers of connections, and equal parts of the budget. */
+    private void shedLeftovers() {
+        int configured = config.limits().closedSessionBytes();
+        long ofNode = configured > 0 ? configured : shared.limits.memory().leftoverBytesMax(shared.clients.get());
+        for (ClientSession session : sessions.leftovers().shedBeyond(ofNode / shared.gateways.get())) {
+            meters.limits().requestRefused(Limit.CLOSED_SESSION_BYTES, session.userId());
+            presence.forget(session);
         }
     }
 
@@ -401,7 +422,8 @@ public final class GatewayVerticle extends VerticleBase {
                 all.stream().mapToInt(session -> session.requests().size()).sum(),
                 timeouts.size(),
                 logins.waitingCount(),
-                admission.isOverloaded() ? 1 : 0);
+                admission.isOverloaded() ? 1 : 0,
+                sessions.leftovers().bytes());
     }
 
     /** Call it once the verticle has started. */

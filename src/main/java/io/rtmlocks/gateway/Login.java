@@ -4,11 +4,14 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
+import io.rtmlocks.budget.Cost;
+import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.SessionTakeover;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.SessionRegistry.Claims;
 import io.rtmlocks.gateway.upstream.ShardSender;
@@ -50,6 +53,7 @@ final class Login implements PendingLogin {
     record Services(
             GatewaySettings settings,
             Authenticator authenticator,
+            Admission admission,
             SignOuts signOuts,
             LoginQueue logins,
             SessionRegistry sessions,
@@ -99,7 +103,11 @@ final class Login implements PendingLogin {
 
     /** Whether the login has a resume token that this service has issued to its user. */
     boolean isResume() {
-        return gateway.sessions().isIssuedTo(resumeToken, userId);
+        return gateway.sessions().sessionIdOf(resumeToken, userId) != null;
+    }
+
+    String userId() {
+        return userId;
     }
 
     /**
@@ -169,6 +177,9 @@ final class Login implements PendingLogin {
             refuse("this node cannot reach a quorum of the cluster: log in at another node, or try again later", null);
             return;
         }
+        if (!isAdmitted(gateway.sessions().sessionIdOf(resumeToken, userId))) {
+            return;
+        }
         ClientSession localSession = gateway.sessions().resume(resumeToken, userId, attempt);
         if (localSession != null) {
             isKnown = true;
@@ -183,6 +194,20 @@ final class Login implements PendingLogin {
         }
     }
 
+    /**
+     * Refuses a login that had been exempt from the allowance only for its resume token.
+     *
+     * @param sessionId see {@link Admission#refusalOfResume}
+     */
+    private boolean isAdmitted(@Nullable String sessionId) {
+        Admission.Refusal refusal =
+                resumeToken.isEmpty() ? null : gateway.admission().refusalOfResume(userId, sessionId);
+        if (refusal != null) {
+            connection.refuseLogin(requestId, userId, refusal);
+        }
+        return refusal == null;
+    }
+
     /** Behind a load balancer, a client that is leaving this node may reach it again, and has no time to wait for lost shards. */
     private boolean canResumeHere() {
         ClientSession session = gateway.sessions().byResumeToken(resumeToken, userId);
@@ -192,6 +217,9 @@ final class Login implements PendingLogin {
     }
 
     private void startNewSession() {
+        if (!isAdmitted(null)) {
+            return;
+        }
         ClientSession session = newSession(gateway.sessions().newRandomId());
         gateway.sessions().add(session);
         session.connect(connection.socket());
@@ -226,6 +254,7 @@ final class Login implements PendingLogin {
         session.setPendingLogin(this);
         gateway.timers().after(gateway.settings().deliveryTimeoutMs(), () -> onTimeout(session));
         gateway.presence().resume(session, connection.socket());
+        GatewayLoad.Work reports = gateway.admission().beginResume(session);
         session.delivery().holdBack();
         gateway.locator()
                 .locate(session, origin, gateway.settings().config().session().rememberedMs());
@@ -233,7 +262,10 @@ final class Login implements PendingLogin {
                 .awaitReports(
                         shard -> gateway.shardSender()
                                 .isDownAlone(shard, gateway.timers().millis()),
-                        () -> onShardsReplied(session));
+                        () -> {
+                            reports.finish();
+                            onShardsReplied(session);
+                        });
     }
 
     /** A shard that the login waits for may be down by now. */
@@ -244,8 +276,12 @@ final class Login implements PendingLogin {
     }
 
     @Override
-    public void onTimeout(ClientSession session) {
+    public void onEnded() {
         gateway.logins().onFinished(this);
+    }
+
+    @Override
+    public void onTimeout(ClientSession session) {
         if (session.pendingLogin() != this) {
             return;
         }
@@ -289,9 +325,20 @@ final class Login implements PendingLogin {
         }
         isKnown |= resumed.wasKnown();
         session.requests().onEarlierIds(resumed.highestCachedRequestId());
-        if (hasNewerWait(session, shard, resumed) && askedAgainShards.add(shard)) {
+        List<PendingRequest> missing = waitsMissingFrom(resumed, session, shard);
+        if (!missing.isEmpty() && askedAgainShards.add(shard)) {
+            missing.forEach(wait -> gateway.shardSender().send(session, wait));
+            gateway.admission().charge(session.account(), Cost.REQUEST * missing.size());
             gateway.shardSender().announceOnline(session, shard);
             return;
+        }
+        if (isTakeover) {
+            // The gateway did not know of these when it charged for the login.
+            gateway.admission()
+                    .charge(
+                            session.account(),
+                            Cost.ofItems(resumed.heldLocks().size()
+                                    + resumed.queuedRequests().size()));
         }
         held.addAll(resumed.heldLocks());
         waiting.addAll(resumed.queuedRequests());
@@ -302,13 +349,14 @@ final class Login implements PendingLogin {
         session.shards().onReply(shard);
     }
 
-    /** Whether the gateway has sent the shard another wait since the report. The next report has that as well. */
-    private boolean hasNewerWait(ClientSession session, int shard, Effect.Resumed resumed) {
+    /** The waits that have not reached the shard, or whose reply was lost. Only these are sent again, and the next report covers them. */
+    private List<PendingRequest> waitsMissingFrom(Effect.Resumed resumed, ClientSession session, int shard) {
         Set<Long> reportedWaits = new HashSet<>();
         resumed.queuedRequests().forEach(each -> reportedWaits.add(each.requestId()));
         return session.requests().waits().stream()
-                .anyMatch(wait -> !reportedWaits.contains(wait.id())
-                        && gateway.shardSender().shardOf(wait.request().channel()) == shard);
+                .filter(wait -> !reportedWaits.contains(wait.id())
+                        && gateway.shardSender().shardOf(wait.request().channel()) == shard)
+                .toList();
     }
 
     /** The client gets the reply of a wait that began at another node, also when it does not repeat the request. */
@@ -343,7 +391,6 @@ final class Login implements PendingLogin {
 
     @Override
     public void onOutdated(ClientSession session, String laterGateway) {
-        gateway.logins().onFinished(this);
         session.setPendingLogin(null);
         if (session.isConnectedBy(connection.socket())) {
             refuseAsOutdated();
@@ -359,7 +406,6 @@ final class Login implements PendingLogin {
 
     /** Begins a new session when no shard knows the former one, or a shard has lost its state and with it a lock of the session. */
     private void onShardsReplied(ClientSession session) {
-        gateway.logins().onFinished(this);
         session.setPendingLogin(null);
         boolean mayBeKnown = isKnown || session.shards().isPartlyReported();
         if (!session.isConnected()) {

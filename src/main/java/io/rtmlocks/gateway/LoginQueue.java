@@ -4,20 +4,27 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Admits the logins that resume a session, a limited number at a time. When all clients of a lost node arrive at once, each admitted login
  * therefore finishes well within its timeout, and one that waits has cost the shards nothing.
  *
- * <p>Urgent logins go first. A login whose connection has ended is dropped, and one that has waited too long is refused. Confined to the
- * gateway's context.
+ * <p>Urgent logins go first, and users take turns. A login whose connection has ended is dropped, and one that has waited too long is
+ * refused. Confined to the gateway's context.
  *
  * <p>The client says whether its login is urgent, because the gateway could find that out only by asking the shards, which is the work
- * being queued. A false claim gains only a place in the queue.
+ * being queued. A false claim gains little, because one user never has more than half of the places.
  */
 final class LoginQueue {
 
@@ -31,48 +38,74 @@ final class LoginQueue {
     private final Context context;
     private final TimerWheel timers;
     private final int underWayMax;
+    private final int underWayPerUserMax;
     private final Set<Login> underWay = new LinkedHashSet<>();
-    private final Queue<Waiting> urgent = new ArrayDeque<>();
-    private final Queue<Waiting> others = new ArrayDeque<>();
+    private final Map<String, Integer> underWayByUser = new HashMap<>();
+
+    // By user, in the order of their turns
+    private final Map<String, Queue<Waiting>> urgent = new LinkedHashMap<>();
+    private final Map<String, Queue<Waiting>> others = new LinkedHashMap<>();
+
     private boolean isStartScheduled;
 
     LoginQueue(Context context, TimerWheel timers, int underWayMax) {
         this.underWayMax = underWayMax;
+        this.underWayPerUserMax = Math.max(1, underWayMax / 2);
         this.context = context;
         this.timers = timers;
     }
 
     void add(Login login, boolean isUrgent) {
-        if (isEmpty() && underWay.size() < underWayMax) {
+        if (hasPlaceFor(login.userId()) && !canStartWaiting()) {
             start(login);
         } else {
-            (isUrgent ? urgent : others).add(new Waiting(login, timers.millis()));
+            (isUrgent ? urgent : others)
+                    .computeIfAbsent(login.userId(), user -> new ArrayDeque<>(1))
+                    .add(new Waiting(login, timers.millis()));
             login.onQueued();
         }
     }
 
     int waitingCount() {
-        return urgent.size() + others.size();
+        return Stream.concat(urgent.values().stream(), others.values().stream())
+                .mapToInt(Queue::size)
+                .sum();
     }
 
-    private boolean isEmpty() {
-        return waitingCount() == 0;
+    private boolean hasPlaceFor(String userId) {
+        return underWay.size() < underWayMax && underWayByUser.getOrDefault(userId, 0) < underWayPerUserMax;
+    }
+
+    private boolean canStartWaiting() {
+        return nextUserIn(urgent) != null || nextUserIn(others) != null;
+    }
+
+    /** While there is a free place, at most two users have their half, so the search is short. */
+    private @Nullable String nextUserIn(Map<String, Queue<Waiting>> waiting) {
+        return underWay.size() < underWayMax
+                ? waiting.keySet().stream()
+                        .filter(this::hasPlaceFor)
+                        .findFirst()
+                        .orElse(null)
+                : null;
     }
 
     private void start(Login login) {
         underWay.add(login);
+        underWayByUser.merge(login.userId(), 1, Integer::sum);
         login.begin();
     }
 
     /** The login needs nothing more from the shards. Does nothing when it is called again. */
     void onFinished(Login login) {
         if (underWay.remove(login)) {
+            underWayByUser.computeIfPresent(login.userId(), (user, count) -> count == 1 ? null : count - 1);
             scheduleStart();
         }
     }
 
     private void scheduleStart() {
-        if (!isStartScheduled && !isEmpty() && underWay.size() < underWayMax) {
+        if (!isStartScheduled && canStartWaiting()) {
             isStartScheduled = true;
             context.runOnContext(v -> startWaiting());
         }
@@ -80,8 +113,8 @@ final class LoginQueue {
 
     private void startWaiting() {
         isStartScheduled = false;
-        for (int i = 0; i < STARTS_PER_TURN_MAX && !isEmpty() && underWay.size() < underWayMax; i++) {
-            Login next = (urgent.isEmpty() ? others : urgent).remove().login;
+        for (int i = 0; i < STARTS_PER_TURN_MAX && canStartWaiting(); i++) {
+            Login next = takeNextFrom(nextUserIn(urgent) == null ? others : urgent);
             if (!next.isAbandoned()) {
                 start(next);
             }
@@ -89,14 +122,30 @@ final class LoginQueue {
         scheduleStart();
     }
 
+    /** The user's next turn comes after those of all others. */
+    private Login takeNextFrom(Map<String, Queue<Waiting>> waiting) {
+        String userId = Objects.requireNonNull(nextUserIn(waiting));
+        Queue<Waiting> ofUser = Objects.requireNonNull(waiting.remove(userId));
+        Login next = ofUser.remove().login;
+        if (!ofUser.isEmpty()) {
+            waiting.put(userId, ofUser);
+        }
+        return next;
+    }
+
     /** Refuses the logins that have waited too long, and completes those that lack only shards that are down. Called periodically. */
     void sweep() {
         List.copyOf(underWay).forEach(Login::finishIfComplete);
         long oldestMillis = timers.millis() - WAIT_MILLIS_MAX;
-        for (Queue<Waiting> queue : List.of(urgent, others)) {
-            while (!queue.isEmpty() && queue.element().sinceMillis <= oldestMillis) {
-                queue.remove().login.refuseAsOverloaded();
+        List<Login> overdue = new ArrayList<>();
+        for (Map<String, Queue<Waiting>> waiting : List.of(urgent, others)) {
+            for (Queue<Waiting> ofUser : waiting.values()) {
+                while (!ofUser.isEmpty() && ofUser.element().sinceMillis <= oldestMillis) {
+                    overdue.add(ofUser.remove().login);
+                }
             }
+            waiting.values().removeIf(Queue::isEmpty);
         }
+        overdue.forEach(Login::refuseAsOverloaded);
     }
 }

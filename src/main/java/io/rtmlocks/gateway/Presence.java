@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * OFFLINE   | a frame on its connection            | ONLINE     | online, next epoch
  * OFFLINE   | a connection resumes it              | ONLINE     | online, next epoch
  * OFFLINE   | rememberedMs without a connection    | forgotten  | offline
+ * OFFLINE   | its memory is needed, see Leftovers  | forgotten  | offline
  * </pre>
  */
 final class Presence {
@@ -62,22 +63,21 @@ final class Presence {
         this.settings = settings;
     }
 
-    /** A connection resumes the session; the one that it had is closed. */
+    /** A connection resumes the session; the one that it had is closed. The login resends the waits that the shards turn out to lack. */
     void resume(ClientSession session, ClientSocket socket) {
         ClientSocket previousSocket = session.connect(socket);
         if (previousSocket != null) {
             subscriptions.removeAll(session);
             previousSocket.close(CloseCode.TAKEN_OVER);
         }
+        sessions.countLeftovers(session);
         bringOnline(session);
     }
 
-    /** Also repeats the pending requests: a leader that is new since the session went offline does not have them. */
     private void bringOnline(ClientSession session) {
         session.cancelLogout();
         session.goOnline(session.epoch());
         shardSender.announceOnline(session);
-        session.shards().registered().forEach(shard -> shardSender.resendPending(session, shard));
     }
 
     /** Logs the session out without a request of its client, and closes the connection with this code. */
@@ -195,6 +195,7 @@ final class Presence {
         if (session.isOnline()) {
             timers.after(settings.deliveryTimeoutMs(), () -> shardSender.announceOffline(session, TTL_ALONE));
         }
+        session.setPendingLogin(null);
         session.disconnect(Closure.OTHER);
         session.cancelLogout();
         sessions.moveAway(session, nextGateway);
@@ -219,9 +220,13 @@ final class Presence {
         shardSender.announceOffline(session, TTL_ALONE);
     }
 
-    /** The client gets LOCK_LOST for what expired before it gets new snapshots. */
+    /**
+     * Repeats the pending requests, because a leader that is new since the session went offline does not have them. The client gets
+     * LOCK_LOST for what expired before it gets new snapshots.
+     */
     void onActiveAgain(ClientSession session) {
         bringOnline(session);
+        session.shards().registered().forEach(shard -> shardSender.resendPending(session, shard));
         subscriptions.renewSnapshots(session);
     }
 
@@ -232,6 +237,7 @@ final class Presence {
             shardSender.announceOffline(session, returnMillis(session, closure));
         }
         session.disconnect(closure);
+        sessions.countLeftovers(session);
         scheduleRemoval(session);
         if (!session.shards().isAwaiting()) {
             applyLastClosure(session);
@@ -292,16 +298,20 @@ final class Presence {
         }
     }
 
-    /**
-     * Forgets the session after a while, without logging it out. It may still have locks in a shard that was down, and these must expire
-     * there. A logout would end them without a {@code LOCK_LOST}, and a client that resumes the session would trust the cached reply to its
-     * acquire.
-     */
     private void scheduleRemoval(ClientSession session) {
         long delayMillis = settings.config().session().rememberedMs() + TTL_MARGIN_MILLIS;
-        session.scheduleLogout(timers.after(delayMillis, () -> {
-            shardSender.announceOffline(session, TTL_ALONE);
-            sessions.remove(session);
-        }));
+        session.scheduleLogout(timers.after(delayMillis, () -> forget(session)));
+    }
+
+    /**
+     * Forgets a session without a connection, and does not log it out. It may still have locks in a shard that was down, and these must
+     * expire there. A logout would end them without a {@code LOCK_LOST}, and a client that resumes the session would trust the cached reply
+     * to its acquire.
+     */
+    void forget(ClientSession session) {
+        session.cancelLogout();
+        session.setPendingLogin(null);
+        shardSender.announceOffline(session, TTL_ALONE);
+        sessions.remove(session);
     }
 }

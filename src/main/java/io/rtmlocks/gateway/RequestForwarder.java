@@ -4,31 +4,39 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.bus.ForwardedRequest;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.session.SessionRegistry;
+import io.rtmlocks.gateway.session.Signatures;
 import io.rtmlocks.gateway.socket.HttpConnections;
 import io.rtmlocks.gateway.socket.HttpConnections.Response;
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Forwards a client's HTTP request to the gateway that has its connection, and relays the response. If a part of the response is lost, or
  * that gateway is down, the client is told that its connection has ended. Confined to the gateway's context.
  *
- * <p>The id of a connection begins with the address of its gateway. A client may send any id, but its request goes only to a
- * gateway that is up.
+ * <p>The id of a connection begins with the address of its gateway. A client may send any id, and Vert.x remembers every address
+ * to which it has sent a message. The id therefore ends with a signature, without which the request goes nowhere.
  */
 final class RequestForwarder implements HttpConnections.Gateways {
 
     private static final char SEPARATOR = '/';
+
+    /** The previous release does not sign its ids. This leaves each of its nodes few enough addresses, and all that it can have. */
+    private static final Pattern UNSIGNED_GATEWAY = Pattern.compile("(([1-9][0-9]{0,2}|10[0-2][0-9])[.])?node[.].+");
 
     /** Longer than a response takes. */
     private static final int TIMEOUT_MILLIS = 30_000;
 
     private final NodeBus bus;
     private final SessionRegistry sessions;
+    private final Signatures signatures;
     private final TimerWheel timers;
     private final Supplier<HttpConnections> connections;
     private final Map<Long, PendingResponse> pendingResponses = new HashMap<>();
@@ -48,24 +56,42 @@ final class RequestForwarder implements HttpConnections.Gateways {
     }
 
     /** @param connections those of this gateway */
-    RequestForwarder(NodeBus bus, SessionRegistry sessions, TimerWheel timers, Supplier<HttpConnections> connections) {
+    RequestForwarder(
+            NodeBus bus,
+            SessionRegistry sessions,
+            Signatures signatures,
+            TimerWheel timers,
+            Supplier<HttpConnections> connections) {
         this.bus = bus;
         this.sessions = sessions;
+        this.signatures = signatures;
         this.timers = timers;
         this.connections = connections;
     }
 
     @Override
     public String newConnectionId() {
-        return bus.address() + SEPARATOR + sessions.newRandomId();
+        String name = bus.address() + SEPARATOR + sessions.newRandomId();
+        return name + SEPARATOR + signatures.sign(signedPartOf(name));
+    }
+
+    /** No resume token has this content, which is signed with the same secret. */
+    private static byte[] signedPartOf(String name) {
+        return ("connection " + name).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private boolean isIssued(String connection, String gateway) {
+        if (bus.liveNodes().versionFor(gateway) < FormatVersion.SIGNED_CONNECTION_IDS) {
+            return UNSIGNED_GATEWAY.matcher(gateway).matches();
+        }
+        int end = connection.lastIndexOf(SEPARATOR);
+        return signatures.isValid(signedPartOf(connection.substring(0, end)), connection.substring(end + 1));
     }
 
     @Override
     public boolean forward(String connection, Buffer body, Response response) {
         String receiver = connection.substring(0, Math.max(0, connection.indexOf(SEPARATOR)));
-        if (!NodeBus.isGateway(receiver)
-                || receiver.equals(bus.address())
-                || !bus.liveNodes().isLive(receiver)) {
+        if (receiver.equals(bus.address()) || !bus.liveNodes().isLive(receiver) || !isIssued(connection, receiver)) {
             return false;
         }
         long deadlineMillis = timers.millis() + TIMEOUT_MILLIS;

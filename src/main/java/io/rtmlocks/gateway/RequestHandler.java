@@ -8,7 +8,7 @@ import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
-import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.session.SessionBytes;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.upstream.ShardStream;
@@ -42,11 +42,6 @@ record RequestHandler(
         TimerWheel timers,
         int metadataBytesMax) {
 
-    private static final int LARGE_FRAME_BYTES = 1_024;
-
-    /** Once it is decoded, a write of many small keys takes this many times the size of its frame. */
-    private static final int DECODED_FACTOR = 5;
-
     /**
      * @param cost of the frame
      * @return whether the request is under way, and has been charged for; otherwise it has been refused
@@ -62,7 +57,7 @@ record RequestHandler(
         PendingRequest pending =
                 session.requests().add(frame.id(), request, shardSender::nextReadNumber, meters.nowNanos());
         pending.onAdmitted(admission.begin(session.account(), request, cost));
-        countUntilReply(connection.socket(), pending, frameLength);
+        countUntilReply(session, pending, frameLength);
         long waitMillis = request.mayWait() ? RequestTimeouts.UNLIMITED_WAIT : 0;
         timeouts.track(pending, timers.millis(), waitMillis, senderOf(connection, session, pending));
         if (!subscriptions.takesRequest(session, pending, frame.isCompact())) {
@@ -72,11 +67,11 @@ record RequestHandler(
     }
 
     /** A large request counts towards the buffer budget until its reply. */
-    private static void countUntilReply(ClientSocket socket, PendingRequest pending, int frameLength) {
-        if (frameLength >= LARGE_FRAME_BYTES) {
-            long bytes = (long) DECODED_FACTOR * frameLength;
-            socket.addRequestBytes(bytes);
-            pending.onBuffered(() -> socket.addRequestBytes(-bytes));
+    private static void countUntilReply(ClientSession session, PendingRequest pending, int frameLength) {
+        if (frameLength >= SessionBytes.LARGE_FRAME_BYTES) {
+            long bytes = (long) SessionBytes.DECODED_FACTOR * frameLength;
+            session.addRequestBytes(bytes);
+            pending.onBuffered(() -> session.addRequestBytes(-bytes));
         }
     }
 

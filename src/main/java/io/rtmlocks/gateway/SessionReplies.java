@@ -73,7 +73,6 @@ final class SessionReplies {
         }
         PendingLogin login = session.pendingLogin();
         if (pending != null) {
-            session.requests().complete(pending);
             onReply(session, shard, pending, effect.stampedReply());
         } else if (login != null && login.isTakeover() && effect.isDeferred()) {
             session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
@@ -82,11 +81,14 @@ final class SessionReplies {
 
     private void onReply(ClientSession session, int shard, PendingRequest pending, StampedReply stampedReply) {
         Rejection rejection = stampedReply.reply().rejection();
+        if (rejection == null && pending.request().operation() == Operation.GET_TICKET) {
+            sendTicket(session, pending, stampedReply);
+            return;
+        }
+        session.requests().complete(pending);
         if (rejection != null) {
             meters.limits().onRejected(rejection, session.userId());
             complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
-        } else if (pending.request().operation() == Operation.GET_TICKET) {
-            sendTicket(session, pending, stampedReply);
         } else {
             if (pending.request() instanceof Request.AcquireLock) {
                 session.shards().onGranted(shard);
@@ -96,7 +98,8 @@ final class SessionReplies {
     }
 
     /**
-     * Signs the ticket on a worker thread, because signing would block the event loop. All that it says of the grant comes from the reply.
+     * Signs the ticket on a worker thread, because signing would block the event loop. The request stays pending meanwhile, so
+     * that the limits count that work. All that the ticket says of the grant comes from the reply.
      *
      * @param stampedReply the lock, which its shard shows to the owner only
      */
@@ -109,6 +112,7 @@ final class SessionReplies {
             refuseTicket(session, pending, utcMillis, refusal);
             return;
         }
+        session.requests().onReadAnswered(pending);
         boolean mayWriteStorage = session.rights().allows(Operation.SET_METADATA, channel.name(), "");
         vertx.executeBlocking(tickets.prepare(channel, lock, utcMillis, mayWriteStorage), false)
                 .onSuccess(ticket -> {
@@ -116,7 +120,7 @@ final class SessionReplies {
                             .text("lockName", lock.lockName())
                             .text("ticket", ticket)
                             .optionalNumber("endsInMs", lock.endsInMillis());
-                    complete(session, pending, null, FrameWriter.success(pending.id(), utcMillis, fields));
+                    completeTicket(session, pending, null, FrameWriter.success(pending.id(), utcMillis, fields));
                 })
                 .onFailure(e -> refuseTicket(session, pending, utcMillis, "the node cannot sign tickets: " + e));
     }
@@ -124,7 +128,14 @@ final class SessionReplies {
     private void refuseTicket(ClientSession session, PendingRequest pending, long utcMillis, String reason) {
         String frame =
                 FrameWriter.failure(pending.id(), utcMillis, Operation.GET_TICKET, ErrorCode.FAILED, reason, null);
-        complete(session, pending, ErrorCode.FAILED, frame);
+        completeTicket(session, pending, ErrorCode.FAILED, frame);
+    }
+
+    private void completeTicket(
+            ClientSession session, PendingRequest pending, @Nullable ErrorCode error, String frame) {
+        if (session.requests().complete(pending)) {
+            complete(session, pending, error, frame);
+        }
     }
 
     void onForbidden(ClientSession session, Effect.RequestForbidden refusal) {

@@ -126,13 +126,13 @@ final class Acquisition {
     }
 
     /**
-     * Adds the new locks to the channel; a request without {@code create} makes its locks lasting, except those that the caller holds
-     * already. A request for one lock does so even if the lock is busy, a request for a list only when it is granted or queued.
+     * Adds the new locks to the channel; a request without {@code create} makes its locks lasting if its sender may do so, except those
+     * that the caller holds already. A request for one lock does so even if the lock is busy, a request for a list only when it is granted or queued.
      *
      * @return false when the request was rejected
      */
     private boolean setLocks() {
-        if (!request.newLock().create()) {
+        if (!request.newLock().create() && !request.newLock().keepsTemporary()) {
             for (Lock lock : locks) {
                 if (!(context.knows(FormatVersion.TEMPORARY_RENEWAL) && isHeldByCaller(lock))) {
                     lock.makeLasting(context);

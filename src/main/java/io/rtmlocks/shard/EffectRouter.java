@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the effects of a shard's leader for the gateways that they concern, until {@link #flush}.
  *
- * <p>Confined to the shard's context.
+ * <p>If they include a lost lock, they leave in two steps, see {@link LockLostBarrier}. Effects that are collected meanwhile wait for the
+ * next round, so a steady flow of losses delays no effect by more than two acknowledgements. Confined to the shard's context.
  */
 final class EffectRouter {
 
@@ -25,15 +26,14 @@ final class EffectRouter {
     private final QueueNotifier queueNotifier;
     private final Sender sender;
     private final LongSupplier nanos;
-    private final Map<String, List<Effect>> pendingEffects = new LinkedHashMap<>();
+    private Round collecting = new Round();
 
-    /** Gateways of sessions that waited for a lock: they are served before the others. */
-    private final Set<String> priorityGateways = new LinkedHashSet<>();
+    /** The round whose losses have been sent, and whose other effects wait for the barrier. */
+    private Round heldBack = new Round();
 
     private final LockLostBarrier lockLostBarrier;
 
     private String originGateway = "";
-    private long committedNanos;
 
     /** Sends the effects for one gateway, with the commit time of the first. Returns the batch, or null if the gateway has no stream. */
     interface Sender {
@@ -74,7 +74,7 @@ final class EffectRouter {
         if (effect instanceof Effect.Replied) {
             collect(gateway, effect);
             if (!gateway.equals(originGateway)) {
-                priorityGateways.add(gateway);
+                collecting.priorityGateways.add(gateway);
             }
         } else if (effect instanceof Effect.ChannelEvent published) {
             Effect.Published event = published.event();
@@ -109,16 +109,20 @@ final class EffectRouter {
         if (lockLostBarrier.isWaiting()) {
             return;
         }
+        heldBack.sendAll();
+        Round round = collecting;
         List<String> gateways = lockLostBarrier.takeGatewaysToNotify();
         for (String gateway : gateways) {
-            EffectBatch batch = gateways.size() == 1 ? send(gateway) : sendLockLost(gateway);
+            EffectBatch batch = gateways.size() == 1 ? round.send(gateway) : round.sendLockLost(gateway);
             if (batch != null) {
                 lockLostBarrier.onSent(gateway, batch);
             }
         }
-        if (!lockLostBarrier.isWaiting()) {
-            List.copyOf(priorityGateways).forEach(this::send);
-            List.copyOf(pendingEffects.keySet()).forEach(this::send);
+        if (lockLostBarrier.isWaiting()) {
+            heldBack = round;
+            collecting = new Round();
+        } else {
+            round.sendAll();
         }
     }
 
@@ -127,7 +131,8 @@ final class EffectRouter {
      * for new snapshots of the channels that still have subscribers.
      */
     void onStreamStarted(String gateway) {
-        pendingEffects.remove(gateway);
+        collecting.effects.remove(gateway);
+        heldBack.effects.remove(gateway);
         subscribedGateways.remove(gateway);
     }
 
@@ -135,24 +140,42 @@ final class EffectRouter {
         lockLostBarrier.onAcknowledged(ack);
     }
 
-    private @Nullable EffectBatch send(String gateway) {
-        priorityGateways.remove(gateway);
-        return send(gateway, pendingEffects.remove(gateway));
-    }
-
-    private @Nullable EffectBatch sendLockLost(String gateway) {
-        List<Effect> effects = pendingEffects.get(gateway);
-        return send(gateway, effects == null ? null : LockLostBarrier.takeLockLostEffects(effects));
-    }
-
-    private @Nullable EffectBatch send(String gateway, @Nullable List<Effect> effects) {
-        return effects == null || effects.isEmpty() ? null : sender.send(gateway, effects, committedNanos);
-    }
-
     private void collect(String gateway, Effect effect) {
-        if (pendingEffects.isEmpty()) {
-            committedNanos = nanos.getAsLong();
+        if (collecting.effects.isEmpty()) {
+            collecting.committedNanos = nanos.getAsLong();
         }
-        pendingEffects.computeIfAbsent(gateway, key -> new ArrayList<>()).add(effect);
+        collecting.effects.computeIfAbsent(gateway, key -> new ArrayList<>()).add(effect);
+    }
+
+    /** The effects that leave together. */
+    private final class Round {
+
+        private final Map<String, List<Effect>> effects = new LinkedHashMap<>();
+
+        /** Gateways of sessions that waited for a lock: they are served before the others. */
+        private final Set<String> priorityGateways = new LinkedHashSet<>();
+
+        private long committedNanos;
+
+        void sendAll() {
+            List.copyOf(priorityGateways).forEach(this::send);
+            List.copyOf(effects.keySet()).forEach(this::send);
+        }
+
+        @Nullable
+        EffectBatch send(String gateway) {
+            priorityGateways.remove(gateway);
+            return send(gateway, effects.remove(gateway));
+        }
+
+        @Nullable
+        EffectBatch sendLockLost(String gateway) {
+            List<Effect> ofGateway = effects.get(gateway);
+            return send(gateway, ofGateway == null ? null : LockLostBarrier.takeLockLostEffects(ofGateway));
+        }
+
+        private @Nullable EffectBatch send(String gateway, @Nullable List<Effect> batch) {
+            return batch == null || batch.isEmpty() ? null : sender.send(gateway, batch, committedNanos);
+        }
     }
 }

@@ -37,7 +37,8 @@ public enum Limit {
     STATE_BYTES("limits.stateBytes"),
     STATE_PER_USER("limits.statePercentPerUser"),
     LOGIN_QUEUE(null),
-    DISK_SPACE(null);
+    DISK_SPACE(null),
+    CLOSED_SESSION_BYTES("limits.closedSessionBytes");
 
     private final @Nullable String setting;
 

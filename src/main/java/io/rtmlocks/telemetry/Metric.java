@@ -23,6 +23,8 @@ public enum Metric {
             Kind.COUNTER, "rtm_connections_closed_total", "Closed connections by close code", Label.CLOSE_CODE),
     LOGINS_QUEUED(Kind.GAUGE, "rtm_logins_queued", "Logins that wait for their turn to resume a session"),
     SESSIONS(Kind.GAUGE, "rtm_sessions", "Sessions on this node, either online or offline and resumable", Label.STATE),
+    CLOSED_SESSION_BYTES(
+            Kind.GAUGE, "rtm_closed_session_bytes", "Bytes that sessions hold of limits.closedSessionBytes"),
     SUBSCRIPTIONS(Kind.GAUGE, "rtm_subscriptions", "Subscriptions of all sessions"),
     REQUESTS_IN_FLIGHT(
             Kind.GAUGE, "rtm_requests_in_flight", "Requests awaiting a reply, including those waiting for a lock"),

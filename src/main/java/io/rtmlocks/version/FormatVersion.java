@@ -60,6 +60,12 @@ public final class FormatVersion {
     /** The version since which a temporary lock stays temporary when its holder acquires it again. */
     public static final int TEMPORARY_RENEWAL = 17;
 
+    /** The version since which an acquire makes a lock permanent only if its sender has the right {@code set}. */
+    public static final int PERMANENCE_RIGHT = 18;
+
+    /** The version since which a gateway signs the ids of its connections over HTTP. */
+    public static final int SIGNED_CONNECTION_IDS = 18;
+
     /** The version that this process uses. Tests make a node behave like one of an earlier release. */
     public static final int OWN = Integer.getInteger("rtm.format.version", CURRENT);
 

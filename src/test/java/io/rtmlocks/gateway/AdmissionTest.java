@@ -8,6 +8,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -22,7 +23,7 @@ class AdmissionTest {
 
     private static final long SECOND_LOGIN = 2 << 20;
 
-    private final GatewayWithFakeShards gateway = new GatewayWithFakeShards(60_000, 60_000);
+    private GatewayWithFakeShards gateway = new GatewayWithFakeShards(60_000, 60_000);
     private long sentEffects;
 
     @AfterEach
@@ -53,6 +54,31 @@ class AdmissionTest {
         assertThat(awaitResumes(4).subList(2, 4))
                 .extracting(Command.SessionOnline::userId)
                 .containsExactly("owner", "watcher");
+    }
+
+    @Test
+    void replacedLogin_givesUpItsPlace() {
+        gateway.close();
+        gateway = new GatewayWithFakeShards(600_000, 600_000, Map.of(), 4);
+        TestClient bob = userOfShard("bob");
+
+        for (int logins = 1; logins <= 6; logins++) {
+            resume(bob, true);
+            awaitResumes(logins);
+        }
+    }
+
+    @Test
+    void manyResumesOfOneUser_leaveHalfOfThePlacesToOthers() {
+        List<TestClient> ofBob =
+                Stream.of("bob", "bob", "bob").map(this::userOfShard).toList();
+        TestClient alice = userOfShard("alice");
+        ofBob.forEach(each -> resume(each, true));
+        Awaitility.await().until(() -> gateway.counts().queuedLogins() == 2);
+
+        resume(alice, false);
+
+        assertThat(awaitResumes(2)).extracting(Command.SessionOnline::userId).containsExactly("bob", "alice");
     }
 
     @Test

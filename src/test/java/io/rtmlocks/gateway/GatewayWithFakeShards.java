@@ -87,6 +87,11 @@ public final class GatewayWithFakeShards implements AutoCloseable {
 
     /** @param changedSettings replace the usual ones */
     GatewayWithFakeShards(int deliveryTimeoutMs, int replyTimeoutMs, Map<String, String> changedSettings) {
+        this(deliveryTimeoutMs, replyTimeoutMs, changedSettings, RESUMES_MAX);
+    }
+
+    GatewayWithFakeShards(
+            int deliveryTimeoutMs, int replyTimeoutMs, Map<String, String> changedSettings, int resumesMax) {
         Map<String, String> settings = new HashMap<>(SETTINGS);
         settings.putAll(changedSettings);
         bus = new NodeBus(vertx, settings.get("node.name"));
@@ -97,7 +102,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
                         List.of("secret"),
                         deliveryTimeoutMs,
                         replyTimeoutMs,
-                        RESUMES_MAX,
+                        resumesMax,
                         Integer.MAX_VALUE,
                         FanOutLimits.STANDARD),
                 (user, token) -> Future.succeededFuture(

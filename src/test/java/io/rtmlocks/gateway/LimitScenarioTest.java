@@ -85,7 +85,7 @@ class LimitScenarioTest {
 
     /**
      * {@link OverloadTest}, {@link AdmissionTest} and {@link TransportTest} have the limits that depend on time, {@link
-     * AllowanceLimitsTest} and {@link BufferLimitsTest} the budgets.
+     * AllowanceLimitsTest} and {@link BufferLimitsTest} and {@code sim.UserFootprintTest} the budgets.
      */
     @Test
     void everyLimit_hasAScenario() {
@@ -109,7 +109,8 @@ class LimitScenarioTest {
                         Limit.SESSIONS_PER_USER,
                         Limit.BUFFER_BYTES,
                         Limit.LOGIN_QUEUE,
-                        Limit.DISK_SPACE);
+                        Limit.DISK_SPACE,
+                        Limit.CLOSED_SESSION_BYTES);
     }
 
     /** A client that exceeds no limit, and gets all its replies and events. */

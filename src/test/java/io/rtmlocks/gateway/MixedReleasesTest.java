@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.FormatVersion;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a gateway sends to a shard that still has the format of the previous release. */
 class MixedReleasesTest {
@@ -41,6 +46,23 @@ class MixedReleasesTest {
         gateway.announceLeader(2, FormatVersion.PREVIOUS);
 
         expectInShard("{}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {FormatVersion.PREVIOUS, FormatVersion.CURRENT})
+    void acquireWithoutTheRightSet_keepsItsLockTemporaryOnceTheShardKnowsHow(int format) {
+        gateway.announceLeader(2, format);
+        TestClient page = gateway.connect();
+        page.callSuccessfully("login", "userId", "bob", "token", "c=acquire");
+
+        page.sendLock("acquireLock", "l");
+
+        Request request = Awaitility.await()
+                .until(() -> gateway.received(Command.ClientRequest.class), sent -> !sent.isEmpty())
+                .get(0)
+                .request();
+        assertThat(((Request.AcquireLock) request).newLock().keepsTemporary())
+                .isEqualTo(format == FormatVersion.CURRENT);
     }
 
     @Test

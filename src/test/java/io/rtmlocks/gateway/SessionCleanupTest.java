@@ -41,7 +41,7 @@ class SessionCleanupTest {
         }
         observer.awaitReplies();
         GatewayVerticle.Counts counts = awaitOneSession();
-        assertThat(counts).isEqualTo(new GatewayVerticle.Counts(1, 0, 1, 1, 0, 0, 0, 0, 0));
+        assertThat(counts).isEqualTo(new GatewayVerticle.Counts(1, 0, 1, 1, 0, 0, 0, 0, 0, 0));
         for (int i = 0; i < CHANNELS; i++) {
             for (Object lock :
                     observer.callSuccessfully("getLock", "channel", "c" + i).getJsonArray("locks")) {

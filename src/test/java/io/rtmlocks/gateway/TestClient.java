@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
@@ -29,6 +30,7 @@ public final class TestClient {
     private final ClientLink link;
     private final List<JsonObject> inbox = new ArrayList<>();
     private final CompletableFuture<Integer> closeCode = new CompletableFuture<>();
+    private Consumer<JsonObject> receiver = inbox::add;
     private boolean isAnsweringHeartbeats = true;
     private boolean allowsElections;
     private long lastId;
@@ -80,8 +82,13 @@ public final class TestClient {
                     .put("n", frame.getLong("n"))
                     .encode());
         }
-        inbox.add(frame);
+        receiver.accept(frame);
         notifyAll();
+    }
+
+    /** Passes each frame on as it arrives, instead of keeping it in the inbox. */
+    public synchronized void forwardFrames(Consumer<JsonObject> newReceiver) {
+        receiver = newReceiver;
     }
 
     private synchronized void onClose() {
@@ -354,6 +361,11 @@ public final class TestClient {
 
     public void close(int code) {
         RunningNode.await(link.close(code));
+    }
+
+    /** Closes without waiting for the node. */
+    public void startClosing(int code) {
+        var unused = link.close(code);
     }
 
     /** Closes the TCP connection without a close frame. */

@@ -1144,7 +1144,7 @@ final class Oracle implements Command.Visitor {
         boolean continuesHold = findHolder(lock, session) != null
                 || keptFor(lock, session, false) != null
                 || (isOfUser && command.takeOver() != null && command.takeOver().isOwn());
-        if (!command.newLock().create() && !continuesHold) {
+        if (!command.newLock().create() && !command.newLock().keepsTemporary() && !continuesHold) {
             makeLasting(lock);
         }
     }

@@ -441,7 +441,7 @@ final class RandomCommands {
                         isShared, hold, withWaiters, keep, minHold, note, option("keepsTimes", 25), profile, null),
                 new Request.WaitTerms(
                         mayWait || (takeOver != null && takeOver.noticeSeconds() > 0), timeout, withPosition),
-                new Request.NewLock(create, ttl, maxHolders),
+                new Request.NewLock(create, ttl, maxHolders, !create && option("keepsTemporary", 30)),
                 takeOver,
                 chance(85) ? 0 : random.nextLong(1, 4));
     }

@@ -241,7 +241,11 @@ final class SessionCommands {
                         line.flag("retry"),
                         ScriptLine.millis(line.option("timeout", "0ms")),
                         line.flag("withPosition")),
-                new Request.NewLock(line.flag("create"), line.number("ttl", 0), line.number("seats", 0)),
+                new Request.NewLock(
+                        line.flag("create"),
+                        line.number("ttl", 0),
+                        line.number("seats", 0),
+                        line.flag("keepsTemporary")),
                 takeOver(line),
                 line.number("atMost", 0));
     }

@@ -9,6 +9,7 @@ import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers;
+import io.rtmlocks.gateway.GatewayVerticle;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.ops.Scrape;
@@ -76,6 +77,10 @@ public final class NodeCore implements AdminNode {
 
     public Admin admin() {
         return admin;
+    }
+
+    public Future<GatewayVerticle.Counts> counts() {
+        return parts.gateways().counts();
     }
 
     public Future<ShardHealth> shardHealth() {

@@ -172,6 +172,22 @@ class EffectRouterTest {
         assertThat(router.nextFlushMillis(1_000)).isEqualTo(Long.MAX_VALUE);
     }
 
+    @Test
+    void steadyFlowOfLossesAtOneGateway_delaysOthersByOneAcknowledgementEach() {
+        for (int round = 1; round <= 3; round++) {
+            router.route("g0", List.of(LOCK_LOST));
+            router.route("g1", List.of(new Effect.SessionsFound(round, List.of())));
+            router.flush(1_000);
+            router.onLockLostAck(new EffectBatch.LockLostAck(0, "g0", STREAM, sentGateways.size()));
+        }
+
+        assertThat(sentGateways).containsExactly("g0", "g1", "g0", "g1", "g0");
+        assertThat(sentEffects)
+                .as("each after the loss before it")
+                .filteredOn(Effect.SessionsFound.class::isInstance)
+                .containsExactly(new Effect.SessionsFound(1, List.of()), new Effect.SessionsFound(2, List.of()));
+    }
+
     /** The client must not see the loss of a lock before its grant. */
     @Test
     void lockLost_isSentWithEarlierRepliesOfItsSession() {

@@ -41,7 +41,10 @@ enum Mode {
     LOAD_FAULTS(3),
 
     /** The nodes throw exceptions in the middle of their steps. */
-    EXCEPTIONS(4);
+    EXCEPTIONS(4),
+
+    /** A user with narrow rights sends valid frames in any order. */
+    MISBEHAVING_USER(3);
 
     private final int oneIn;
 

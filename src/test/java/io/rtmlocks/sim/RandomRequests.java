@@ -28,7 +28,7 @@ final class RandomRequests {
     private static final int KEEP_SECONDS_MAX = 12;
     private static final int RECENT_IDS_MAX = 12;
     private static final int EARLIER_IDS_MAX = 200;
-    private static final List<String> LOCKS = List.of("k", "l", "m");
+    static final List<String> LOCKS = List.of("k", "l", "m");
     private static final List<String> KEYS = List.of("x", "y");
 
     private final Client client;

@@ -190,7 +190,7 @@ public final class SimulatedCluster {
 
     /** A client that is connected to a node, and not logged in. */
     public TestClient connect(int number) {
-        return new TestClient(new SimulatedLink(this, link -> openSocket(number, link, Defect.NONE)));
+        return new TestClient(new SimulatedLink(this::runUntil, link -> openSocket(number, link, Defect.NONE)));
     }
 
     SimulatedWebSocket openSocket(int number, SimulatedConnection.ClientHandler client, Defect defect) {
@@ -207,8 +207,8 @@ public final class SimulatedCluster {
         List<SimulatedVertx> turns = IntStream.of(numbers)
                 .mapToObj(number -> nodes.get(number).platform())
                 .toList();
-        return new TestClient(
-                new SimulatedLink(this, link -> new SimulatedHttpConnection(scheduler, turns, random.split(), link)));
+        return new TestClient(new SimulatedLink(
+                this::runUntil, link -> new SimulatedHttpConnection(scheduler, turns, random.split(), link)));
     }
 
     /** A client that is logged in at a node. */

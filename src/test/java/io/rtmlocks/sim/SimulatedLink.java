@@ -10,17 +10,27 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a test client to a {@link SimulatedCluster}, which runs while the client waits. */
+/** Connects a test client to simulated nodes. */
 final class SimulatedLink implements ClientLink, SimulatedConnection.ClientHandler {
 
-    private final SimulatedCluster cluster;
+    /** Lets virtual time pass while the client waits. */
+    interface Clock {
+
+        /** For a client that acts within a task of the simulation, and so cannot wait. */
+        Clock STANDING = (condition, stepMillis, timeoutMillis) -> condition.getAsBoolean();
+
+        /** @return whether the condition held in time */
+        boolean runUntil(BooleanSupplier condition, long stepMillis, long timeoutMillis);
+    }
+
+    private final Clock clock;
     private final SimulatedConnection connection;
     private Consumer<String> textHandler = text -> {};
     private Runnable closeHandler = () -> {};
     private int closeCode = NO_CODE;
 
-    SimulatedLink(SimulatedCluster cluster, Function<SimulatedLink, SimulatedConnection> connector) {
-        this.cluster = cluster;
+    SimulatedLink(Clock clock, Function<SimulatedLink, SimulatedConnection> connector) {
+        this.clock = clock;
         this.connection = connector.apply(this);
     }
 
@@ -48,7 +58,7 @@ final class SimulatedLink implements ClientLink, SimulatedConnection.ClientHandl
     @Override
     public Future<Void> close(int code) {
         connection.close(code);
-        cluster.runFor(SimulatedConnection.DELAY_MILLIS_MAX);
+        clock.runUntil(() -> false, SimulatedConnection.DELAY_MILLIS_MAX, SimulatedConnection.DELAY_MILLIS_MAX);
         onClose(code);
         return Future.succeededFuture();
     }
@@ -70,14 +80,14 @@ final class SimulatedLink implements ClientLink, SimulatedConnection.ClientHandl
 
     @Override
     public void await(String what, BooleanSupplier condition) {
-        assertThat(cluster.runUntil(condition, POLL_INTERVAL_MILLIS, TIMEOUT_MILLIS))
+        assertThat(clock.runUntil(condition, POLL_INTERVAL_MILLIS, TIMEOUT_MILLIS))
                 .as(what)
                 .isTrue();
     }
 
     @Override
     public boolean awaitArrival(Object monitor, BooleanSupplier condition) {
-        return cluster.runUntil(condition, 1, TIMEOUT_MILLIS);
+        return clock.runUntil(condition, 1, TIMEOUT_MILLIS);
     }
 
     @Override

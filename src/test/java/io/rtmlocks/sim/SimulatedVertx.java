@@ -158,6 +158,7 @@ final class SimulatedVertx {
                 .answer("setTimer", given -> timer((Long) given[0], false, handler(given)))
                 .answer("setPeriodic", given -> timer((Long) given[0], true, handler(given)))
                 .answer("cancelTimer", given -> timers.remove((Long) given[0]))
+                .answer("executeBlocking", given -> worker().executeBlocking((Callable<?>) given[0]))
                 .answer("createSharedWorkerExecutor", given -> worker())
                 .answer("createHttpServer", given -> server())
                 .as(Vertx.class);

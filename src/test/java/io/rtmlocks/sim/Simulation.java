@@ -183,6 +183,9 @@ final class Simulation {
         if (isElastic) {
             membershipChanges.start();
         }
+        if (has(Mode.MISBEHAVING_USER)) {
+            new MisbehavingWorkload(this, scheduler, random.split()).scheduleNext();
+        }
         if (has(Mode.SIGN_OUTS)) {
             signOuts.scheduleNext();
         }

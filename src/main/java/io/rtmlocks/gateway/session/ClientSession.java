@@ -37,6 +37,7 @@ public final class ClientSession {
     private @Nullable Account account;
     private @Nullable RequestRates rates;
     private long tokenLifeMillis;
+    private long requestBytes;
     private boolean isOnline = true;
     private LoginOptions options = LoginOptions.NONE;
     private Closure lastClosure = Closure.OTHER;
@@ -153,7 +154,11 @@ public final class ClientSession {
     }
 
     public void setPendingLogin(@Nullable PendingLogin login) {
+        PendingLogin former = pendingLogin;
         pendingLogin = login;
+        if (former != null) {
+            former.onEnded();
+        }
     }
 
     /**
@@ -163,17 +168,56 @@ public final class ClientSession {
      */
     public @Nullable ClientSocket connect(ClientSocket newSocket) {
         ClientSocket previousSocket = delivery.socket();
-        delivery.connect(newSocket);
         requests.dropRepeated();
+        useSocket(newSocket);
         lastClosure = Closure.OTHER;
         return previousSocket;
     }
 
     /** The session has no connection any more. */
     public void disconnect(Closure closure) {
-        delivery.connect(null);
+        useSocket(null);
+        requests.trim();
         isOnline = false;
         lastClosure = closure;
+    }
+
+    /** Waits outlive a connection, so their bytes move to the next one. */
+    private void useSocket(@Nullable ClientSocket socket) {
+        countInBuffers(-requestBytes);
+        delivery.connect(socket);
+        countInBuffers(requestBytes);
+    }
+
+    /** @param bytes of a large request, which count towards the buffer budget until its reply; negative then */
+    public void addRequestBytes(long bytes) {
+        requestBytes += bytes;
+        countInBuffers(bytes);
+    }
+
+    private void countInBuffers(long bytes) {
+        ClientSocket socket = delivery.socket();
+        if (socket != null && bytes != 0) {
+            socket.addRequestBytes(bytes);
+        }
+    }
+
+    /** Estimates the heap that the session takes and that no connection accounts for, see {@link Leftovers}. */
+    long leftoverBytes() {
+        return isConnected()
+                ? delivery.lossBytes()
+                : SessionBytes.ofClosed(userId, access)
+                        + requestBytes
+                        + requests.bytes()
+                        + grants.bytes()
+                        + delivery.lossBytes()
+                        + delivery.queuedBytes();
+    }
+
+    /** Whether the client would miss something if the gateway forgot the session, or what it has to tell the client. */
+    boolean isNeeded() {
+        return delivery.owesLoss()
+                || (!isConnected() && (grants.hasAny() || requests.size() > 0 || delivery.queuedBytes() > 0));
     }
 
     /** How the client closed the last connection, if the session has none. */

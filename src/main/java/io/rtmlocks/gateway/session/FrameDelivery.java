@@ -186,6 +186,25 @@ public final class FrameDelivery {
         return !queuedLosses.isEmpty() || !unacknowledgedLosses.isEmpty();
     }
 
+    /** The heap that the losses take which are remembered after they have been sent. */
+    long lossBytes() {
+        return recentLosses.stream().mapToLong(SessionBytes::ofLoss).sum()
+                + unacknowledgedLosses.stream()
+                        .mapToLong(each -> SessionBytes.ofLoss(each.loss))
+                        .sum();
+    }
+
+    long queuedBytes() {
+        return queuedLosses.stream().mapToLong(SessionBytes::ofLoss).sum()
+                + queuedFrames.stream().mapToLong(SessionBytes::ofText).sum();
+    }
+
+    /** The client may then get a loss twice, or learn of it only from {@code held}. */
+    void forgetSentLosses() {
+        recentLosses.clear();
+        unacknowledgedLosses.clear();
+    }
+
     /** Tells the next gateway which recent losses the client has acknowledged, and which frames it has not received. */
     public SessionTakeover.Confirmed handOver(SessionTakeover takeover, SessionTakeover.@Nullable Location location) {
         List<Effect.Loss> acknowledged = new ArrayList<>(recentLosses);

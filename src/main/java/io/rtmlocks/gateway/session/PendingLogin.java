@@ -28,4 +28,7 @@ public interface PendingLogin {
 
     /** The shards have not reported in time, or before the connection counts as idle. They report only sessions that are online. */
     void onTimeout(ClientSession session);
+
+    /** This is no longer the pending login of its session, whether it has finished, has failed or has been replaced. */
+    void onEnded();
 }

@@ -27,17 +27,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingRequests {
 
-    private static final int UNKNOWN_OUTCOMES_MAX = 1_000;
+    private static final int UNKNOWN_OUTCOMES_MAX = 64;
 
-    private final Map<Long, PendingRequest> byId = new LinkedHashMap<>();
+    private Map<Long, PendingRequest> byId = new LinkedHashMap<>();
 
-    private final Map<Long, PendingRequest> readsByNumber = new HashMap<>(0);
+    private Map<Long, PendingRequest> readsByNumber = new HashMap<>(0);
 
     /** Ids of requests that failed or were dropped although a shard may have applied them. */
     private final Set<Long> unknownOutcomes = new LinkedHashSet<>();
 
     private long highestEarlierId;
-    private @Nullable Request latestAcquire;
+
+    /** Not the request itself, which can be large and which no budget counts after its reply. */
+    private @Nullable Subject latestAcquire;
 
     public int size() {
         return byId.size();
@@ -92,7 +94,7 @@ public final class PendingRequests {
         boolean isPossiblyApplied = id <= highestEarlierId
                 || unknownOutcomes.contains(id)
                 || (earlier != null && !earlier.isSurelyNotApplied());
-        boolean isCopy = earlier != null && earlier.request.equals(request);
+        boolean isCopy = earlier != null && request.equals(earlier.forShard);
         long number = !request.isRead() ? id : isCopy ? earlier.number : readNumbers.getAsLong();
         PendingRequest pending = new PendingRequest(id, number, request, isPossiblyApplied, receivedNanos);
         byId.put(id, pending);
@@ -103,20 +105,26 @@ public final class PendingRequests {
         if (request.isRead()) {
             readsByNumber.put(number, pending);
         }
-        latestAcquire = request instanceof Request.AcquireLock ? request : latestAcquire;
+        latestAcquire = request instanceof Request.AcquireLock ? Subject.of(request) : latestAcquire;
         return pending;
     }
 
-    /** Whether the latest acquire of the session, answered or not, was for the lock that this request names. */
+    /** Whether the latest acquire of the session, answered or not, began with the lock with which this request begins. */
     public boolean repeatsLatestAcquire(Request request) {
         return latestAcquire != null
                 && latestAcquire.channel().equals(request.channel())
-                && latestAcquire.names(request.lockName());
+                && latestAcquire.lockName().equals(request.lockName());
     }
 
     /** Adds a wait that began at another node, unless the client has repeated it here. */
     public void addWaitFromElsewhere(long id, Request.AcquireLock wait, long nowNanos) {
         byId.putIfAbsent(id, new PendingRequest(id, id, wait, true, nowNanos));
+    }
+
+    /** The shard has answered a read, which stays pending while the gateway works on the reply. Further answers are dropped. */
+    public void onReadAnswered(PendingRequest read) {
+        readsByNumber.remove(read.number);
+        read.withhold();
     }
 
     /** The request gets its outcome. Returns false when it is not pending any more. */
@@ -142,11 +150,31 @@ public final class PendingRequests {
         return byId.remove(request.id, request);
     }
 
+    /** Beyond the limit, all ids up to the oldest one count as possibly applied. */
     public void markOutcomeUnknown(long id) {
-        if (unknownOutcomes.size() == UNKNOWN_OUTCOMES_MAX) {
-            unknownOutcomes.remove(unknownOutcomes.iterator().next());
-        }
         unknownOutcomes.add(id);
+        if (unknownOutcomes.size() > UNKNOWN_OUTCOMES_MAX) {
+            long oldest = unknownOutcomes.iterator().next();
+            unknownOutcomes.remove(oldest);
+            onEarlierIds(oldest);
+        }
+    }
+
+    long bytes() {
+        return (long) SessionBytes.ENTRY_BYTES * unknownOutcomes.size()
+                + (latestAcquire == null
+                        ? 0
+                        : SessionBytes.ofText(latestAcquire.channel().name())
+                                + SessionBytes.ofText(latestAcquire.lockName()))
+                + byId.values().stream()
+                        .mapToLong(each -> SessionBytes.ofRequest(each.request))
+                        .sum();
+    }
+
+    /** Gives up the room for requests that are gone, because a map never shrinks by itself. */
+    void trim() {
+        byId = new LinkedHashMap<>(byId);
+        readsByNumber = new HashMap<>(readsByNumber);
     }
 
     /** The client has reconnected and will repeat its pending requests, so they are dropped. Waiting acquires stay pending. */
@@ -156,6 +184,7 @@ public final class PendingRequests {
                 request.isPossiblyApplied = true;
             } else {
                 remove(request);
+                request.end();
                 if (!request.isSurelyNotApplied()) {
                     markOutcomeUnknown(request.id());
                 }
@@ -260,6 +289,7 @@ public final class PendingRequests {
         private void end() {
             hasEnded = true;
             freeBuffer.run();
+            freeBuffer = () -> {};
         }
 
         /** Whether the request has its reply, or a resent copy has replaced it. */

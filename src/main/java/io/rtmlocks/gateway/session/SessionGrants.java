@@ -92,6 +92,12 @@ public final class SessionGrants {
         return shardsByGrant.size();
     }
 
+    long bytes() {
+        return shardsByGrant.keySet().stream()
+                .mapToLong(grant -> SessionBytes.ofGrant(grant.channel(), grant.lockName()))
+                .sum();
+    }
+
     /** @return null when they are too many */
     public @Nullable Collection<GrantRef> listed() {
         return shardsByGrant.size() > LoginOptions.HELD_MAX ? null : shardsByGrant.keySet();

@@ -2,15 +2,12 @@
 package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.text.Sha256;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import javax.crypto.Mac;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +23,13 @@ public final class SessionRegistry {
     private static final int FIELD_COUNT = 5;
     private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
 
-    private final List<Mac> macs;
+    private final Signatures signatures;
     private final NodeSessions nodeSessions;
     private final String gatewayAddress;
     private final Random random;
     private final Map<String, ClientSession> byId = new HashMap<>();
     private final Map<String, ClientSession> byResumeToken = new HashMap<>();
+    private final Leftovers leftovers = new Leftovers();
 
     /**
      * What a resume token says of a session.
@@ -48,12 +46,21 @@ public final class SessionRegistry {
      * @param random cryptographically secure
      */
     public SessionRegistry(List<String> secrets, NodeSessions nodeSessions, String gatewayAddress, Random random) {
-        this.macs = secrets.stream()
-                .map(secret -> Sha256.hmac(secret.getBytes(StandardCharsets.UTF_8)))
-                .toList();
+        this.signatures = new Signatures(secrets);
         this.nodeSessions = nodeSessions;
         this.gatewayAddress = gatewayAddress;
         this.random = random;
+    }
+
+    public Leftovers leftovers() {
+        return leftovers;
+    }
+
+    /** Call this when the session has lost or got its connection, or when what it keeps beyond that has grown. */
+    public void countLeftovers(ClientSession session) {
+        if (byId.get(session.id()) == session) {
+            leftovers.count(session);
+        }
     }
 
     /** A copy: sessions may come and go while the caller iterates. */
@@ -138,9 +145,10 @@ public final class SessionRegistry {
         return gateway == null ? claims : new Claims(claims.sessionId, userId, claims.loginCount, gateway, hasMovedOn);
     }
 
-    /** Whether the cluster has signed this resume token for this user. Its session may be over. */
-    public boolean isIssuedTo(String resumeToken, String userId) {
-        return verify(resumeToken, userId) != null;
+    /** @return the session for which the cluster has signed this resume token of this user, else null. The session may be over */
+    public @Nullable String sessionIdOf(String resumeToken, String userId) {
+        Claims claims = verify(resumeToken, userId);
+        return claims == null ? null : claims.sessionId();
     }
 
     private boolean isOwnNode(String gateway) {
@@ -186,6 +194,7 @@ public final class SessionRegistry {
     /** A session that has returned from another gateway meanwhile has the same id, and stays. */
     public void remove(ClientSession session) {
         byId.remove(session.id(), session);
+        leftovers.remove(session);
         removeToken(session.logins().resumeToken());
         removeToken(session.logins().previousResumeToken());
     }
@@ -196,8 +205,7 @@ public final class SessionRegistry {
         byte[] content = String.join(
                         SEPARATOR, session.id(), session.userId(), loginCount, gatewayAddress, newRandomId())
                 .getBytes(StandardCharsets.UTF_8);
-        return BASE64.encodeToString(content) + "."
-                + BASE64.encodeToString(macs.get(0).doFinal(content));
+        return BASE64.encodeToString(content) + "." + signatures.sign(content);
     }
 
     /** @return null when the cluster has not signed the token for this user */
@@ -208,8 +216,7 @@ public final class SessionRegistry {
         }
         try {
             byte[] content = Base64.getUrlDecoder().decode(token.substring(0, dot));
-            byte[] signature = Base64.getUrlDecoder().decode(token.substring(dot + 1));
-            if (macs.stream().noneMatch(mac -> MessageDigest.isEqual(signature, mac.doFinal(content)))) {
+            if (!signatures.isValid(content, token.substring(dot + 1))) {
                 return null;
             }
             String[] fields = new String(content, StandardCharsets.UTF_8).split(SEPARATOR, -1);

@@ -322,10 +322,13 @@ final class HttpTransport implements FrameTransport {
         isPaused = true;
     }
 
+    /** The caller may be working through the effects of other sessions, so the waiting frames get a turn of their own. */
     @Override
     public void resumeReading() {
         isPaused = false;
-        readOn();
+        if (!waitingInput.isEmpty()) {
+            afterCurrentTurn.execute(this::readOn);
+        }
     }
 
     /** The client gets the code in its present response, or in the next one. */
@@ -342,7 +345,8 @@ final class HttpTransport implements FrameTransport {
         if (!isOver) {
             isOver = true;
             endResponse();
-            resumeReading();
+            isPaused = false;
+            readOn();
             allocation.close();
             onEnd.run();
         }

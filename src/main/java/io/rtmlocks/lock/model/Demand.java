@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-import java.util.List;
-
 /**
  * What a request asks of the service. This is the one place that says which requests the guards must let through.
  *
@@ -72,8 +70,8 @@ public enum Demand {
 
     private static boolean namesAnyOf(Holdings sender, Request request) {
         ChannelKey channel = request.channel();
-        return (request.hasList() ? request.lockNames() : List.of(request.lockName()))
-                .stream().anyMatch(name -> sender.owns(channel, name) || sender.awaits(channel, name));
+        return request.allLockNames().stream()
+                .anyMatch(name -> sender.owns(channel, name) || sender.awaits(channel, name));
     }
 
     public boolean keepsOrFrees() {

@@ -74,6 +74,11 @@ public sealed interface Request {
         return meantId != 0 && acquireId > meantId;
     }
 
+    /** @return the locks of the list, or else {@link #lockName} alone */
+    default List<String> allLockNames() {
+        return hasList() ? lockNames() : List.of(lockName());
+    }
+
     default boolean names(String lock) {
         return lockName().equals(lock) || lockNames().contains(lock);
     }
@@ -145,6 +150,11 @@ public sealed interface Request {
             return new AcquireLock(channel, lockName, lockNames, terms, waiting, newLock, takeOver, max);
         }
 
+        public AcquireLock withKeepsTemporary(boolean keepsTemporary) {
+            NewLock changed = new NewLock(newLock.create, newLock.ttlSeconds, newLock.maxHolders, keepsTemporary);
+            return new AcquireLock(channel, lockName, lockNames, terms, waiting, changed, takeOver, locksMax);
+        }
+
         public AcquireLock withTerms(GrantTerms newTerms) {
             return new AcquireLock(channel, lockName, lockNames, newTerms, waiting, newLock, takeOver, locksMax);
         }
@@ -180,8 +190,18 @@ public sealed interface Request {
      * @param create make a temporary lock
      * @param ttlSeconds as for {@link SetLock}
      * @param maxHolders how many sessions may share it, 0 for no limit
+     * @param keepsTemporary the sender may not make a lock permanent, as a request without {@code create} otherwise does
      */
-    record NewLock(boolean create, long ttlSeconds, long maxHolders) {}
+    record NewLock(
+            boolean create,
+            long ttlSeconds,
+            long maxHolders,
+            @Since(18) boolean keepsTemporary) {
+
+        public NewLock(boolean create, long ttlSeconds, long maxHolders) {
+            this(create, ttlSeconds, maxHolders, false);
+        }
+    }
 
     /**
      * A request takes the lock from its owner.

@@ -216,6 +216,8 @@ class HttpTransportTest implements FrameTransport.Receiver {
         assertThat(response).hasToString("");
 
         transport.resumeReading();
+        assertThat(events).as("in the turn of the caller").isEmpty();
+        write();
 
         assertThat(events).containsExactly("a", "b");
         assertThat(response).hasToString(".");

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.session;
+
+import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.auth.Rights;
+import io.rtmlocks.budget.ConnectionMemory;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Profile;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+
+/** Estimates the heap that the parts of a session take at its gateway. The estimates are on the high side, whatever a client sends. */
+public final class SessionBytes {
+
+    /** From this length on, a request is counted by the length of its frame. */
+    public static final int LARGE_FRAME_BYTES = 1_024;
+
+    /** Once it is decoded, a write of many small keys takes this many times the size of its frame. */
+    public static final int DECODED_FACTOR = 5;
+
+    /** An element of a map or a set, or a string without its characters. */
+    static final int ENTRY_BYTES = 64;
+
+    /** With its timer and its resume tokens. */
+    private static final int CLOSED_SESSION_BYTES = 3 << 10;
+
+    /** The user id is also in both resume tokens, in base64. */
+    private static final int USER_ID_COPIES = 6;
+
+    /** A grant can become a loss with a reason while nobody counts. */
+    private static final int GRANT_BYTES = 1 << 10;
+
+    private SessionBytes() {}
+
+    static long ofClosed(String userId, Access access) {
+        Profile profile = access.profile();
+        return CLOSED_SESSION_BYTES
+                + USER_ID_COPIES * ofText(userId)
+                + ofRights(access.rights())
+                + (profile == null ? 0 : ofText(profile.name()) + ofText(profile.picture()));
+    }
+
+    public static long ofRights(Rights rights) {
+        return (long) (rights.rules().size() + rights.locksMax().size()) * ConnectionMemory.RULE_BYTES;
+    }
+
+    /** A wait that began at another gateway has no frame here, but can have a long list. */
+    static long ofRequest(Request request) {
+        return DECODED_FACTOR * LARGE_FRAME_BYTES
+                + request.lockNames().stream().mapToLong(SessionBytes::ofText).sum();
+    }
+
+    static long ofGrant(ChannelKey channel, String lockName) {
+        return GRANT_BYTES + ofText(channel.name()) + ofText(lockName);
+    }
+
+    static long ofLoss(Effect.Loss loss) {
+        Revocation revocation = loss.revocation();
+        return 2 * ENTRY_BYTES
+                + ofText(loss.channel().name())
+                + ofText(loss.lockName())
+                + (revocation == null ? 0 : ofText(revocation.by()) + ofText(revocation.reason()));
+    }
+
+    static long ofText(String text) {
+        return ENTRY_BYTES + (long) Character.BYTES * text.length();
+    }
+}
