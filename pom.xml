@@ -962,7 +962,7 @@
                   </artifactItems>
                 </configuration>
               </execution>
-              <!-- For HazelcastUpgradeSuite and ArchiveIT. -->
+              <!-- For HazelcastUpgradeSuite, CoverageFuzzSuite and ArchiveIT. -->
               <execution>
                 <id>other-jars</id>
                 <phase>process-test-resources</phase>
@@ -975,6 +975,11 @@
                       <groupId>com.hazelcast</groupId>
                       <artifactId>hazelcast</artifactId>
                       <version>5.6.0</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>com.code-intelligence</groupId>
+                      <artifactId>jazzer</artifactId>
+                      <version>0.30.0</version>
                     </artifactItem>
                     <artifactItem>
                       <groupId>io.prometheus.jmx</groupId>
