@@ -95,7 +95,7 @@ public final class PendingRequests {
                 || unknownOutcomes.contains(id)
                 || (earlier != null && !earlier.isSurelyNotApplied());
         boolean isCopy = earlier != null && request.equals(earlier.forShard);
-        long number = !request.isRead() ? id : isCopy ? earlier.number : readNumbers.getAsLong();
+        long number = !request.isRead() ? id : copy != null ? copy.number : readNumbers.getAsLong();
         PendingRequest pending = new PendingRequest(id, number, request, isPossiblyApplied, receivedNanos);
         byId.put(id, pending);
         if (earlier != null) {
