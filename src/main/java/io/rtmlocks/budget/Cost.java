@@ -75,9 +75,14 @@ public final class Cost {
         return (int) (bytes / BYTES_IN_PER_UNIT);
     }
 
-    /** On top of an operation, for the items of storage that it names, or the grants and waits of its session that it concerns. */
+    /** On top of an operation, for the items of storage that it names. */
     public static int ofItems(int count) {
         return count / ITEMS_PER_UNIT;
+    }
+
+    /** On top of a login or a renewal, for the grants and waits of its session, which the shards report or check again. */
+    public static int ofHoldings(int count) {
+        return FRAME * count;
     }
 
     /** On top of an HTTP request, for bytes that are only copied, such as those of a file. */

@@ -251,7 +251,7 @@ final class Admission {
     /** Charges for the reports that a login asks the shards for. They count as backlog until they have arrived, or the login times out. */
     GatewayLoad.Work beginResume(ClientSession session) {
         int cost = Cost.FRAME * session.shards().registered().size()
-                + Cost.ofItems(session.grants().size() + session.requests().size());
+                + Cost.ofHoldings(session.grants().size() + session.requests().size());
         return load.begin(session.account().allowance(), cost, settings.deliveryTimeoutMs());
     }
 

@@ -215,7 +215,7 @@ final class ClientConnection implements ClientSocket.Listener {
         // After a renewal, the shards check each wait against the new rights.
         int waitsToCheck =
                 frame.operation() == Operation.RENEW_TOKEN ? session.requests().size() : 0;
-        int cost = admission.costOf(frame, length) + Cost.ofItems(waitsToCheck);
+        int cost = admission.costOf(frame, length) + Cost.ofHoldings(waitsToCheck);
         admission.charge(session.account(), cost);
         socket.chargeFloodLimit(cost);
         switch (frame.operation()) {

@@ -337,7 +337,7 @@ final class Login implements PendingLogin {
             gateway.admission()
                     .charge(
                             session.account(),
-                            Cost.ofItems(resumed.heldLocks().size()
+                            Cost.ofHoldings(resumed.heldLocks().size()
                                     + resumed.queuedRequests().size()));
         }
         held.addAll(resumed.heldLocks());

@@ -100,7 +100,7 @@ class UserFootprintTest {
         assertThat(cluster.resume(0, bob).loginReply.getJsonArray("waiting")).hasSize(100);
 
         assertThat(cluster.metric("rtm_log_commands_total", 0) - commandsBefore).isLessThan(5);
-        assertThat(workOf("bob") - workBefore).isGreaterThan(40);
+        assertThat(workOf("bob") - workBefore).isGreaterThan(100);
     }
 
     @Test
