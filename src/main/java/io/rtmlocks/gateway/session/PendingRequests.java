@@ -94,7 +94,7 @@ public final class PendingRequests {
         boolean isPossiblyApplied = id <= highestEarlierId
                 || unknownOutcomes.contains(id)
                 || (earlier != null && !earlier.isSurelyNotApplied());
-        boolean isCopy = earlier != null && request.equals(earlier.forShard);
+        PendingRequest copy = earlier != null && request.equals(earlier.forShard) ? earlier : null;
         long number = !request.isRead() ? id : copy != null ? copy.number : readNumbers.getAsLong();
         PendingRequest pending = new PendingRequest(id, number, request, isPossiblyApplied, receivedNanos);
         byId.put(id, pending);
