@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -109,7 +108,6 @@ public final class ReplicaTable {
     private final Queue<Applied> withheld = new ArrayDeque<>();
     private final Queue<Applied> delayed = new ArrayDeque<>();
     private final Set<String> unannouncedSessions = new HashSet<>();
-    private final Consumer<Throwable> endTerm = failure -> endTerm();
     private UndoableTable undoable;
     private Role role = Role.FOLLOWER;
     private int term;
@@ -260,7 +258,7 @@ public final class ReplicaTable {
      * a new stream with the next leader. The table is intact, and goes on applying commands.
      */
     public void runInTerm(Runnable step) {
-        FailureScope.TERM.run(step, endTerm);
+        FailureScope.TERM.run(step, failure -> endTerm());
     }
 
     private void endTerm() {

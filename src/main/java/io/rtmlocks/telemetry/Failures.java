@@ -6,7 +6,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.FutureInternal;
 import io.vertx.core.internal.VertxInternal;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +25,7 @@ public final class Failures {
     /** Causes can form a cycle. */
     private static final int CAUSES_MAX = 16;
 
-    private static final AtomicLongArray COUNTS = new AtomicLongArray(FailureScope.values().length);
+    private static final Map<FailureScope, Long> COUNTS = new ConcurrentHashMap<>();
     private static final LogThrottle THROTTLE = new LogThrottle(System::nanoTime);
     private static final ThreadLocal<BiConsumer<FailureScope, Throwable>> OBSERVER = new ThreadLocal<>();
     private static volatile @Nullable Exit exit;
@@ -84,7 +85,7 @@ public final class Failures {
 
     static void report(FailureScope scope, Throwable failure) {
         endProcessIfError(failure);
-        COUNTS.incrementAndGet(scope.ordinal());
+        COUNTS.merge(scope, 1L, Long::sum);
         BiConsumer<FailureScope, Throwable> observer = OBSERVER.get();
         StackTraceElement[] stack = failure.getStackTrace();
         if (observer != null) {
@@ -100,7 +101,7 @@ public final class Failures {
 
     /** How many failures all nodes of this process have had in a scope. */
     public static long count(FailureScope scope) {
-        return COUNTS.get(scope.ordinal());
+        return COUNTS.getOrDefault(scope, 0L);
     }
 
     /** Reports what reaches this Vert.x outside any scope. Without a handler, it drops what the listener of a plain promise throws. */
