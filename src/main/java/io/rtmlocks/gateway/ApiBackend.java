@@ -92,8 +92,8 @@ record ApiBackend(
                 + Math.max(0, request.lockNames().size() - 1)
                 + Cost.ofItems(Metadata.changesOf(request).size());
         return calls.call(id, userId, request, admission.begin(user, request, cost))
-                .onSuccess(reply -> {
-                    if (isOnCredit && reply.rejection() != null) {
+                .onComplete(outcome -> {
+                    if (isOnCredit && (outcome.failed() || outcome.result().rejection() != null)) {
                         accountOf(access).credit().onUnconfirmedClaim();
                     }
                 });

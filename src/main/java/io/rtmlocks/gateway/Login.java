@@ -359,7 +359,10 @@ final class Login implements PendingLogin {
                 .toList();
     }
 
-    /** The client gets the reply of a wait that began at another node, also when it does not repeat the request. */
+    /**
+     * The client gets the reply of a wait that began at another node, also when it does not repeat the request. A shard that has forgotten
+     * the wait takes this request for a new one, so it has the limits of the token, and makes no lock permanent.
+     */
     private void addPendingWait(ClientSession session, List<QueuedRequest> places) {
         QueuedRequest first = places.get(0);
         List<String> lockNames = places.stream().map(QueuedRequest::lockName).toList();
@@ -369,10 +372,10 @@ final class Login implements PendingLogin {
                 places.size() == 1 ? List.of() : lockNames,
                 new GrantTerms(first.mode() == Mode.SHARED, 0, false, 0, 0, null),
                 new Request.WaitTerms(true, 0, false),
-                new Request.NewLock(false, 0, 0),
+                new Request.NewLock(false, 0, 0, true),
                 null);
         long nowNanos = gateway.meters().nowNanos();
-        session.requests().addWaitFromElsewhere(first.requestId(), acquire, nowNanos);
+        session.requests().addWaitFromElsewhere(first.requestId(), access.complete(acquire), nowNanos);
     }
 
     @Override

@@ -127,7 +127,8 @@ final class Acquisition {
 
     /**
      * Adds the new locks to the channel; a request without {@code create} makes its locks lasting if its sender may do so, except those
-     * that the caller holds already. A request for one lock does so even if the lock is busy, a request for a list only when it is granted or queued.
+     * that the caller holds already. A request for one lock does so even if the lock is busy, a request for a list only when it is granted
+     * or queued.
      *
      * @return false when the request was rejected
      */

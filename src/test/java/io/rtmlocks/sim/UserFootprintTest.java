@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.gateway.MisbehaviourScenario;
 import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a user causes or leaves behind counts for that user, and takes nothing from the others. */
 class UserFootprintTest {
@@ -103,6 +107,25 @@ class UserFootprintTest {
         assertThat(workOf("bob") - workBefore).isGreaterThan(100);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, true", "0, false", "1, true", "1, false"})
+    void resume_reportsThePositionOfAWaitThatIsNotSentAgain(int node, boolean wasClosed) {
+        cluster = SimulatedCluster.of(3);
+        owner("alice");
+        TestClient bob = cluster.login(0, "bob");
+        bob.sendLock("acquireLock", "l", "retry", true, "withPosition", true);
+        bob.sessionEvent("WAITING");
+        if (wasClosed) {
+            bob.disconnect();
+        }
+        cluster.runFor(1_000);
+
+        TestClient resumed = cluster.resume(node, bob);
+        cluster.runFor(1_000);
+
+        assertThat(resumed.received()).anyMatch(frame -> "WAITING".equals(frame.getString("type")));
+    }
+
     @Test
     void spentAllowance_aSessionIsResumedFiveTimesASecond() {
         cluster = SimulatedCluster.of(1, SMALL_ALLOWANCE);
@@ -148,6 +171,26 @@ class UserFootprintTest {
     }
 
     @Test
+    void spentAllowance_inventedLeasesUseUpTheCreditIfTheCallerHangsUp() {
+        cluster = SimulatedCluster.of(3, SMALL_ALLOWANCE);
+        spendAllowanceOf("backend");
+        ScriptedNode node = cluster.node(0);
+
+        for (int i = 0; i < 2_100; i++) {
+            ChannelKey channel = new ChannelKey(ChannelType.MESSAGE, "c");
+            Worker.Job job = new Worker.Job("", "DELETE", "leases/invented" + i, channel, new JsonObject(), false);
+            SimulatedCall call = new SimulatedCall(job, "", (status, body) -> {});
+            node.process().run(() -> node.platform().accept(call.asRequest()));
+            cluster.runFor(0);
+            call.close(node.process()::run);
+            cluster.runFor(0);
+        }
+
+        assertThat(cluster.metric("rtm_refusals_total{limit=\"work_per_user\"}", 0))
+                .isGreaterThan(50);
+    }
+
+    @Test
     void ticketsThatAreBeingSigned_countAsRequestsInFlight() {
         cluster = SimulatedCluster.of(1, "cluster.secret", "s".repeat(32), "limits.inFlightPerSession", "3");
         TestClient bob = owner("bob");
@@ -182,6 +225,38 @@ class UserFootprintTest {
         assertThat(alice.callSuccessfully("getLock", "channel", "c").getJsonArray("locks"))
                 .extracting(lock -> ((JsonObject) lock).getString("lockName"))
                 .containsExactly("set");
+    }
+
+    /** The gateway knows such a wait only from the shard's report, and sends it again if the shard has forgotten the session. */
+    @Test
+    void waitFromAnotherNode_makesNoLockPermanentWhenItIsSentAgain() {
+        cluster = SimulatedCluster.of(
+                3, MisbehaviourScenario.settings("session.rememberedMs", "40000", "lock.ttlMaxSeconds", "10"));
+        TestClient alice = page(0, "alice", null);
+        alice.callLock("acquireLock", "l", "create", true);
+        TestClient bob = page(0, "bob", null);
+        bob.send(bob.lockRequest("acquireLock", "l", "create", true, "retry", true)
+                .put("id", 100));
+        cluster.runFor(1_000);
+        TestClient moved = closed(page(1, "bob", bob.loginReply.getString("resumeToken")));
+        cluster.runFor(40_500);
+
+        TestClient returned = page(1, "bob", moved.loginReply.getString("resumeToken"));
+        assertThat(returned.loginReply.getJsonArray("waiting")).hasSize(1);
+        returned.callSuccessfully("logout");
+        alice.callLock("releaseLock", "l");
+        cluster.runFor(90_000);
+
+        assertThat(alice.callSuccessfully("getLock", "channel", "c").getJsonArray("locks"))
+                .isEmpty();
+    }
+
+    private TestClient page(int node, String userId, String resumeToken) {
+        TestClient client = cluster.connect(node);
+        String token = tokenOf(userId, List.of("c=get,create,acquire,release"));
+        client.loginReply =
+                client.callSuccessfully("login", "userId", userId, "token", token, "resumeToken", resumeToken);
+        return client;
     }
 
     private TestClient owner(String userId) {

@@ -117,7 +117,7 @@ public final class PendingRequests {
     }
 
     /** Adds a wait that began at another node, unless the client has repeated it here. */
-    public void addWaitFromElsewhere(long id, Request.AcquireLock wait, long nowNanos) {
+    public void addWaitFromElsewhere(long id, Request wait, long nowNanos) {
         byId.putIfAbsent(id, new PendingRequest(id, id, wait, true, nowNanos));
     }
 
