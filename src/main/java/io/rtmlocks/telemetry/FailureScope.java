@@ -28,7 +28,7 @@ public enum FailureScope {
         try {
             step.run();
         } catch (RuntimeException | Error failure) {
-            report(failure);
+            Failures.report(this, failure);
             end.accept(failure);
         }
     }
