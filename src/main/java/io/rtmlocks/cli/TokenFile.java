@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The latest login token in the file of {@code RTM_LOGIN_TOKEN_FILE}, which another program may renew while a command runs. Thread-safe. */
+/** The latest login token in the file of {@code RTM_LOGIN_TOKEN_FILE}, which another program may renew. Thread-safe. */
 final class TokenFile implements Supplier<String> {
     private final Map<String, String> environment;
     private final Consumer<String> messages;
