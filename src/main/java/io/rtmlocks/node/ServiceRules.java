@@ -135,7 +135,7 @@ final class ServiceRules {
             reasons.put(
                     Condition.LINK_BROKEN,
                     "messages to and from " + new TreeSet<>(relayedNodes)
-                            + " get through only by way of another node: check the network, its MTU, and the firewalls for cluster.busPort");
+                            + " get through only by way of another node: check the MTU, and the firewalls for cluster.busPort");
         }
     }
 

@@ -89,7 +89,7 @@ final class Network {
         wrongMtus.put(from + ">" + to, new WrongMtu(bytesMax, scheduler.nowMillis() + millis));
     }
 
-    /** Whether a message is lost because it is too large, or follows such a one on its connection. Pulses have a connection of their own. */
+    /** Whether a message is lost because it is too large, or follows such a one on its connection. Pulses have their own connection. */
     boolean stalls(String from, String to, String address, int bytes) {
         WrongMtu mtu = wrongMtus.isEmpty() ? null : wrongMtus.get(from + ">" + to);
         long nowMillis = scheduler.nowMillis();
