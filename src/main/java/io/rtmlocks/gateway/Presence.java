@@ -238,6 +238,10 @@ final class Presence {
         }
         session.disconnect(closure);
         sessions.countLeftovers(session);
+        if (session.requests().size() > 0) {
+            // Most of them are about to be answered, and should not count for minutes.
+            timers.after(settings.replyTimeoutMs(), () -> sessions.countLeftovers(session));
+        }
         scheduleRemoval(session);
         if (!session.shards().isAwaiting()) {
             applyLastClosure(session);

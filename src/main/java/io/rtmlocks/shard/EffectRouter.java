@@ -100,10 +100,7 @@ final class EffectRouter {
             queueNotifier.onQueueChanged(changed);
         } else if (effect instanceof Effect.Resumed resumed) {
             collect(gateway, effect);
-            // The waiters get their positions again, even in a queue that nobody else observes.
-            resumed.queuedRequests()
-                    .forEach(wait -> queueNotifier.onQueueChanged(
-                            new Effect.QueueChanged(wait.channel(), wait.lockName(), true)));
+            queueNotifier.onResumed(resumed);
         } else if (!(effect instanceof Effect.HoldEnded)) {
             collect(gateway, effect);
         }

@@ -5,6 +5,7 @@ import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Snapshot.LockRef;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
+import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.QueueView;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -81,11 +82,23 @@ final class QueueNotifier {
         boolean isObserved = changed.isOwnerNotified() || !subscribersOf(key).isEmpty();
         LastNotice notice = isObserved ? noticeOf(key) : noticesByLock.get(key);
         if (notice != null) {
-            notice.hasChanged = true;
             notice.isForOwner |= changed.isOwnerNotified();
-            recentlyChanged.add(key);
-            nextNoticeMillis = Math.min(nextNoticeMillis, notice.publishedMillis + INTERVAL_MILLIS);
+            schedule(key, notice);
         }
+    }
+
+    /** The session's waiters get their positions again, even in a queue that nobody else observes. */
+    void onResumed(Effect.Resumed resumed) {
+        for (LockView.QueuedRequest wait : resumed.queuedRequests()) {
+            LockRef key = new LockRef(wait.channel(), wait.lockName());
+            schedule(key, noticeOf(key));
+        }
+    }
+
+    private void schedule(LockRef key, LastNotice notice) {
+        notice.hasChanged = true;
+        recentlyChanged.add(key);
+        nextNoticeMillis = Math.min(nextNoticeMillis, notice.publishedMillis + INTERVAL_MILLIS);
     }
 
     private Set<String> subscribersOf(LockRef key) {

@@ -165,7 +165,7 @@ public final class MisbehavingUser {
         connection.client.startClosing(pick(CLOSE_CODES));
     }
 
-    /** The write between the two copies delays the second reply. */
+    /** The write before each copy delays its reply. */
     private void reuseIdAfterItsFirstReply(Connection connection) {
         String channel = pick(List.of(OWN, SHARED));
         JsonObject first = choose(4) == 0
@@ -175,9 +175,10 @@ public final class MisbehavingUser {
         long id = first.getLong("id");
         note(second.put("id", id));
         connection.onReply.put(id, second.encode());
-        send(connection, first);
-        send(connection, lockRequest("acquireLock", OWN).put("create", true));
-        send(connection, first);
+        for (int copy = 0; copy < 2; copy++) {
+            send(connection, lockRequest("cancelAcquire", channel));
+            send(connection, first);
+        }
     }
 
     private void moveLockAndAskForTickets(Connection connection) {

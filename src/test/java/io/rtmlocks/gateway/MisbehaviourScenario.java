@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,6 +115,10 @@ public final class MisbehaviourScenario {
     /** How often a request had to be repeated, or a snapshot took the place of events. Only an election is a reason for that. */
     public int disturbances() {
         return disturbances;
+    }
+
+    public JsonArray locksOfMallory() {
+        return alice.callSuccessfully("getLock", "channel", MisbehavingUser.OWN).getJsonArray("locks");
     }
 
     /** The user who misbehaves goes away. The others have kept their connections and grants. */

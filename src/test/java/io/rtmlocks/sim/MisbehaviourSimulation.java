@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 public final class MisbehaviourSimulation {
 
     private static final int REMEMBERED_MILLIS = 20_000;
+    private static final int DISK_LATENCY_MILLIS = 40;
 
     /** After this time, no request or login of a user who has gone is under way. */
     private static final int QUIET_MILLIS = 12_000;
@@ -38,6 +39,8 @@ public final class MisbehaviourSimulation {
         String[] settings = MisbehaviourScenario.settings(
                 "session.rememberedMs", "" + REMEMBERED_MILLIS, "lock.ttlMaxSeconds", "10", "data.dir", "simulated");
         this.cluster = SimulatedCluster.started(seed, Map.of(), size, settings);
+        // A reply that is slower than the client's next frame opens most of the races.
+        IntStream.of(nodes).forEach(node -> cluster.process(node).setDiskLatency(DISK_LATENCY_MILLIS));
         this.scenario = new MisbehaviourScenario(this::connect, choices);
         this.bytesAtStart = reachableBytes();
     }
@@ -63,7 +66,8 @@ public final class MisbehaviourSimulation {
         assertThat(reachableBytes() - bytesAtStart)
                 .as(() -> "what the user has left in memory, of " + ReachableHeap.bytesByClass(gateways()))
                 .isLessThan(countedBytes() + UNCOUNTED_BYTES_MAX);
-        cluster.runFor(3L * REMEMBERED_MILLIS);
+        cluster.runFor(5L * REMEMBERED_MILLIS);
+        assertThat(scenario.locksOfMallory()).as("locks that outlive the user").isEmpty();
         assertThat(countedBytes()).as("counted in the end").isZero();
         assertThat(reachableBytes() - bytesAtStart)
                 .as(() -> "left for good, of " + ReachableHeap.bytesByClass(gateways()))

@@ -12,24 +12,28 @@ import org.junit.jupiter.api.Test;
 /** A user who misbehaves gains nothing, and costs the others nothing. {@link Simulation} has such a user too, amid faults. */
 class MisbehaviourSimulationTest {
 
-    private static final Seeds SEEDS = new Seeds(2, 6, 200);
+    /** {@link MisbehaviourMutationTest} shows that the fixed ones find the faults that it plants. */
+    static final Seeds SEEDS = new Seeds(2, 6, 200);
+
     private static final int TURNS = 120;
 
     @Test
     void userMisbehaves_othersAreServed_andItsMemoryIsCounted() {
         Map<String, Long> counts = new TreeMap<>();
-        SEEDS.forEach(seed -> {
-            MisbehaviourSimulation simulation =
-                    new MisbehaviourSimulation(seed, seed % 2 == 0 ? 3 : 1, new SplittableRandom(seed)::nextInt);
-            for (int turn = 0; turn < TURNS; turn++) {
-                simulation.takeTurn();
-            }
-            simulation.finish().forEach((what, count) -> counts.merge(what, count, Long::sum));
-        });
+        SEEDS.forEach(seed -> run(seed).forEach((what, count) -> counts.merge(what, count, Long::sum)));
 
         System.out.println("misbehaviour: " + counts);
         if (Seeds.ARE_FIXED) {
             assertThat(counts).containsKeys("sessions", "resumes", "tickets");
         }
+    }
+
+    static Map<String, Long> run(long seed) {
+        MisbehaviourSimulation simulation =
+                new MisbehaviourSimulation(seed, seed % 2 == 0 ? 3 : 1, new SplittableRandom(seed)::nextInt);
+        for (int turn = 0; turn < TURNS; turn++) {
+            simulation.takeTurn();
+        }
+        return simulation.finish();
     }
 }

@@ -79,9 +79,11 @@ class UserFootprintTest {
     }
 
     @Test
-    void largeAcquire_isNotKeptAfterItsReply() {
+    void largeAcquire_isNotKeptAfterItsReply_evenBehindAWait() {
         cluster = SimulatedCluster.of(1);
+        owner("alice");
         TestClient bob = cluster.login(0, "bob");
+        bob.queueFor("l");
         long bytesBefore = reachableBytes();
 
         bob.call("acquireLock", "channel", "c", "lockNames", names(100, "x".repeat(240)));

@@ -75,6 +75,8 @@ public final class RequestTimeouts {
 
     /** Called periodically. */
     public void sweep(long nowMillis) {
+        // No budget counts a request after its reply, so it must not stay behind an earlier one that is pending.
+        recent.removeIf(each -> each.pending.hasEnded());
         failUndelivered(nowMillis);
         while (!recent.isEmpty()
                 && (recent.element().pending.hasEnded() || isOverdue(nowMillis - recent.element().receivedMillis, 0))) {
