@@ -332,8 +332,8 @@ limits:
   # The number of bytes that all connections together can hold in buffers: requests that are incomplete or unanswered, and what clients
   # have not read yet. Near it, the node closes the connections that hold the most. 0 means an eighth of the heap.
   bufferBytes: 0
-  # The number of bytes that sessions without a connection can take. Beyond it, the node forgets some before session.rememberedMs has passed,
-  # first those of the users who have the most. 0 means half of the room that the connections leave free in their share of the heap.
+  # The number of bytes that sessions without a connection can take. Beyond it, the node forgets some before session.rememberedMs has
+  # passed, first those of the users who have the most. 0 means half of the room that the connections leave free in their share of the heap.
   closedSessionBytes: 0
   # The number of connections to this node; any more are closed (1013). Each takes a few tens of kilobytes and a file descriptor. 0 means
   # as many as fit into the heap: about 18,700 with 512 MiB.

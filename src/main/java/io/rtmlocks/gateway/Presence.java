@@ -10,6 +10,7 @@ import io.rtmlocks.gateway.socket.ClientSocket.Closure;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import org.jspecify.annotations.Nullable;
@@ -232,7 +233,8 @@ final class Presence {
 
     /** The session's present connection is over. */
     void onConnectionClosed(ClientSession session, Closure closure) {
-        subscriptions.removeAll(session);
+        // Whatever fails here, the shards must learn of the end, or the session's locks would never expire.
+        FailureScope.CONNECTION.run(() -> subscriptions.removeAll(session));
         if (session.isOnline()) {
             shardSender.announceOffline(session, returnMillis(session, closure));
         }

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs Jazzer on each {@link FuzzTarget} for {@code -Drtm.fuzz.seconds}; {@code .ci/deep fuzz} runs it. The inputs that reached new code stay
- * in {@code target/fuzz} for the next run, and one that fails is written beside them.
+ * Runs Jazzer on each {@link FuzzTarget} for {@code -Drtm.fuzz.seconds}; {@code .ci/deep fuzz} runs it. The inputs that reached new code
+ * stay in {@code target/fuzz} for the next run, and one that fails is written beside them.
  */
 class CoverageFuzzSuite {
 

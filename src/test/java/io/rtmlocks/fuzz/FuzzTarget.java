@@ -33,9 +33,12 @@ public enum FuzzTarget {
     FRAME(
             FuzzTarget::readFrame,
             texts(
-                    "{\"id\":1,\"op\":\"login\",\"userId\":\"a\",\"token\":\"t\",\"resumeToken\":\"r\",\"attempt\":1,\"reloadMs\":5,\"urgent\":true}",
-                    "{\"id\":2,\"op\":\"acquireLock\",\"channel\":\"c\",\"lockNames\":[\"a\",7],\"retry\":true,\"takeOver\":{\"own\":true}}",
-                    "{\"id\":3e0,\"op\":\"setChannelMetadata\",\"channel\":\"\\u00e9\",\"data\":[{\"key\":\"k\",\"value\":\"v\",\"revision\":-1}]}",
+                    "{\"id\":1,\"op\":\"login\",\"userId\":\"a\",\"token\":\"t\","
+                            + "\"resumeToken\":\"r\",\"attempt\":1,\"reloadMs\":5,\"urgent\":true}",
+                    "{\"id\":2,\"op\":\"acquireLock\",\"channel\":\"c\",\"lockNames\":[\"a\",7],"
+                            + "\"retry\":true,\"takeOver\":{\"own\":true}}",
+                    "{\"id\":3e0,\"op\":\"setChannelMetadata\",\"channel\":\"\\u00e9\","
+                            + "\"data\":[{\"key\":\"k\",\"value\":\"v\",\"revision\":-1}]}",
                     "{\"op\":\"heartbeat\",\"n\":1,\"visible\":false}")),
 
     /** The first line of a request of the HTTP fallback. */
@@ -47,8 +50,9 @@ public enum FuzzTarget {
     /** The header and the claims of a login token, on two lines. They get a valid signature, so that all checks are reached. */
     LOGIN_TOKEN(
             FuzzTarget::verifyToken,
-            texts(
-                    "{\"alg\":\"HS256\",\"typ\":\"JWT\",\"kid\":\"k\"}\n{\"sub\":\"a\",\"iat\":1,\"nbf\":1,\"exp\":2000,\"aud\":[\"x\"],\"allow\":[\"c/l*=get,acquire\"],\"atMost\":[\"c=2\"]}")),
+            texts("{\"alg\":\"HS256\",\"typ\":\"JWT\",\"kid\":\"k\"}\n"
+                    + "{\"sub\":\"a\",\"iat\":1,\"nbf\":1,\"exp\":2000,\"aud\":[\"x\"],"
+                    + "\"allow\":[\"c/l*=get,acquire\"],\"atMost\":[\"c=2\"]}")),
 
     /** A resume token, as it is and as the content of one with a valid signature. */
     RESUME_TOKEN(FuzzTarget::verifyResumeToken, texts("session\na\n1\nnode.n\nrandom", "YQ.YQ")),

@@ -24,8 +24,8 @@ import java.util.stream.IntStream;
 
 /**
  * A signed-in user with narrow rights who sends valid frames in any order. It repeats and reuses ids, opens several connections for a
- * session, lets logins overtake each other, invents ids and abandons sessions. It never waits for a reply, and fails the test if it receives
- * anything beyond its rights and grants.
+ * session, lets logins overtake each other, invents ids and abandons sessions. It never waits for a reply, and fails the test if it
+ * receives anything beyond its rights and grants.
  *
  * <p>It may do as it likes in {@link #OWN}, and only watch and ask for tickets in {@link #SHARED}. It has no right in {@link #SECRET}. One
  * thread calls its methods; frames may arrive on others.

@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Honest users beside a {@link MisbehavingUser}, on any kind of cluster. Alice owns a lock all the time, Bob and Carol take turns at another
- * one, and a watcher follows them. Each of their requests must succeed, and they must get every event.
+ * Honest users beside a {@link MisbehavingUser}, on any kind of cluster. Alice owns a lock all the time, Bob and Carol take turns at
+ * another one, and a watcher follows them. Each of their requests must succeed, and they must get every event.
  */
 public final class MisbehaviourScenario {
 

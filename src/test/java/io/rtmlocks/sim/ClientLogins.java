@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** What a client says in its logins: its user, its tokens, and the parts of the protocol that it uses. */
 final class ClientLogins {
 
-    /** A login token of the simulation is its lines of rights, with spaces between them, and, for a session, the time of its issue. It has no signature. */
+    /** An unsigned login token: its lines of rights with spaces between them and, for a session, the time of its issue. */
     static final Authenticator AUTHENTICATOR = (user, token) -> {
         if (user == null) {
             return Future.succeededFuture(Access.withoutToken(null, rightsOf(token), new Profile("backend", "")));
