@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.ConfigurationEventListener;
 import ch.qos.logback.core.spi.FilterReply;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogQueue;
@@ -25,6 +26,7 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
     private final LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final LogQueue log = LogQueue.install(logging);
     private final TurboFilter outOfMemory = new LoggedOutOfMemory();
+    private final ConfigurationEventListener reconfiguration = event -> watchLog();
     private final Thread.@Nullable UncaughtExceptionHandler formerHandler = Thread.getDefaultUncaughtExceptionHandler();
 
     /** Freed for the last line, in case the heap is exhausted. Null once the process is ending. */
@@ -36,10 +38,16 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
         ProcessExit exit = new ProcessExit();
         Failures.setExit(exit);
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> Failures.onUncaught(failure));
-        exit.logging.addTurboFilter(exit.outOfMemory);
+        exit.logging.addConfigurationEventListener(exit.reconfiguration);
+        exit.watchLog();
         // An exhausted heap has no room to load the classes that ending the process needs.
         Failures.endProcessIfError(new Exception());
         return exit;
+    }
+
+    /** Logback forgets its filters when it rereads its configuration. */
+    private void watchLog() {
+        logging.getTurboFilterList().addIfAbsent(outOfMemory);
     }
 
     /** Other threads that fail wait here until the process has ended. */
@@ -73,6 +81,7 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
     public void close() {
         Failures.setExit(null);
         Thread.setDefaultUncaughtExceptionHandler(formerHandler);
+        logging.removeConfigurationEventListener(reconfiguration);
         logging.getTurboFilterList().remove(outOfMemory);
         log.close();
     }

@@ -7,17 +7,18 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import ch.qos.logback.core.spi.ConfigurationEvent;
+import ch.qos.logback.core.spi.ConfigurationEventListener;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.slf4j.event.KeyValuePair;
 
 /**
  * Writes the log on a thread of its own, so that no other thread waits for a pipe or a disk. It goes in front of every appender, also those
- * of a user's {@code logback.xml}. Thread-safe.
+ * of a user's {@code logback.xml}, and does so again when Logback rereads that file. Thread-safe.
  *
  * <p>When the queue is full, its oldest line is dropped and counted. Logback's {@code AsyncAppender} would drop the newest, which may be
  * the one that says why the process ends.
@@ -34,8 +35,9 @@ public final class LogQueue implements AutoCloseable {
 
     private record Line(Appender<ILoggingEvent> appender, ILoggingEvent event) {}
 
+    private final LoggerContext context;
     private final Logger log;
-    private final List<QueuedAppender> appenders = new ArrayList<>();
+    private final ConfigurationEventListener reconfiguration = this::onConfigurationEvent;
     private final Deque<Line> lines = new ArrayDeque<>();
     private final Thread writer = new Thread(this::writeLines, "log-writer");
     private long unreportedDrops;
@@ -43,6 +45,7 @@ public final class LogQueue implements AutoCloseable {
     private boolean isClosed;
 
     private LogQueue(LoggerContext context) {
+        this.context = context;
         log = context.getLogger(LogQueue.class);
     }
 
@@ -51,12 +54,31 @@ public final class LogQueue implements AutoCloseable {
         LogQueue queue = new LogQueue(context);
         queue.writer.setDaemon(true);
         queue.writer.start();
-        for (Logger logger : context.getLoggerList()) {
-            logger.iteratorForAppenders()
-                    .forEachRemaining(appender -> queue.appenders.add(queue.new QueuedAppender(logger, appender)));
-        }
-        queue.appenders.forEach(QueuedAppender::attach);
+        context.addConfigurationEventListener(queue.reconfiguration);
+        queue.attach();
         return queue;
+    }
+
+    private void onConfigurationEvent(ConfigurationEvent event) {
+        if (event.getEventType() == ConfigurationEvent.EventType.CONFIGURATION_ENDED_SUCCESSFULLY
+                || event.getEventType() == ConfigurationEvent.EventType.CONFIGURATION_ENDED_WITH_XML_PARSING_ERRORS) {
+            attach();
+        }
+    }
+
+    private synchronized void attach() {
+        forEachAppender((logger, appender) -> {
+            if (!(appender instanceof QueuedAppender)) {
+                new QueuedAppender(logger, appender).attach();
+            }
+        });
+    }
+
+    /** Logback iterates over a copy, so the action may replace the appender. */
+    private void forEachAppender(BiConsumer<Logger, Appender<ILoggingEvent>> action) {
+        for (Logger logger : context.getLoggerList()) {
+            logger.iteratorForAppenders().forEachRemaining(appender -> action.accept(logger, appender));
+        }
     }
 
     /** How many lines this process has dropped. */
@@ -135,7 +157,12 @@ public final class LogQueue implements AutoCloseable {
     public synchronized void close() {
         flush();
         if (!isWriting && lines.isEmpty()) {
-            appenders.forEach(QueuedAppender::detach);
+            context.removeConfigurationEventListener(reconfiguration);
+            forEachAppender((logger, appender) -> {
+                if (appender instanceof QueuedAppender queued) {
+                    queued.detach();
+                }
+            });
             isClosed = true;
             notifyAll();
         }
@@ -164,6 +191,14 @@ public final class LogQueue implements AutoCloseable {
             logger.detachAppender(this);
         }
 
+        /** The target writes what it has buffered, and closes its file. */
+        @Override
+        public void stop() {
+            awaitWritten();
+            super.stop();
+            target.stop();
+        }
+
         @Override
         protected void append(ILoggingEvent event) {
             if (Thread.currentThread().equals(writer)) {
@@ -171,6 +206,8 @@ public final class LogQueue implements AutoCloseable {
                 return;
             }
             event.prepareForDeferredProcessing();
+            // For patterns such as %line. The event keeps the result, which only this thread's stack can give.
+            event.getCallerData();
             if (event instanceof LoggingEvent own && own.getKeyValuePairs() != null) {
                 own.setKeyValuePairs(
                         own.getKeyValuePairs().stream().map(LogQueue::frozen).toList());
