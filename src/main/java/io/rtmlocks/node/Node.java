@@ -295,11 +295,17 @@ public final class Node {
 
     /**
      * Hands over the leadership of all shards, disconnects the clients so that they reconnect to other nodes, and stays not ready. The
-     * management port keeps answering. Fails when this node still leads a shard that another node could lead.
+     * management port keeps answering. Fails when this node still leads a shard that another node could lead. Call it just before the node
+     * stops.
      */
     public Future<Void> drain() {
+        return handOver().compose(v -> clearNote());
+    }
+
+    /** Keeps the note of the longest ttl, because the replicas on this node go on applying grants. */
+    private Future<Void> handOver() {
         service.onDrain();
-        return (clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain()).compose(v -> clearNote());
+        return clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain();
     }
 
     /** The next process need not wait if no client owns a lock of a shard with a replica on this node. */
@@ -376,7 +382,7 @@ public final class Node {
         @Override
         public Future<Void> drain() {
             LogEvent.DRAINING.log(LOG);
-            return Node.this.drain();
+            return handOver();
         }
     }
 }

@@ -2,8 +2,10 @@
 package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.admin.AdminClient;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.gateway.TestClient;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,6 +112,23 @@ class RestartInMemoryTest {
         node = startNode();
 
         assertThat(acquire(node.login("bob")).getInteger("errorCode")).isZero();
+    }
+
+    /** In a cluster, its replicas go on applying the grants of other nodes, which write no new note. */
+    @Test
+    void nodeThatAnOperatorHasDrained_keepsItsNoteUntilItStops() {
+        TestClient alice = node.login("alice");
+        acquire(alice);
+        alice.callLock("releaseLock", "l");
+        int management = node.node().managementPort();
+
+        new AdminClient(management).post("nodes/node-1/drain", new JsonObject());
+        alice.closeCode();
+
+        await().during(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(notes).isNotEmptyDirectory());
+        RunningNode.await(node.node().drain());
+        assertThat(notes).isEmptyDirectory();
     }
 
     private static JsonObject acquire(TestClient client) {
