@@ -403,6 +403,17 @@ test("loginTokenThatAllowsNoList_aTicketConfirmsTheLock", inWorld(async (world) 
   }
 }));
 
+test("clientThatHasFailed_doesNotLogInAgainForAProof", inWorld(async (world) => {
+  const { rtm } = await holding(world, { ttl: 10 });
+  await world.time.advance(5000);
+  await asksTheShard(world);
+  const socket = world.last;
+  await socket.hangUp(4401);
+  await world.time.advance(60_000);
+  assert.equal(rtm.linkState, "FAILED");
+  assert.ok(world.last === socket, "it has opened another connection");
+}));
+
 test("longTtl_asksTheShardNothing", inWorld(async (world) => {
   await holding(world, { ttl: 30 });
   for (let n = 1; n < 20; n++) {

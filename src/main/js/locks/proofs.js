@@ -56,8 +56,8 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       reportLost(grants.missingIn(channel, owned).filter(({ lockName }) => lockName === (only ?? lockName)));
     };
     const { promise } = asked ?? requests.start("getLock", { ...channel, only }, { onReply, isPatient: true });
-    // A login token may give the right to acquire locks, but not to list them.
-    return promise.catch(() => getTicket(lock));
+    // A login token may give the right to acquire locks, but not to list them. `getTicket` would log in a client that has failed.
+    return promise.catch((error) => (connection.isOff() ? Promise.reject(error) : getTicket(lock)));
   };
 
   const askForProofs = () => {
