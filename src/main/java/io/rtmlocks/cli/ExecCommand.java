@@ -211,9 +211,11 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             noWait = true;
         }
         checkOptions();
+        MessageQueue messages = new MessageQueue(err());
         ServiceLink link = new ServiceLink();
-        LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), link, err()::println);
-        ClientBuilder builder = clientBuilder().onLinkChange(link::onLinkChange).onRetry(link::onRetry);
+        LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), link, messages);
+        ClientBuilder builder =
+                clientBuilder(messages).onLinkChange(link::onLinkChange).onRetry(link::onRetry);
         List<String> names = lockNames(lock);
         if (isUnderSameLock(names)) {
             acquisition.warnOfOuterExec();
@@ -223,9 +225,9 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             throw usageError("missing command: put it after --");
         }
         LockedCommand locked =
-                new LockedCommand(lock, new ExecMachine.Options(grace, minHold(), leaveRunning), err()::println);
+                new LockedCommand(lock, new ExecMachine.Options(grace, minHold(), leaveRunning), messages);
         int status;
-        Watchdog watchdog = new Watchdog(WatchdogProcess.program(), err()::println);
+        Watchdog watchdog = new Watchdog(WatchdogProcess.program(), messages);
         watchdog.start();
         LocksClient client = builder.open();
         AutoCloseable signals = ProcessSignals.listen(signal -> locked.onSignal(signal, client::close));
@@ -244,11 +246,12 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             locked.awaitEndBySignal();
             status = e.exitStatus() == ExitStatus.LOCK_BUSY ? busyStatus : e.exitStatus();
             if (status != ExitStatus.OK) {
-                err().println(e.getMessage());
+                messages.accept(String.valueOf(e.getMessage()));
             }
         } finally {
             signals.close();
             client.close();
+            messages.flush();
         }
         locked.endAsInterrupted(status);
         return status;
@@ -342,14 +345,14 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    private ClientBuilder clientBuilder() {
+    private ClientBuilder clientBuilder(MessageQueue messages) {
         try {
             ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId());
             urls.stream().skip(1).forEach(builder::url);
             urls.forEach(TrustedAuthorities::installFor);
             String first = token(token, ExecVariable.RTM_LOGIN_TOKEN.name());
             if (first != null && TokenFile.isNamedIn(environment()) && token == null) {
-                builder.tokenSupplier(new TokenFile(environment(), first, err()::println));
+                builder.tokenSupplier(new TokenFile(environment(), first, messages));
             } else {
                 builder.token(first);
             }

@@ -108,7 +108,7 @@ final class ExecMachine {
 
     /**
      * @param lock for messages
-     * @param messages to the user
+     * @param messages to the user; must not block
      */
     ExecMachine(String lock, Options options, Consumer<String> messages) {
         this.lock = lock;

@@ -248,6 +248,22 @@ class ExecCommandTest {
         awaitEnd(grandchild);
     }
 
+    /** As with a full pipe, or a terminal after Ctrl-S. */
+    @Test
+    void blockedStandardError_doesNotKeepARevokedCommandAlive() throws Exception {
+        String script = "trap '' TERM; " + echoTo("started", "$$") + "; exec sleep 120";
+        CompletableFuture<Integer> status = start("--create", "--grace", "1s", "c/l", "--", "sh", "-c", script);
+        awaitFile("started");
+
+        synchronized (err.getBuffer()) {
+            node.login("bob").callLock("revokeLock", "l");
+            awaitEnd(Long.parseLong(readFile("started")));
+        }
+
+        assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
+        assertThat(err.toString()).contains("REVOKED by bob");
+    }
+
     /** A process without a parent is there until the init process has noticed its end. */
     private static void awaitEnd(long pid) {
         Awaitility.await()

@@ -51,7 +51,7 @@ public final class Watchdog {
 
     /**
      * @param program see {@link WatchdogProcess#program}
-     * @param messages to the user
+     * @param messages to the user; must not block
      */
     public Watchdog(ProcessBuilder program, Consumer<String> messages) {
         this.program = program;

@@ -40,6 +40,7 @@ public final class WatchdogProcess {
     private static final long CHECK_MILLIS = 200;
 
     private static final long READ_MILLIS = 10;
+    private static final long PRINT_MILLIS_MAX = 5_000;
     private static final long NO_DEADLINE = Long.MAX_VALUE / 2;
     private static final long NO_PROCESS = -1;
     private static final String END_OF_ORDERS = "";
@@ -92,8 +93,12 @@ public final class WatchdogProcess {
             grace = Collections.min(List.of(grace, enforceDeadlines(orders, command)));
         }
         if (!command.running().isEmpty()) {
-            System.err.println("rtm-locks exec has died. Terminating its command before the lock expires.");
+            // Standard error may be a full pipe, or a paused terminal.
+            String message = "rtm-locks exec has died. Terminating its command before the lock expires.";
+            Thread printer = Watchdog.daemon("message", () -> System.err.println(message));
+            printer.start();
             command.terminate(grace);
+            printer.join(PRINT_MILLIS_MAX);
         }
     }
 

@@ -77,7 +77,7 @@ class WatchdogTest {
 
     @Test
     void signals_doNotEndTheProcess() throws Exception {
-        Process watchdog = announcedTo(WatchdogProcess.program());
+        Process watchdog = announcedTo(quietProgram());
         Process command = start(new ProcessBuilder("sleep", "600"));
         watchdog.outputWriter().append(command.pid() + "\n").flush();
 
@@ -95,7 +95,7 @@ class WatchdogTest {
     void execThatDiesBeforeItKnowsTheProcessId_stillTakesTheCommandWithIt() throws Exception {
         ProcessBuilder marked = new ProcessBuilder("sleep", "600");
         marked.environment().put("MARK", mark);
-        Process watchdog = announcedTo(WatchdogProcess.program());
+        Process watchdog = announcedTo(quietProgram());
         assertThat(Path.of("/proc/" + watchdog.pid() + "/comm")).hasContent("rtm-watchdog");
         Process command = start(marked);
 
@@ -106,7 +106,7 @@ class WatchdogTest {
 
     @Test
     void deadlineOfTheLock_cutsTheGracePeriodShort() throws Exception {
-        Process watchdog = announcedTo(WatchdogProcess.program());
+        Process watchdog = announcedTo(quietProgram());
         Process command = start(new ProcessBuilder("sh", "-c", "trap '' TERM; echo; exec sleep 600"));
         command.inputReader().readLine();
 
@@ -117,6 +117,19 @@ class WatchdogTest {
         assertThat(command.waitFor(grace.toSeconds() / 2, TimeUnit.SECONDS)).isTrue();
     }
 
+    @Test
+    void fullPipeForStandardError_doesNotKeepTheCommandAlive() throws Exception {
+        ProcessBuilder program = WatchdogProcess.program().redirectError(ProcessBuilder.Redirect.PIPE);
+        // Nobody reads the pipe, and head ends when this test closes it.
+        program.command().addAll(0, List.of("sh", "-c", "head -c 9999999 /dev/zero >&2 & exec \"$@\"", "sh"));
+        Process watchdog = announcedTo(program);
+        Process command = start(new ProcessBuilder("sleep", "600"));
+
+        watchdog.outputWriter().append(command.pid() + "\n").close();
+
+        assertThat(command.waitFor(30, TimeUnit.SECONDS)).isTrue();
+    }
+
     private Watchdog watchdogOf(String script) {
         Watchdog watchdog =
                 new Watchdog(new ProcessBuilder("sh", "-c", script).directory(directory.toFile()), messages::add);
@@ -125,8 +138,12 @@ class WatchdogTest {
         return watchdog;
     }
 
+    private static ProcessBuilder quietProgram() {
+        return WatchdogProcess.program().redirectError(ProcessBuilder.Redirect.DISCARD);
+    }
+
     private Process announcedTo(ProcessBuilder program) throws IOException {
-        Process watchdog = start(program.redirectError(ProcessBuilder.Redirect.DISCARD));
+        Process watchdog = start(program);
         assertThat(watchdog.inputReader().lines().anyMatch(WatchdogProcess.READY::equals))
                 .isTrue();
         watchdog.outputWriter()
