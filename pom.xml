@@ -982,6 +982,11 @@
                       <version>0.30.0</version>
                     </artifactItem>
                     <artifactItem>
+                      <groupId>com.code-intelligence</groupId>
+                      <artifactId>jazzer-api</artifactId>
+                      <version>0.30.0</version>
+                    </artifactItem>
+                    <artifactItem>
                       <groupId>io.prometheus.jmx</groupId>
                       <artifactId>jmx_prometheus_javaagent</artifactId>
                       <version>1.0.1</version>

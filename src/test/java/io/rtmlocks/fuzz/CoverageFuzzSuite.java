@@ -39,13 +39,17 @@ class CoverageFuzzSuite {
                 "-Xmx1g",
                 "-Drtm.fuzz.target=" + target,
                 "-cp",
-                Path.of("target", "other-jars", "jazzer.jar")
-                        + File.pathSeparator
-                        + System.getProperty("java.class.path"),
+                String.join(
+                        File.pathSeparator,
+                        "target/other-jars/jazzer.jar",
+                        "target/other-jars/jazzer-api.jar",
+                        System.getProperty("java.class.path")),
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + FuzzTarget.class.getName(),
                 "--instrumentation_includes=io.rtmlocks.**",
                 "--instrumentation_excludes=io.rtmlocks.sim.**:io.rtmlocks.fuzz.**",
+                // The hook for Unsafe breaks Netty's queues.
+                "--custom_hook_includes=io.rtmlocks.**",
                 // It would report the connections to the node under test.
                 "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.ServerSideRequestForgery",
                 "--reproducer_path=" + corpus.getParent(),

@@ -78,9 +78,18 @@ public enum FuzzTarget {
         this.examples = examples;
     }
 
+    /** Jazzer calls this before its clock starts, so loading the classes does not take the time for fuzzing. */
+    public static void fuzzerInitialize() {
+        chosen().examples.forEach(chosen()::run);
+    }
+
     /** Jazzer calls this. */
     public static void fuzzerTestOneInput(byte[] input) {
-        valueOf(System.getProperty("rtm.fuzz.target")).run(input);
+        chosen().run(input);
+    }
+
+    private static FuzzTarget chosen() {
+        return valueOf(System.getProperty("rtm.fuzz.target"));
     }
 
     void run(byte[] input) {
