@@ -221,6 +221,9 @@ final class ExecMachine {
         if (state == State.TERMINATING && nowMillis >= Math.min(untilMillis, grant.deadlineMillis())) {
             state = State.KILLING;
             untilMillis = nowMillis + KILL_MILLIS;
+            if (!isLost && !grant.isLost(nowMillis) && !job.running().isEmpty()) {
+                messages.accept("The command has not ended within its grace period. Killing it. See --grace.");
+            }
         }
         if (state == State.KILLING) {
             job.kill();

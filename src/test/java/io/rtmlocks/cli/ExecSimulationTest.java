@@ -72,6 +72,7 @@ class ExecSimulationTest {
         private long backgroundEndMillis;
         private long terminatedMillis = NEVER;
         private long killedMillis = NEVER;
+        private boolean hasKilledAProcess;
         private long takenAwayMillis = NEVER;
         private boolean hasWatchdog = true;
         private boolean isDismissed;
@@ -211,6 +212,9 @@ class ExecSimulationTest {
                 assertThat(killedMillis - terminatedMillis)
                         .isEqualTo(options.grace().toMillis());
             }
+            if (hasKilledAProcess && !isLost()) {
+                assertThat(messages).anyMatch(line -> line.contains("within its grace period"));
+            }
             if (causes.isEmpty()) {
                 assertThat(nowMillis).isGreaterThanOrEqualTo(options.minHold().toMillis());
             }
@@ -235,6 +239,7 @@ class ExecSimulationTest {
 
         @Override
         public void kill() {
+            hasKilledAProcess |= !running().isEmpty();
             killedMillis = Math.min(killedMillis, nowMillis);
             endBy(survivesKill ? NEVER : nowMillis);
         }
