@@ -325,10 +325,10 @@ public final class GatewayVerticle extends VerticleBase {
     private void shedLeftovers() {
         int configured = config.limits().closedSessionBytes();
         long ofNode = configured > 0 ? configured : shared.limits.memory().leftoverBytesMax(shared.clients.get());
-        for (ClientSession session : sessions.leftovers().shedBeyond(ofNode / shared.gateways.get())) {
-            meters.limits().requestRefused(Limit.CLOSED_SESSION_BYTES, session.userId());
-            presence.forget(session);
-        }
+        List<ClientSession> shed = sessions.leftovers().shedBeyond(ofNode / shared.gateways.get());
+        shed.forEach(presence::forget);
+        meters.limits()
+                .sessionsForgotten(shed.stream().map(ClientSession::userId).toList());
     }
 
     /**

@@ -60,6 +60,7 @@ public enum LogEvent {
             "refused a page: its origin is not in http.allowedOrigins and does not match the request's Host header"),
     CONNECTION_LIMITED(Level.WARN, "refused or closed a connection that exceeded a limit"),
     REQUEST_LIMITED(Level.WARN, "refused a request that exceeded a limit"),
+    SESSIONS_FORGOTTEN(Level.WARN, "forgot closed sessions early, because their budget of memory is used up"),
     CLIENT_DELAYED(Level.WARN, "made a client wait because of a limit"),
     NO_WEBSOCKET(
             Level.WARN,

@@ -24,7 +24,7 @@ public enum Metric {
     LOGINS_QUEUED(Kind.GAUGE, "rtm_logins_queued", "Logins that wait for their turn to resume a session"),
     SESSIONS(Kind.GAUGE, "rtm_sessions", "Sessions on this node, either online or offline and resumable", Label.STATE),
     CLOSED_SESSION_BYTES(
-            Kind.GAUGE, "rtm_closed_session_bytes", "Bytes that sessions hold of limits.closedSessionBytes"),
+            Kind.GAUGE, "rtm_closed_session_bytes", "Estimated bytes of closed sessions and remembered losses"),
     SUBSCRIPTIONS(Kind.GAUGE, "rtm_subscriptions", "Subscriptions of all sessions"),
     REQUESTS_IN_FLIGHT(
             Kind.GAUGE, "rtm_requests_in_flight", "Requests awaiting a reply, including those waiting for a lock"),

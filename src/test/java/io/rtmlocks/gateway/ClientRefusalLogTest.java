@@ -73,6 +73,18 @@ class ClientRefusalLogTest {
     }
 
     @Test
+    void forgottenSessions_areLoggedWithTheUserWhoHadTheMost() {
+        try (RunningNode node = RunningNode.with("limits.closedSessionBytes", "100000")) {
+            node.login("alice").close(1001);
+            for (int i = 0; i < 60; i++) {
+                node.login("bob").close(1001);
+            }
+
+            awaitLine("sessions-forgotten", "topUser=\"bob\"");
+        }
+    }
+
+    @Test
     void refusedOrigin_isLoggedWithTheHostHeader() {
         try (RunningNode node = RunningNode.with()) {
             node.connectFrom("https://shop.example").closeCode();

@@ -10,8 +10,11 @@ import io.rtmlocks.telemetry.LogThrottle;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.Meters.Counters;
 import io.rtmlocks.telemetry.Metric;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -45,6 +48,28 @@ public final class LimitReports {
     public void requestRefused(Limit limit, String userId) {
         refusals.increment(limit);
         log(LogEvent.REQUEST_LIMITED, limit, userId, null);
+    }
+
+    /**
+     * Names only the user who had the most of these sessions. The others may be harmless.
+     *
+     * @param userIds one for each session
+     */
+    public void sessionsForgotten(List<String> userIds) {
+        Map<String, Integer> counts = new HashMap<>();
+        for (String userId : userIds) {
+            refusals.increment(Limit.CLOSED_SESSION_BYTES);
+            counts.merge(userId, 1, Integer::sum);
+        }
+        if (!counts.isEmpty() && userLines.shouldLog(LogEvent.SESSIONS_FORGOTTEN.name())) {
+            Map.Entry<String, Integer> most = Collections.max(counts.entrySet(), Map.Entry.comparingByValue());
+            LogEvent.SESSIONS_FORGOTTEN
+                    .on(LOG)
+                    .addKeyValue("sessions", userIds.size())
+                    .addKeyValue("topUser", most.getKey())
+                    .addKeyValue("ofTopUser", most.getValue())
+                    .log();
+        }
     }
 
     /** Logs a rejection that is due to a limit. The shard has counted it. */
