@@ -79,8 +79,9 @@ class ArchitectureTest {
             admin:             auth budget bus config gateway lock lock.journal lock.model shard telemetry text time wire
             node:              admin api auth budget bus cluster config gateway gateway.socket gateway.upstream gateway.web lock
                                lock.journal lock.model log ops raft shard storage telemetry time version webhook wire
-            cli.process:       config
-            cli:               admin auth cli.process client config gateway.web node ops outbound storage telemetry text tls version wire
+            cli.process:       config time
+            cli:               admin auth cli.process client config gateway.web node ops outbound storage telemetry text time tls version
+                               wire
             """);
 
     /** Package of a library → the only package of the project that may use it. */
