@@ -55,7 +55,7 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
 
     onLogin() {
       isFresh = false;
-      if (used === offered) accept(used);
+      if (offered && used === offered) accept(used);
     },
 
     /** @param {string} [given] to `login` */
