@@ -143,8 +143,8 @@ public final class ProviderKeys {
 
     private void fetchForWaiters() {
         if (!waiters.isEmpty() && !isFetching && !isPaused) {
-            isPaused = true;
             timers.after(PAUSE_MILLIS, this::endPause);
+            isPaused = true;
             fetch();
         }
     }

@@ -177,11 +177,12 @@ final class ChannelFeed {
         services.meters.channelRead();
         services.shardSender.send(shard, readForAsked());
         if (isLarge()) {
-            isPausing = true;
             services.timers.after(READ_INTERVAL_MILLIS, () -> {
                 isPausing = false;
                 readIfDue();
             });
+            // Last, so that no failure leaves a pause without its end.
+            isPausing = true;
         }
     }
 

@@ -103,11 +103,11 @@ final class FanOut implements FanOutScheduler.Job {
         latest = latest.end();
         unsent = latest;
         if (isBatching()) {
-            isPausing = true;
             services.timers().after(BATCH_MILLIS, () -> {
                 isPausing = false;
                 scheduleRound();
             });
+            isPausing = true;
         }
         return round;
     }
