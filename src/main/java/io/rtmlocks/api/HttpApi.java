@@ -3,6 +3,7 @@ package io.rtmlocks.api;
 
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.budget.HttpRequestGate;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CallFields;
@@ -105,6 +106,8 @@ public final class HttpApi {
                 return route.action().run(call).andThen(done -> {
                     if (done.succeeded()) {
                         backend.onResponse(access, respond(request, done.result()));
+                    } else if (!(done.cause() instanceof Problem)) {
+                        call.abandon();
                     }
                 });
             } catch (BadFrameException e) {
@@ -166,11 +169,10 @@ public final class HttpApi {
         if (failure instanceof LoginRefusedException refusal) {
             return new Problem(refusal.code(), refusal.reason());
         }
-        LogEvent.API_REQUEST_FAILED.on(LOG).setCause(failure).log();
-        return new Problem(
-                HttpURLConnection.HTTP_INTERNAL_ERROR,
-                ErrorCode.FAILED,
-                "internal error: see the node's log for details");
+        FailureScope.CONNECTION.report(failure);
+        LogEvent.API_REQUEST_FAILED.on(LOG).log();
+        // The shard may already have the request.
+        return new Problem(ErrorCode.OUTCOME_UNKNOWN, "internal error: see the node's log for details");
     }
 
     /** @return the size of the body */
