@@ -3,7 +3,13 @@ package io.rtmlocks;
 
 import java.util.Locale;
 
-/** How much work the tests do, as {@code -Drtm.size} says. {@code test-size.js} does the same for the SDK's tests. */
+/**
+ * How much work the tests do, as {@code -Drtm.size} says: {@code quick}, {@code full} or {@code deep}. {@code test-size.js} does the same
+ * for the SDK's tests, with the variable {@code RTM_SIZE}.
+ *
+ * <p>In a randomized test, state how many seeds to try at each size, with {@code new Seeds(quick, full, deep).forEach(…)}, or with
+ * {@code forEachSeed} in JavaScript. To scale other amounts of work, use {@code TestSize.of}, or {@code testSize} in JavaScript.
+ */
 public enum TestSize {
     /** {@code mvn verify}: the first few of the fixed {@link Seeds}. */
     QUICK,

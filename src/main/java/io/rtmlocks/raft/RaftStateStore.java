@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * Writes and reads the persistent state of a Raft endpoint: term, vote, log and snapshot.
  *
  * <p>The methods return before the disk has synced, unlike the contract of {@link RaftStore}. {@link DurableTransport}
- * holds back each message that depends on unsynced state.
+ * holds back each message that depends on unsynced state: every vote request, vote and append response. The leader sends new entries to its
+ * followers while it is still syncing them, but counts its own copy of an entry towards the majority only after the sync.
  */
 final class RaftStateStore implements RaftStore {
 

@@ -59,6 +59,17 @@
  *   <li>{@link RaftStateStore}: a stored voter flag that contradicts the snapshot
  *   <li>{@link RaftSettings}: snapshot transfers from followers that stall when the leader is lost
  * </ul>
+ *
+ * <p><b>Upgrading MicroRaft.</b> Messages and entries have the service's own encoding, so a group can mix versions of the library.
+ *
+ * <ol>
+ *   <li>Compare the sources of the two versions, starting with the classes that {@link RaftInternals} imports. Look for changes in the
+ *       order of calls to the store, and in the reasons for which a replica terminates. <b>If the service mistakes a termination for a
+ *       removal from the Raft group, it deletes the replica's data.</b>
+ *   <li>If the library has fixed a defect, delete the workaround and move its test to {@code MicroRaftRegressionTest}. First check that
+ *       replicas of this and the previous release can still work together without the workaround, whichever of them sends.
+ *   <li>Run {@code MembershipSimulationTest} with many new seeds, and run {@code RollingUpgradeIT}.
+ * </ol>
  */
 @NullMarked
 package io.rtmlocks.raft;

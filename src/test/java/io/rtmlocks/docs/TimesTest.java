@@ -14,7 +14,7 @@ class TimesTest {
     /** For how many milliseconds a client trusts a lock for each second that the service promises. */
     private static final int TRUSTED_MILLIS_PER_SECOND = 980;
 
-    // From protocol/failover.md: a spare opens, waits and logs in
+    // From protocol/sessions.md#failover: a spare opens, waits and logs in
     private static final int MOVE_MILLIS = 1_000 + 250 + 2_000;
     private static final int WAITER_OVERDUE_MILLIS = Times.HEARTBEAT_MILLIS + 2_500;
 

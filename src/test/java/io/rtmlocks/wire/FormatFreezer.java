@@ -14,6 +14,9 @@ import org.junit.jupiter.api.Test;
  * Freezes the current format for a release: {@code mvn -q test -Dtest=FormatFreezer -Drtm.release=VERSION}. It writes all fixtures of the
  * format and records it as released. It changes nothing if the format is frozen already, or is not compatible with the last one.
  *
+ * <p>Suppose that you have frozen the format and then need to change it. As long as nobody has received the release, you can revert the
+ * commit with the files that this class wrote, make the change, and freeze again.
+ *
  * <p>Nothing else writes these fixtures, which are in {@code src/test/resources}:
  *
  * <pre>

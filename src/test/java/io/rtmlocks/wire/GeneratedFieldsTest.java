@@ -22,6 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>Such a part lies between two comments, {@code generated from RequestFields: WHAT} and {@code end of generated part}. WHAT is a
  * {@link FieldSelection}.
+ *
+ * <p>To describe a field by hand, such as the SDK's option {@code renewable}, exclude it in the opening comment, with
+ * {@code setLock except renewable} as WHAT. Then declare it below the closing comment.
  */
 class GeneratedFieldsTest {
 

@@ -15,6 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Every release reads what earlier ones stored, and shares a cluster with them. So a released type only gets new parts at its end, and
  * these belong to the format that has not been released yet.
+ *
+ * <p>If something new lacks the right {@code @Since}, this test tells you which number to use. If you have removed, moved or changed
+ * something that was released, undo that, because existing data would become unreadable. Only renaming is safe, since names are not stored.
+ * After renaming, change the name in {@code stored-format.txt} too.
  */
 class StoredFormatTest {
 
