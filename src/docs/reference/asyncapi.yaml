@@ -123,6 +123,14 @@ channels:
     description: |
       The same messages, carried in the bodies of POST requests and their responses, with one JSON object per line.
       protocol/http-transport.md explains when to send which request.
+
+      If a proxy requires cookies, a page from an allowed origin can send them. The response then has the page's origin in
+      `Access-Control-Allow-Origin`, and also `Access-Control-Allow-Credentials`. Any other page gets `Access-Control-Allow-Origin: *`. No
+      request needs a CORS preflight, but `OPTIONS /rtm` responds with 204 and allows any headers.
+
+      Suppose that a closing page uses `sendBeacon` to say that it leaves. Under `Referrer-Policy: no-referrer`, the browser sends `Origin:
+      null` instead of the page's origin. The service accepts `null` in two cases: the request closes an existing connection (`connectionId`
+      and `close`), or it only logs in and closes.
     x-lines:
       firstOfRequest: {$ref: "#/components/schemas/HttpRequestLine"}
       firstOfResponse: {$ref: "#/components/schemas/HttpResponseLine"}
@@ -666,6 +674,10 @@ components:
           another node.
         - -14009 `OVERLOADED`: Many sessions are resuming at once, and the login has waited 5 s for its turn.
         - -14009 `OUTDATED_LOGIN`: The session has already had a login with the same `resumeToken` and a higher `attempt`.
+
+        Suppose that Alice tries to resume her session at a slow node, and closes the connection before the login reply. She might be
+        resuming at another node, and still need her locks. Even if her close code means that she leaves, the service therefore sometimes
+        treats her as offline and keeps her locks.
       payload:
         type: object
         # generated from RequestFields: login
@@ -769,7 +781,15 @@ components:
           payload: {id: 99, op: logout}
     renewToken:
       summary: Switches the connection to the rights and the expiry of a new token.
-      description: If the token is refused, the previous one stays in force.
+      description: |
+        If the token is refused, the previous one stays in force.
+
+        The request fails if the new token is invalid (-10005) or expired (-10009). The client can retry after the errors -10021 (rate
+        limited) and -14009 (unavailable). The previous token also stays in force while the node fetches a key to verify the new one.
+
+        Suppose that Alice waits for a lock, and her new login token no longer allows it. `renewToken` is answered before the token reaches
+        the shards, so a shard might still grant her the lock, and she keeps it. A `login`, by contrast, is answered only after the
+        session's shards have the new token. The exception is a `partial` login reply, which means that a shard is down.
       payload:
         type: object
         # generated from RequestFields: renewToken
@@ -834,7 +854,10 @@ components:
           payload: {op: heartbeat, n: 1, visible: true}
     subscribe:
       summary: Subscribes to the events of a channel.
-      description: The reply comes first, followed by a snapshot for each requested kind of event. Subscriptions end with the connection.
+      description: |
+        The reply comes first, followed by a snapshot for each requested kind of event. Subscriptions end with the connection.
+
+        In a large channel, the reply can take up to 100 ms longer, because subscribers that arrive together share one snapshot.
       payload:
         type: object
         # generated from RequestFields: subscribe
@@ -966,10 +989,25 @@ components:
             ttl: 30}
     acquireLock:
       summary: Acquires a lock.
-      description: >-
+      description: |
         A waiting request survives its connection, and is answered on whichever connection the session has at that time. A request from the
         owner succeeds immediately with the same fencing token. Combining `takeOver` with `lockNames` or the shared mode fails with -10014.
         So does combining `keepSeconds` with `minHoldSeconds`, or either of them with the shared mode.
+
+        A take-over of a free lock simply acquires it, even if the lock is reserved for a waiter that wants several locks at once. A
+        take-over that gives the owner no notice period never joins the queue, so it cannot fail with `QUEUE_FULL`.
+
+        Suppose that a user's second tab waits to move a lock from the first tab. Meanwhile, the first tab's maximum hold time can end,
+        another user can revoke the lock or be handed it, or another take-over can begin. The second tab then becomes an ordinary waiter,
+        queued by its arrival time. The same happens if the second tab is offline when the first tab's grant ends.
+
+        Suppose that a shard grants a waiting `acquireLock`, and goes down before the client has the reply. The service withholds that
+        reply, because the shard cannot say whether the grant has ended since. Resend the request as usual. When the shard returns, the
+        reply arrives after any `LOCK_LOST`.
+
+        Going ahead in a queue to avoid a deadlock never takes a lock from an owner. The lock must be free, or have room for one more shared
+        owner. In the second case, a shared request goes ahead of exclusive waiters. If several requests qualify at once, all go ahead, in
+        order of arrival.
       payload:
         type: object
         # generated from RequestFields: acquireLock single
@@ -1048,6 +1086,9 @@ components:
           payload: {id: 3, op: acquireLock, channel: room, lockName: seat-12, create: true, ttl: 30}
     acquired:
       summary: The lock has been granted.
+      description: |
+        While a shard has no leader, as during a restart or a failover, it stops counting waiting time (`waitedMs`) and a grant's remaining
+        time (`endsInMs`). A grant can therefore end later than the client calculated, but never earlier.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName, owner, ttl, fencingToken, waitedMs]
@@ -1180,7 +1221,11 @@ components:
             fencingToken: 1806438400000001, ttl: 30}], waitedMs: 0, mode: exclusive}
     cancelAcquire:
       summary: Ends a wait.
-      description: The waiting acquireLock fails with -14007 and the cause CANCELLED.
+      description: |
+        The waiting acquireLock fails with -14007 and the cause CANCELLED.
+
+        Suppose that acquire 10 is waiting, and a late `cancelAcquire` with `"acquireId":7` arrives. The wait continues, and the reply has
+        `"cancelled":false`.
       payload:
         type: object
         # generated from RequestFields: cancelAcquire
@@ -1217,6 +1262,11 @@ components:
             cancelled: true}
     changeWait:
       summary: Promotes a wait to a take-over, or demotes it to its original place.
+      description: |
+        If the waiting request is already a take-over, another `changeWait` can shorten the owner's notice period, but never extend it.
+
+        It fails with -14007 `NOT_WAITING` if the session is not waiting, or if the waiting acquire is later than `acquireId`. A request for
+        the shared mode or for several locks cannot become a take-over (-14007 `OTHER_MODE`). A refused `changeWait` changes nothing.
       payload:
         type: object
         # generated from RequestFields: changeWait
@@ -1265,7 +1315,11 @@ components:
           payload: {id: 3, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12}
     releaseLock:
       summary: Releases a lock.
-      description: The lock is granted to the next waiter in the same atomic step.
+      description: |
+        The lock is granted to the next waiter in the same atomic step.
+
+        The ids of different sessions cannot be compared. `acquireId` is therefore ignored when you release a kept lock that another session
+        of your user left behind.
       payload:
         type: object
         # generated from RequestFields: releaseLock single
@@ -1537,10 +1591,17 @@ components:
           payload: {id: 9, errorCode: 0, timestamp: 1764100000000, channel: room, channelType: MESSAGE, lockName: seat-12}
     setChannelMetadata:
       summary: Writes to the storage of a channel.
-      description: >-
+      description: |
         Either all items are written or none. With `lockName`, the write succeeds only while the caller owns that lock, and with
         `fencingToken` only while that is the current token. With `ticket`, the write is made on behalf of the user who owns the ticket's
         lock.
+
+        For a write with a `ticket`, both the ticket's user and the caller need the `storage.write` right, or the write is forbidden
+        (-12020). A ticket is accepted until an hour after it expires. If you resend a write after that hour, it is refused (-12008) even if
+        the first copy took effect. Read the storage to find out whether it did.
+
+        While a lock is kept for a user, a backend may still write with the ticket of that user's last grant, because nobody else can have
+        the lock.
       payload:
         type: object
         # generated from RequestFields: setChannelMetadata
@@ -1636,6 +1697,12 @@ components:
           payload: {id: 8, op: removeChannelMetadata, channel: room}
     commitLock:
       summary: Writes to the storage and releases or removes a lock in one step, if the session still owns the lock.
+      description: |
+        The `storage` items and the reply have the same format as in `setChannelMetadata`. The service sends the reply first, then the
+        storage event, and then the events for each released or removed lock. For a removed lock, these include `LOCK_LOST`.
+
+        A commit fails if the session is not the owner (-14006), the lock does not exist (-14008) or is shared (-14007 `OTHER_MODE`), or the
+        storage write is refused (-12011 to -12014).
       payload:
         type: object
         # generated from RequestFields: commitLock single
@@ -1683,8 +1750,11 @@ components:
           payload: {id: 6, op: commitLock, channel: room, lockNames: [seat-12, seat-13], then: release}
     written:
       summary: The storage has been written.
-      description: >-
+      description: |
         `metadata` has the new revision of each key that was written, so it is empty after `removeChannelMetadata`.
+
+        A channel that looks new can start with a `majorRevision` above 0, because the shard might have forgotten an earlier channel of that
+        name.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, totalCount, majorRevision, metadata]
@@ -1772,6 +1842,22 @@ components:
 
         For `acquireLock`, the service then checks for -14003, -14008, the limits and `BUSY`, in that order. For a storage write, it checks
         the keys, the size of the write, the guard, the revisions and the resulting size of the storage.
+
+        The service checks the rights again each time a request is resent. If the login token has changed in the meantime, the resent
+        request can get -14010 without a `channel`, although the first copy has taken effect. Resending it after that can give -14009.
+
+        Some invalid requests are refused without counting as malformed: those with a missing or invalid name, without `data`, or with an
+        integer out of range. Only in `id` and `revision` does such an integer make the frame malformed.
+
+        A shard that is short of memory evicts the oldest cached replies of the busiest sessions early. Suppose that it has evicted a
+        session's replies up to `id` 40, and request 38 arrives. The shard cannot tell whether it has already executed that request. Until
+        the evicted replies would have expired, it therefore refuses every `id` up to 40 with -14002 or -12018 (outcome unknown). There are
+        three exceptions:
+
+        - A request that is still waiting keeps its place in the queue.
+        - An `acquireLock` gets its original reply if the session still has the resulting grant.
+        - A release of a current grant takes effect if its `id` shows that it is new. The `id` must be higher than that of every request
+          answered before the grant, and of every refused release of the grant.
       payload:
         type: object
         required: [errorCode, timestamp, operation, reason, retryable]
@@ -2222,6 +2308,9 @@ components:
       summary: >-
         The session has lost a lock without releasing it. The event needs no subscription, and is sent before anybody learns of the next
         owner.
+      description: |
+        The service knows that the event has arrived only when the client answers a later heartbeat. If the client reconnects before that,
+        the service sends the event again, with the same `fencingToken`.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, fencingToken, cause, timestamp]
@@ -2324,9 +2413,15 @@ components:
             message: "May I? Two minutes are enough."}]}
     deadlock:
       summary: A wait cannot end by itself, because it is part of a cycle of owners that are waiting for each other.
-      description: >-
+      description: |
         The user in `owner` owns the lock, and is also waiting in the cycle. The event is sent once for each wait, and `requestId` is the
         `id` of its `acquireLock`.
+
+        Suppose that Alice and Bob share a lock, and Carol waits for it. If Carol wants it exclusively, both must release it, so she is
+        deadlocked as soon as one of them is in a cycle of waiting sessions. If she wants to share it, she is deadlocked only if the lock is
+        full (`maxHolders`) and neither can ever release it.
+
+        No deadlock is reported while one of the owners that wait for each other is offline, because that owner's lock will expire.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, requestId, owner, timestamp]
@@ -2462,7 +2557,11 @@ components:
           payload: {event: heartbeat, n: 7, acked: 6, quorum: false}
     closed:
       summary: This is not a frame. It describes the code and the reason with which the service closes the connection.
-      description: RFC 6455 adds two codes, 1002 for invalid WebSocket frames and 1007 for text that is not valid UTF-8.
+      description: |
+        RFC 6455 adds two codes, 1002 for invalid WebSocket frames and 1007 for text that is not valid UTF-8.
+
+        A frame is invalid if it has a missing mask or a reserved bit or opcode, or is a control frame that is fragmented or longer than 125
+        bytes.
       payload:
         type: object
         required: [code]

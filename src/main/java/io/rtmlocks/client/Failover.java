@@ -18,6 +18,26 @@ import org.jspecify.annotations.Nullable;
  * any                | a login is answered                             | SERVED
  * </pre>
  *
+ * <p>Timeouts are measured in steps, whose length depends on the situation:
+ *
+ * <pre>
+ * situation                                | length of a step
+ * -----------------------------------------+---------------------------------------------------------------
+ * normally                                 | 0.5 s
+ * on a slow network                        | twice the time that connecting and logging in took, or five
+ *                                          |   round trips of a request if that is less; at most 2 s
+ * at a node with many clients              | half of spreadMs; at most 2 s
+ * the client neither owns nor wants a lock | 2 s
+ * after 5 s of failed attempts             | grows gradually to 10 s
+ * </pre>
+ *
+ * <p>A device that has just switched from Wi-Fi to a mobile network might need longer to connect than the timeout allows. After one spare
+ * has failed to open in time, the client therefore gives the next ones at least 2 s. If one of those times out too, the client returns to
+ * its normal timeout. With the default ttl, an owner keeps its grant on a new network with round trips of up to 600 ms.
+ *
+ * <p>The default ttl leaves an owner time for about nine attempts if they are refused, six if the connection never opens, or three if the
+ * login hangs. Over the HTTP transport, an attempt that reaches a dead machine hangs at the login.
+ *
  * <p>There is no way back from COMMITTED: a login that was sent can take the session at any time, until a later one has succeeded.
  * Confined to the event loop.
  */
