@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Logs go to standard error. Standard output is for the results of commands. A node puts a queue in front of every appender. -->
+<!-- Logs go to standard error. Standard output is for the results of commands. A node puts a queue in front of every appender.
+     Up to 4,096 lines wait there. Before it exits, a node waits up to two seconds for its last lines to be read. -->
 <configuration>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

@@ -5,6 +5,10 @@
 # as 500ms, 5s or 2m. An unknown name is an error. You can keep a secret in a separate file: RTM_CLUSTER_SECRET_FILE names the file that
 # contains cluster.secret, and so on.
 #
+# The configuration, secrets, tokens, keys and certificates may be saved in UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and
+# with any line ending. White space around a secret or around the value of an environment variable is ignored, as are lines of a PEM file
+# that begin with #. Words such as jwt and false may be in upper or lower case.
+#
 # A node can share its environment with your app. It ignores RTM_URL, the variables of the command exec, those that Kubernetes and Docker
 # links add, and those that begin with RTM_LOCKS_, unless the rest is the name of a setting.
 #
@@ -40,6 +44,8 @@ data:
   waitAfterLossSeconds: 0
 
 # The log, which is written to standard error.
+# Java 24 and later print plain-text warnings about native code and sun.misc.Unsafe. rtm-locks turns them off, so that the log stays valid
+# JSON. To see the warnings about Unsafe, pass Java the option --sun-misc-unsafe-memory-access=debug.
 log:
   # text for people, or json (one object per line) for programs. auto selects text if standard input and output are a terminal, and json
   # otherwise.
@@ -64,6 +70,8 @@ http:
   # address from their X-Forwarded-For header, for its logs and the limits per address, and these limits do not apply to the proxies
   # themselves. List no address from which strangers can connect directly, because they could then claim any address.
   # The client's address is the last one in that header that is not a trusted proxy.
+  # If requests pass through several proxies, such as a CDN and nginx, list them all. Do not list a proxy that only forwards TCP, because it
+  # cannot add X-Forwarded-For. Behind a TCP proxy, set limits.connectionsPerAddress and limits.handshakesPerSecondPerAddress to 0.
   trustedProxies: []
   # PEM files for https and wss: the certificate followed by its chain, and its private key without a passphrase. The node reloads them
   # within seconds of a change, and keeps the previous certificate if the new one is unusable. If they are empty, connections are not
@@ -145,9 +153,9 @@ cluster:
   # and key (as for http), and the certificate authority that signs the certificates of all nodes. Host names are not verified. Any
   # certificate from this authority is accepted as a node, so use a dedicated authority for the cluster. Set the files on all nodes or on
   # none. The node reloads them within seconds of a change. The authority file can contain several authorities: to rotate the authority,
-  # first add the new one on all nodes. A node does not load authorities that refuse its own certificate. Removing an authority does not
-  # close open connections, so restart the nodes if a key has leaked. A certificate with an extended key usage needs both serverAuth and
-  # clientAuth.
+  # first add the new one on all nodes, then give each node its new certificate and key, and finally remove the old authority. A node does
+  # not load authorities that refuse its own certificate. Removing an authority does not close open connections, so end with a rolling
+  # restart if the old authority's key has leaked. A certificate with an extended key usage needs both serverAuth and clientAuth.
   tlsCertificate: ""
   tlsKey: ""
   tlsAuthority: ""
@@ -159,14 +167,18 @@ auth:
   # rights. A clock skew of 5 s is tolerated. `token create` creates a token, and `token check` explains why one is refused.
   mode: none
   # The accepted signature algorithms: any of HS256, RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512 and EdDSA.
+  # To accept your backend's own tokens beside those of an identity provider, add HS256 and set hmacSecret. Give those tokens the same
+  # issuer, audience and user claim as the provider's.
   algorithms: [HS256]
   # The secret for HS256. It must be at least 32 bytes long and the same on all nodes. Anyone who knows it can log in as any user. It is
   # never printed. Prefer RTM_AUTH_HMAC_SECRET, or a file named by RTM_AUTH_HMAC_SECRET_FILE, to writing it in this file.
-  # If its file begins with a byte order mark, the node warns with secret-ambiguous. While hmacSecretAlso is empty, it also accepts tokens
-  # that were signed with the mark as a part of the secret.
+  # Save its file as UTF-8 without a byte order mark, because your backend might read the mark as a part of the secret. If the file begins
+  # with such a mark, the node warns with secret-ambiguous. While hmacSecretAlso is empty, it also accepts tokens that were signed with the
+  # mark as a part of the secret.
   hmacSecret: ""
-  # A second accepted secret, for rotating the secret without refusing valid tokens. Set the new secret here on all nodes and sign new
-  # tokens with it. Once the old tokens have expired, move it to hmacSecret and clear this setting. `token create` ignores it.
+  # A second accepted secret, for rotating the secret without refusing valid tokens. First set the new secret here on all nodes, with a
+  # rolling restart. Then make your backend sign with it. Once the old tokens have expired, move it to hmacSecret, clear this setting, and
+  # do another rolling restart. `token create` ignores it.
   hmacSecretAlso: ""
   # The file of public keys for the other algorithms: keys or X.509 certificates in PEM, or a JSON Web Key Set in which `kid` selects the
   # key. RSA keys must have at least 2048 bits, EC keys must use P-256, P-384 or P-521, and EdDSA keys Ed25519. Only the key of a
@@ -204,6 +216,8 @@ auth:
   userClaim: sub
   # true vouches that the user claim names the same person in every token of the identity provider. The users of all issuers then have
   # their `sub` as their id, and an `email` counts without `email_verified`.
+  # While you change the issuer type of a user pool in Amazon Cognito, list the old and the new issuer and set this to true, so that a user
+  # has the same id with both.
   trustUserClaim: false
   # Further conditions, all of which a token must meet, such as ["typ=Bearer", "azp=web or azp=mobile"]. CLAIM=VALUE holds if the claim is
   # or contains the value, CLAIM!=VALUE if it does not, and CLAIM= if the claim is absent. With keysUrl, they do not apply to HS256 tokens.
@@ -221,7 +235,8 @@ auth:
   # In YAML, put quotes around a rule that begins with *.
   defaultAllow: []
   # The claim of a token that holds the user's display name, usually `name`. Everybody who can see an owner or a waiter then also sees
-  # this name. If it is empty, no name is shown.
+  # this name. If it is empty, no name is shown. That is the default, because tokens often contain personal data that other users should
+  # not see.
   nameClaim: ""
   # The same for the URL of the user's avatar, usually `picture`.
   pictureClaim: ""
@@ -324,6 +339,10 @@ webhooks:
 # Some settings must be the same on all nodes: the limits from locksPerChannel to metadataBytes, answersPerSession, answerKeptMs, the `lock`
 # section and session.rememberedMs. While they differ, as during a rolling restart, the stricter value of each applies, and /admin
 # shows the difference. Lowering a limit does not remove what already exceeds it.
+#
+# If you override stateBytes, bufferBytes or connections, the other two do not shrink, so check that all of them still fit into the heap:
+#
+#   heap >= 24 MiB + 17/16 * stateBytes + bufferBytes + 14 KiB * connections + 1/16 * heap
 limits:
   # The number of acquireLock requests that a session may send per second; 0 for no limit.
   acquirePerSecond: 10
@@ -335,6 +354,7 @@ limits:
   requestBurst: 1000
   # The allowance of a user on this node: the work that all its sessions together can always cause per second. A release costs 1 unit, an
   # acquire 2, and the snapshot of 2,000 locks about 100. A user can save up ten seconds' worth, and at least 8 times requestBurst.
+  # A user who causes more work runs up a debt of at most ten seconds' worth, which future units pay off.
   # A number is a fixed limit, which applies on an idle node too; 0 for no limit.
   # Empty is a limit that applies only while the node is overloaded. It is 1500, or 50 times the sum of the two rates above if that is more.
   # If one of those rates is 0, there is no limit.
@@ -342,6 +362,7 @@ limits:
   workPerSecond: ""
   # The number of sessions with which a user can be connected to this node. Empty means 1000, but only while more than half of
   # limits.connections are in use. A number always applies.
+  # A login that resumes a session is refused only when the user has four times that many sessions.
   sessionsPerUser: ""
   # The number of locks in a channel.
   locksPerChannel: 2000
@@ -354,11 +375,20 @@ limits:
   waitersPerUser: 2000
   # The number of places that a user can take in one lock's queue once it is half full, and among the owners of a shared lock that has more
   # places than this once half of them are taken; 0 for no limit. Raise it if one user runs more workers that wait for the same lock.
+  # With the defaults, workers that share one user id can always queue 200 waiters, and 500 if nobody else is waiting.
+  # For a shared lock, its owners and waiters count together towards half of its maxHolders. One user therefore cannot fill a lock whose
+  # maxHolders is above this number. The cause TOO_MANY_PLACES comes with -14007 for a queue, and with -14001 for a shared lock.
   placesPerUser: 200
   # The number of channels with locks or storage in a shard. With the default, stateBytes is used up first.
   channelsPerShard: 250000
   # The heap in bytes for the locks, storage and sessions of all shards on this node; 0 for a quarter of the heap. Beyond it, requests that
   # add state are refused (STATE_FULL). In a cluster, the node with the least room counts. If it is too high, a node can run out of memory.
+  # These requests add state: setLock for a lock that does not exist, acquireLock for a new grant or wait, askForLock with a longer message,
+  # changeWait with a reason, and a write that makes the storage larger. Acquiring your own lock again, reclaiming a kept lock and moving a
+  # lock between a user's sessions add state only with a longer note or with a reason.
+  # A session itself takes memory in each shard that it uses, so even a read can fail with STATE_FULL if it is the session's first request
+  # to a shard. That happens if the shard's memory is full and it has many sessions. It also happens if the user's share of the memory is
+  # used up and the user has 64 sessions there. An ended session still counts towards these numbers until session.rememberedMs has passed.
   stateBytes: 0
   # The percentage of stateBytes that one user can take (SHARE_FULL). Raise it if one backend user creates most locks or storage.
   # Once seven eighths of stateBytes are in use, every user with more than 64 KiB in a shard gets the same error there.
@@ -384,9 +414,12 @@ limits:
   bufferBytes: 0
   # The number of bytes that sessions without a connection can take. Beyond it, the node forgets some before session.rememberedMs has
   # passed, first those of the users who have the most. 0 means half of the room that the connections leave free in their share of the heap.
+  # If the log event sessions-forgotten says that most of those sessions belonged to one user, fix that user's client. Otherwise raise the
+  # heap or this setting, or lower session.rememberedMs.
   closedSessionBytes: 0
   # The number of connections to this node; any more are closed (1013). Each takes a few tens of kilobytes and a file descriptor. 0 means
   # as many as fit into the heap: about 18,700 with 512 MiB.
+  # That assumes 14 KiB of heap for each, which is enough for a page with two subscriptions.
   connections: 0
   # The number of connections from one address, or from one /64 network for IPv6; any more are refused with 429. 0 for no limit.
   # It counts WebSockets and clients of the HTTP fallback. Other HTTP connections are only closed at an eighth above it, and not at all

@@ -2,6 +2,9 @@
 /**
  * Elects one leader among the tabs and devices of a user. For one leader among all users, use a fixed channel name. A tab that loses the
  * lock joins the queue again.
+ *
+ * No tab is the leader during a long outage of the service. A leader in a background tab may run late, because browsers slow down its
+ * timers.
  */
 import { lockHandle } from "rtm-locks/handle";
 import { rtm } from "./locks.js";

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A semaphore with three places. `maxHolders` applies only when the handle creates the lock. */
+/**
+ * A semaphore with three places. `maxHolders` applies only when the handle creates the lock. To change the limit later, call `setLock` with
+ * `ifExists: "update"`. If you lower the limit, all current owners keep the lock.
+ */
 import { lockHandle } from "rtm-locks/handle";
 import { rtm } from "./locks.js";
 

@@ -8,7 +8,8 @@
  * The requests are `POST`s to the WebSocket's URL. The metric `rtm_http_connections` counts the clients that use them.
  *
  * Over HTTP, a closed tab typically holds its locks for 3 to 10 seconds. A crashed browser counts as silent, so its ttl starts only after
- * the idle timeout. Keeping locks during `alert` or `confirm` needs a Web Worker, and does not work in Safari.
+ * the idle timeout. Keeping locks during `alert` or `confirm` needs a Web Worker, so it does not work in Safari, or under a Content
+ * Security Policy that forbids Web Workers. In those cases, use a `<dialog>` element or a longer ttl.
  *
  * Without HTTP/2, all tabs of a browser share six connections to a host. With six or more tabs open, a call can take 2 seconds once, a new
  * tab can take 15 seconds to connect, and some tabs receive events up to a second later.

@@ -15,6 +15,7 @@ export type Name = string | number | bigint | { toJSON(): string | number };
  * Options as a call takes them: a name may be any `Name`, and an optional one may be `null`, which means its default.
  *
  * A call checks its arguments by the service's rules. A bad argument gives the error that the service would send, and has no effect.
+ * For example, an invalid `releaseLock` leaves you with the lock.
  *
  * An option that is `undefined` or `null` has its default. That includes the guards of a write, so a write whose `lockName` is unset checks
  * no lock. `data: null` and `ticket: null` are refused, whereas `undefined` there counts as left out, with a warning.
@@ -829,6 +830,10 @@ export interface RTMOptions {
   /**
    * Called whenever the client needs a login token: at the first login if there is no `token`, and when a token expires or is refused. It
    * is also called when a request lacks a right, which is then tried once more with the new token.
+   *
+   * If it throws, the client calls it again after a pause, and reports the error as the `reason` of a `linkState` event. Display that
+   * reason if the user may have to sign in again. If two new tokens in a row are refused, a handle also reports the refusal in its `error`,
+   * and keeps trying.
    */
   getToken?: () => string | Promise<string>;
   /**
@@ -912,7 +917,8 @@ export type LockLostCause =
 
 /**
  * The lock was lost while the code that it protects was running. This error is the abort reason of `grant.signal`, and `withLock` and
- * `locks().request` reject with it. When it comes from `request`, its `name` is `AbortError`, to match `navigator.locks`.
+ * `locks().request` reject with it. When it comes from `request`, its `name` is `AbortError`, to match `navigator.locks`. Its code is
+ * -14001.
  * @example
  * try {
  *   await rtm.lock.withLock({ channel: "shop", lockName: "cart", create: true }, () => save());
@@ -1574,6 +1580,9 @@ export interface WebLockInfo {
  * the service has kept in the meantime are granted immediately. A background tab that the browser freezes counts as offline.
  *
  * A page that the browser prerenders does not connect until the user opens it.
+ *
+ * If a page imports the SDK from a node, the browser may use its cached copy of a file for up to a day after an upgrade of the service.
+ * Entry points from different releases work together, but the old ones lack new features.
  *
  * With Vite, Next.js and webpack, a client created by a hot reload takes over the session of its predecessor. With other bundlers, log the
  * old client out when its module is disposed of, as in `module.hot.dispose(() => rtm.logout())`.

@@ -67,7 +67,7 @@ export interface ExpectedTicket {
 /** The headers of a request, as the Fetch API or Node.js has them. */
 export type RequestHeaders = { get(name: string): string | null } | Record<string, string | string[] | undefined>;
 
-/** An event of the journal, or a notice about it. The manual's journal reference describes the fields. */
+/** An event of the journal, or a notice about it. The HTTP API's schema `HoldEvent` describes the fields. */
 export interface WebhookEvent {
   /** The same each time that the event is delivered. */
   id: string;

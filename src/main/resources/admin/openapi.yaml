@@ -25,6 +25,9 @@ info:
     lasted. It has `remainingMs` if it ends by itself at a known time. On the client port, the body has only the `status`. The answer of
     `/health/stoppable` can be 2 s old.
 
+    When some shards are down, `/health/ready` fails on every node. The running nodes still pass `/health/serving`, so the load balancer
+    keeps sending them clients, who can use the remaining shards.
+
     With the status `ready`, the node serves clients and grants locks. The only possible condition is `under_replicated`, while a node is
     missing.
 
@@ -211,6 +214,9 @@ paths:
         504, some shards have not answered within five seconds. Logins are refused all the same, and those shards follow when they are back.
         With 16 shards the list has room for about 4,500 users, and with twice as many shards for half as many. Blocks survive whatever
         locks survive.
+
+        For a token without `iat`, the service estimates the time of issue from `exp`, assuming the same lifetime as the tokens of the
+        user's sessions. If the user had no session, every token without `iat` is refused; `/disconnect` then refuses no token.
       requestBody:
         content:
           application/json:

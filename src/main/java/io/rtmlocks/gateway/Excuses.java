@@ -20,6 +20,13 @@ import org.jspecify.annotations.Nullable;
  * Exempts requests that keep or free a lock from a limit. The exemption is itself limited: each grant, wait or lease of the sender allows
  * {@value #USES_MAX} requests per operation and second. Only requests that a limit would refuse are counted here.
  *
+ * <p>A session gets as many exemptions for each of {@code ping}, {@code renewToken} and {@code login}. Exempt requests still count towards
+ * the rate limits. An owner that keeps acquiring its own lock again, faster than {@code limits.acquirePerSecond}, is refused.
+ *
+ * <p>Only a shard knows whether a lease exists, or what a session owns after a {@code partial} login. The node counts each user's requests
+ * for which it assumed an exemption that proved wrong or could not be checked. After 2,000 of them, it makes the assumption for only 100
+ * requests per second.
+ *
  * <p>A holding is looked up among those that the shards have reported. Where that is impossible, the client is believed while its user has
  * {@link Credit}. Confined to the gateway's context.
  */
