@@ -128,6 +128,20 @@ test("waiterAsks_andTheOwnerHandsTheLockOver", withClock(async (service) => {
   assert.equal(causeOf(grant), "RELEASED");
 }));
 
+for (const [to, endsInMs] of [["alice", 40_000], ["bob", 100_000]]) {
+  test(`handOver_fromAliceTo_${to}_leaves${endsInMs}MsOfTheMaximumHoldTime`, withClock(async (service) => {
+    const [first, second] = await Promise.all([service.login("alice"), service.login(to)]);
+    await first.lock.setLock({ channel: SEAT.channel, lockName: SEAT.lockName, maxHoldSeconds: 100 });
+    const grant = await first.lock.acquireLock(SEAT);
+    const waiting = second.lock.acquireLock({ ...SEAT, retry: true });
+    await service.advance(60_000);
+
+    await grant.handOver(to);
+
+    assert.equal((await waiting).endsInMs, endsInMs);
+  }));
+}
+
 test("takeOver_givesTheOwnerTime_andTheLockToTheCaller", withClock(async (service) => {
   const [alice, bob, carol] = await Promise.all(["alice", "bob", "carol"].map((userId) => service.login(userId)));
   const told = [];

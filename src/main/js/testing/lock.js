@@ -15,7 +15,7 @@ export class Lock {
   waiters = [];
   /** @type {{ waiter: Waiter, endsAt: number, revocation: object, isMove: boolean, notice?: import("./service.js").Timer } | undefined} */
   takeOver = undefined;
-  /** The deadline of a grant that has ended early, which goes on for its user. @type {{ userId: string, endsAt: number } | undefined} */
+  /** The end of the hold time that a user gets back after an early release. @type {{ userId: string, endsAt: number } | undefined} */
   remainder = undefined;
 
   /** Not in its channel yet. @param {import("./channel.js").Channel} channel @param {string} lockName @param {any} request */
@@ -188,8 +188,9 @@ export class Lock {
     }
     this.removeOwner(owner);
     this.publish(eventType, { publisher, ...former, ...revocation }, owner.isLeft ? undefined : owner);
+    const mayRestart = this.renewable && heir?.session.userId !== userId;
     if (cause === "DEADLINE") this.endWaitsOf(userId);
-    else if (!this.renewable && owner.endsAt < Infinity) this.remainder = { userId, endsAt: owner.endsAt };
+    else if (!mayRestart && owner.endsAt < Infinity) this.remainder = { userId, endsAt: owner.endsAt };
     if (isMoved) this.service.settlement.movedGrants.set(this, owner);
     else if (this.takeOver) mover?.change();
     this.service.settlement.formerOwners.set(this, former);

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock;
 
+import io.rtmlocks.version.FormatVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of a maximum hold time that cannot be renewed, after the grant has ended early. If the next grant goes to the same user,
- * it has only this time, so that neither a release nor a new session buys more. A grant to another user ends it.
+ * What is left of a maximum hold time after the grant has ended early. If the next grant goes to the same user, it gets only this time. A
+ * grant to another user discards it.
+ *
+ * <p>A lock that is not renewable always records the remainder, so that neither a release nor a new session gains time. A renewable lock
+ * records it only when the owner releases the lock {@code to} their own user, who could otherwise overtake the other waiters forever.
  */
 final class HoldRemainder {
 
@@ -17,10 +21,17 @@ final class HoldRemainder {
         this.end = end;
     }
 
-    /** Notes the time that the owner has not used, if its lock does not let it start anew. */
-    static void begin(Owner owner, ApplyContext context) {
+    /**
+     * Records the time that the owner has not used, unless the user's next grant may restart it.
+     *
+     * @param heir the waiter to whom the owner has released the lock, null for none
+     */
+    static void begin(Owner owner, @Nullable Waiter heir, ApplyContext context) {
         Lock lock = owner.lock;
-        if (lock.limits.isFixed() && owner.holdEnd != null) {
+        boolean staysWithUser = heir != null
+                && heir.session.userId.equals(owner.session.userId)
+                && context.knows(FormatVersion.RELEASE_TO_OWN_USER);
+        if ((lock.limits.isFixed() || staysWithUser) && owner.holdEnd != null) {
             cancel(lock, context);
             long leftMillis = Math.max(0, owner.holdLeftMillis(context.moment.monotonicMillis()));
             set(lock, new HoldRemainder(owner.session.userId, context.scheduleAfter(leftMillis, endAction(lock))));

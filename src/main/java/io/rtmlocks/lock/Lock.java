@@ -249,7 +249,7 @@ final class Lock implements Deadline.Subject {
         if (cause == LockEvent.Cause.DEADLINE) {
             endWaitsOf(owner.session.userId, context);
         } else {
-            HoldRemainder.begin(owner, context);
+            HoldRemainder.begin(owner, heir, context);
         }
         if (isMoved) {
             context.settlement().onGrantMoved(owner);

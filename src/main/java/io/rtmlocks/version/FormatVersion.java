@@ -69,6 +69,9 @@ public final class FormatVersion {
     /** The version since which a table does not execute a skipped request whose id is among those of dropped replies. */
     public static final int STRICT_SKIPS = 18;
 
+    /** The version since which a release to the owner's own user does not restart the maximum hold time. */
+    public static final int RELEASE_TO_OWN_USER = 18;
+
     /** The version that this process uses. Tests make a node behave like one of an earlier release. */
     public static final int OWN = Integer.getInteger("rtm.format.version", CURRENT);
 

@@ -1015,7 +1015,8 @@ final class Oracle implements Command.Visitor {
             leave(holder, type, cause, publisher);
             return;
         }
-        boolean hasTimeLeft = lock.isFixed && holdLeftMillis(holder) > 0;
+        boolean staysWithUser = heir != null && heir.session.userId.equals(holder.session.userId);
+        boolean hasTimeLeft = (lock.isFixed || staysWithUser) && holdLeftMillis(holder) > 0;
         long leftMillis = hasTimer("warn", holder)
                 ? leftMillis("warn", holder) + warningMillis(holder)
                 : leftMillis("end", holder);
