@@ -19,7 +19,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
     /** How long a command may take to suspend itself. An editor, for example, first restores the terminal. */
     private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
 
-    /** At most this part of a grace period goes into finding out who has got SIGTERM already. */
+    /** At most a tenth of the grace period is spent on finding out whether the whole job has already received SIGTERM. */
     private static final int SPREAD_GRACE_DIVISOR = 10;
 
     private final Process process;
@@ -54,6 +54,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         builder.environment().remove(ExecVariable.RTM_LOGIN_TOKEN.name());
         builder.environment().remove(ExecVariable.RTM_LOGIN_TOKEN_FILE.name());
         List<byte[]> marks = marksOf(extraVariables);
+        builder.environment().putAll(lastingVariable(marks));
         watchdog.expect(marks, grace);
         Process process = builder.start();
         watchdog.watch(process.pid());
@@ -77,7 +78,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         return watchdog;
     }
 
-    /** Sends SIGTERM to all processes of the command that have not just got it. Does not block. */
+    /** Sends SIGTERM to all processes of the command, except those that have just received it. Does not block. */
     public void askToEnd(Duration grace) {
         Duration spread = Collections.min(List.of(GroupSignals.SPREAD, grace.dividedBy(SPREAD_GRACE_DIVISOR)));
         Runnable send =
@@ -85,7 +86,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         Watchdog.daemon("terminate", send).start();
     }
 
-    /** Passes a signal on to all processes of the command that have not got it. */
+    /** Passes a signal on to all processes of the command, except those that have just received it. */
     public void signalAll(ProcessSignals.Kind signal) {
         passOn(signal, this::running);
     }
@@ -104,7 +105,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         }
     }
 
-    /** A signal for the whole job has reached all processes but those that have left its process group. */
+    /** The receivers that still need the signal. If it was sent to the whole job, those are the ones outside its process group. */
     private Stream<ProcessHandle> lacking(
             ProcessSignals.Kind signal, Duration spread, Supplier<Set<ProcessHandle>> receivers) {
         boolean isForJob = groupSignals.includes(signal, spread);
@@ -112,16 +113,15 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
     }
 
     /**
-     * Lets the command have the signal. If it suspends itself, suspends its other processes and this one as well. Otherwise they go on,
-     * with the lock.
+     * Passes the signal to the command. If that suspends the command, suspends its other processes and this one as well. Otherwise they
+     * all keep running, and keep the lock.
      */
     public void followSuspension(ProcessSignals.Received signal) {
         if (!signal.isFromKeyboard()) {
             signal(signal.kind());
         }
         long endNanos = System.nanoTime() + SUSPEND_TIMEOUT.toNanos();
-        // Where the system shows no status, the command counts as suspended. Elsewhere it lacks one because it has just
-        // ended.
+        // Without /proc, assume that the command is suspended. With /proc, no status means that it has ended.
         boolean hasNoStatus = ProcessStatus.of(ProcessHandle.current().pid()).isEmpty();
         while (process.isAlive() && endNanos - System.nanoTime() > 0) {
             if (ProcessStatus.of(process.pid()).map(ProcessStatus::isSuspended).orElse(hasNoStatus)) {

@@ -74,7 +74,7 @@ final class GroupSignals implements AutoCloseable {
         }
     }
 
-    /** Whether the job has just got this signal, or gets it within the given time. Blocks for that time. */
+    /** Whether the job has just received this signal, or receives it within the given time. Blocks for that time. */
     boolean includes(ProcessSignals.Kind signal, Duration spread) {
         if (shell == null || !signal.meaning().isFatal()) {
             return false;

@@ -140,8 +140,8 @@ public final class InheritedDescriptors {
     }
 
     /**
-     * A file that was opened again has a position of its own. This moves the parent's position behind what the command has appended, or the
-     * parent would overwrite it.
+     * A file that was opened again has a position of its own. This moves the parent's position past what the command has appended, so that
+     * the parent does not overwrite it.
      */
     public void skipWrittenBytes() {
         for (Descriptor each : descriptors) {

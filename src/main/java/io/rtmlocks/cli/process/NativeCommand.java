@@ -68,7 +68,7 @@ public final class NativeCommand {
             InheritedDescriptors descriptors) {
         StringBuilder line = new StringBuilder(descriptors.shellCommands() + "exec ");
         line.append(isUnblockingSupported() ? String.join(" ", UNBLOCKING) : "env");
-        // Some shells drop variables that they could not name themselves.
+        // Some shells drop variables whose names are not valid shell identifiers.
         Map<String, String> assigned = new HashMap<>(inherited);
         assigned.keySet().removeIf(SHELL_VARIABLE.asMatchPredicate());
         assigned.putAll(variables);
@@ -87,7 +87,7 @@ public final class NativeCommand {
         line.append(" '").append(text.replace("'", "'\\''")).append('\'');
     }
 
-    /** As the {@code %b} of printf wants it. */
+    /** Escapes the bytes for the {@code %b} format of printf, and splits the result into pieces. */
     private static List<String> octal(byte[] bytes) {
         List<String> pieces = new ArrayList<>();
         StringBuilder piece = new StringBuilder();

@@ -23,7 +23,7 @@ import java.util.List;
  * Converts the bytes of arguments and variables to Java strings and back, without a loss.
  *
  * <p>Java reads arguments by the locale, and cron has none: every byte beyond ASCII is lost then. Here such text is UTF-8. A byte that is
- * not part of any character becomes half a character, U+DC80 to U+DCFF, as in Python, so that it can be turned back.
+ * not part of any character becomes a lone surrogate, U+DC80 to U+DCFF, as in Python, so that it can be restored.
  */
 public final class NativeText {
     private static final Charset LOCALE_CHARSET =
@@ -37,7 +37,7 @@ public final class NativeText {
     private NativeText() {}
 
     /**
-     * The arguments of this process without a loss. Elsewhere than on Linux they are returned as Java has decoded them.
+     * The arguments of this process without a loss. On systems other than Linux, they are returned as Java has decoded them.
      *
      * @param decoded what {@code main} got
      */

@@ -5,20 +5,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * A command's process, with all processes that it starts.
  *
- * <p>A process is no descendant of the command any more when its parent has ended. On Linux it is found by its environment, or by its
- * process group if it belongs to another user.
+ * <p>A process whose parent has ended is an orphan, and no longer a descendant of the command. On Linux, an orphan is found by its
+ * environment, or by its process group if it belongs to another user.
  */
 public class ProcessFamily {
     static final long POLL_MILLIS = 20;
@@ -29,15 +36,26 @@ public class ProcessFamily {
     private static final ProcessHandle SELF = ProcessHandle.current();
 
     private final List<byte[]> environmentMarks;
+    private final List<byte[]> lastingMarks;
     private final Set<ProcessHandle> started = new LinkedHashSet<>();
     private long startTicks = Long.MAX_VALUE;
 
-    /** @param environmentMarks variables, as {@code NAME=value}, that only the processes of this command have all of */
+    /** @param environmentMarks variables, as {@code NAME=value}. A process that has all of them belongs to this command */
     ProcessFamily(List<byte[]> environmentMarks) {
         this.environmentMarks = environmentMarks;
+        this.lastingMarks = marksOf(lastingVariable(environmentMarks));
     }
 
-    /** Until this call, only the environment tells the processes of the command. */
+    /**
+     * A variable that also identifies the processes of the command. An inner {@code exec} for a second lock overwrites the marks, but not
+     * this variable, whose name depends on them. The name does not begin with {@code RTM_}, because a node would take it for a setting.
+     */
+    static Map<String, String> lastingVariable(List<byte[]> environmentMarks) {
+        String value = environmentMarks.stream().map(HexFormat.of()::formatHex).collect(Collectors.joining("."));
+        return Map.of("_RTM_EXEC_" + Integer.toHexString(value.hashCode()), value);
+    }
+
+    /** Until this call, the processes of the command are recognized only by their environment. */
     final synchronized void onStarted(long processId) {
         ProcessHandle.of(processId).ifPresent(started::add);
         startTicks = ProcessStatus.of(processId).map(ProcessStatus::startTicks).orElse(Long.MAX_VALUE);
@@ -48,48 +66,68 @@ public class ProcessFamily {
      * first would go on with its next line.
      */
     public synchronized Set<ProcessHandle> running() {
-        List<ProcessHandle> descendants =
-                started.stream().flatMap(ProcessHandle::descendants).toList();
-        started.addAll(descendants);
-        ProcessHandle.allProcesses()
-                .filter(each -> hasMarks(each, environmentMarks) || isForeignOrphan(each))
-                .forEach(started::add);
-        // A zombie stays until its parent reaps it: for ever in a container without an init process.
+        // Each call of ProcessHandle.descendants reads the whole process table, which takes seconds for a large family.
+        List<ProcessHandle> all = ProcessHandle.allProcesses().toList();
+        Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
+        for (ProcessHandle each : all) {
+            each.parent().ifPresent(parent -> children.computeIfAbsent(parent, key -> new ArrayList<>())
+                    .add(each));
+        }
+        addWithDescendants(List.copyOf(started), children);
+        for (ProcessHandle each : all) {
+            if (!started.contains(each) && (isMarked(each) || isForeignOrphan(each))) {
+                addWithDescendants(List.of(each), children);
+            }
+        }
+        // A zombie stays until its parent reaps it, which never happens in a container without an init process.
         started.removeIf(each -> !each.isAlive()
                 || ProcessStatus.of(each.pid()).map(ProcessStatus::hasEnded).orElse(false));
         return new LinkedHashSet<>(started);
     }
 
+    /** @param children by parent. The entries that this call has followed are removed */
+    private void addWithDescendants(List<ProcessHandle> roots, Map<ProcessHandle, List<ProcessHandle>> children) {
+        Queue<ProcessHandle> found = new ArrayDeque<>(roots);
+        while (!found.isEmpty()) {
+            ProcessHandle next = found.remove();
+            started.add(next);
+            found.addAll(Objects.requireNonNullElse(children.remove(next), List.of()));
+        }
+    }
+
+    private boolean isMarked(ProcessHandle other) {
+        List<byte[]> environment = environmentOf(other);
+        return containsAll(environment, environmentMarks) || containsAll(environment, lastingMarks);
+    }
+
     /**
-     * Whether the command has left a process of another user behind, as with {@code sudo} in the background. Its environment says nothing.
-     * But it is in the process group of this process, began after the command, and its parent is not in the group any more.
+     * Whether this is an orphan that the command has started as another user, as with {@code sudo} in the background. Its environment is
+     * reset or unreadable. It is recognized because it began after the command, and is in our process group while its parent is not.
      */
     private boolean isForeignOrphan(ProcessHandle other) {
-        if (other.info().user().equals(SELF.info().user())) {
-            return false;
-        }
-        Optional<Long> ownGroup = groupOf(SELF.pid());
+        // The users come last, because looking up their names may ask a directory server.
         return ProcessStatus.of(other.pid())
-                .filter(status -> status.startTicks() >= startTicks)
-                .filter(status -> ownGroup.equals(Optional.of(status.processGroup())))
-                .filter(status -> !ownGroup.equals(groupOf(status.parentId())))
-                .isPresent();
+                        .filter(status -> status.startTicks() >= startTicks)
+                        .filter(status -> groupOf(SELF.pid()).equals(Optional.of(status.processGroup())))
+                        .filter(status -> !groupOf(status.parentId()).equals(Optional.of(status.processGroup())))
+                        .isPresent()
+                && !other.info().user().equals(SELF.info().user());
     }
 
     private static Optional<Long> groupOf(long processId) {
         return ProcessStatus.of(processId).map(ProcessStatus::processGroup);
     }
 
-    /** Whether the process is in the process group of this one. Where the system does not say, it has the group that it has inherited. */
+    /** Whether the process is in the process group of this one. Always true on systems that do not report the group. */
     static boolean isInOwnGroup(ProcessHandle other) {
         return groupOf(other.pid()).equals(groupOf(SELF.pid()));
     }
 
-    /** Whether a process that this one descends from has all these variables. Only Linux shows them. */
+    /** Whether an ancestor of this process has all these environment variables. Always false on systems other than Linux. */
     public static boolean hasAncestorWith(Map<String, String> variables) {
         List<byte[]> marks = marksOf(variables);
         return Stream.iterate(SELF.parent(), Optional::isPresent, each -> each.flatMap(ProcessHandle::parent))
-                .anyMatch(each -> hasMarks(each.orElseThrow(), marks));
+                .anyMatch(each -> containsAll(environmentOf(each.orElseThrow()), marks));
     }
 
     static List<byte[]> marksOf(Map<String, String> variables) {
@@ -111,15 +149,17 @@ public class ProcessFamily {
         running().forEach(ProcessHandle::destroyForcibly);
     }
 
-    private static boolean hasMarks(ProcessHandle other, List<byte[]> environmentMarks) {
+    /** @return an empty list if the environment cannot be read */
+    private static List<byte[]> environmentOf(ProcessHandle other) {
         try {
-            byte[] environment = Files.readAllBytes(Path.of("/proc", String.valueOf(other.pid()), "environ"));
-            List<byte[]> variables = NativeText.split(environment);
-            return environmentMarks.stream()
-                    .allMatch(mark -> variables.stream().anyMatch(each -> Arrays.equals(each, mark)));
+            return NativeText.split(Files.readAllBytes(Path.of("/proc", String.valueOf(other.pid()), "environ")));
         } catch (IOException e) {
-            return false;
+            return List.of();
         }
+    }
+
+    private static boolean containsAll(List<byte[]> environment, List<byte[]> marks) {
+        return marks.stream().allMatch(mark -> environment.stream().anyMatch(each -> Arrays.equals(each, mark)));
     }
 
     /**
@@ -128,13 +168,14 @@ public class ProcessFamily {
      * @return processes that still run, because they belong to another user or wait for a broken disk
      */
     public Set<ProcessHandle> terminate(Duration gracePeriod) throws InterruptedException {
-        running().forEach(ProcessHandle::destroy);
         long graceEnd = System.nanoTime() + gracePeriod.toNanos();
+        running().forEach(ProcessHandle::destroy);
         while (System.nanoTime() < graceEnd && !running().isEmpty()) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        long killEnd = System.nanoTime() + KILL_TIMEOUT.toNanos();
         Set<ProcessHandle> left = running();
+        // Counted from here, so that a slow search cannot use up the time before the first SIGKILL.
+        long killEnd = System.nanoTime() + KILL_TIMEOUT.toNanos();
         for (; !left.isEmpty() && System.nanoTime() < killEnd; left = running()) {
             left.forEach(ProcessHandle::destroyForcibly);
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);

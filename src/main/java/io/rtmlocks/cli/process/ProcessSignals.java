@@ -67,9 +67,9 @@ public final class ProcessSignals {
     }
 
     /**
-     * A signal that has come.
+     * A signal that this process has received.
      *
-     * @param isFromKeyboard whether somebody pressed Ctrl-C or Ctrl-Z: then all processes in the foreground of the terminal have got it
+     * @param isFromKeyboard whether it is probably Ctrl-C or Ctrl-Z, which all processes in the foreground of the terminal receive
      */
     public record Received(Kind kind, boolean isFromKeyboard) {
         /** The exit status that a shell reports for a process that the signal has ended. */
@@ -128,7 +128,7 @@ public final class ProcessSignals {
     }
 
     /**
-     * Sets the handler of a signal. Only {@code sun.misc.Signal} can; its warning of the compiler cannot be suppressed, hence reflection.
+     * Sets the handler of a signal. It uses {@code sun.misc.Signal} by reflection, to avoid a compiler warning.
      * A signal that is ignored, as under {@code nohup}, stays ignored, so that a child process inherits that.
      *
      * @return restores the former handler

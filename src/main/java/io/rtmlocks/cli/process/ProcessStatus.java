@@ -10,15 +10,16 @@ import java.util.Optional;
 /**
  * The status of a process in {@code /proc} of Linux, also of one that belongs to another user.
  *
- * @param state such as {@code Z} for a process that has ended, but whose parent has not asked for its exit status
+ * @param state that of the main thread, such as {@code Z} (zombie) if it has ended and the parent has not collected the exit status
  * @param processGroup the processes that a shell treats as one job
  * @param foregroundGroup the process group that gets what somebody types in the terminal of the process
  * @param startTicks when the process began, in ticks since the start of the machine
  */
-public record ProcessStatus(String state, long parentId, long processGroup, long foregroundGroup, long startTicks) {
+public record ProcessStatus(
+        String state, long parentId, long processGroup, long foregroundGroup, long threads, long startTicks) {
     private static final int FIELDS_MIN = 20;
 
-    /** @return nothing if the process does not exist, or elsewhere than on Linux */
+    /** @return empty if the process does not exist, and on systems other than Linux */
     public static Optional<ProcessStatus> of(long processId) {
         String text;
         try {
@@ -26,7 +27,7 @@ public record ProcessStatus(String state, long parentId, long processGroup, long
         } catch (IOException e) {
             return Optional.empty();
         }
-        // The name of the program comes first, in brackets, and may have brackets itself.
+        // The name of the program comes first, in parentheses, and may itself contain parentheses.
         String[] fields = text.substring(text.lastIndexOf(')') + 1).strip().split(" ");
         return fields.length < FIELDS_MIN
                 ? Optional.empty()
@@ -35,11 +36,13 @@ public record ProcessStatus(String state, long parentId, long processGroup, long
                         Long.parseLong(fields[1]),
                         Long.parseLong(fields[2]),
                         Long.parseLong(fields[5]),
+                        Long.parseLong(fields[17]),
                         Long.parseLong(fields[19])));
     }
 
+    /** A process whose main thread has ended keeps running while it has other threads. */
     public boolean hasEnded() {
-        return state.equals("Z");
+        return state.equals("Z") && threads <= 1;
     }
 
     public boolean isSuspended() {

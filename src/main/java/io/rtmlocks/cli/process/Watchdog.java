@@ -38,7 +38,7 @@ public final class Watchdog {
     private final CompletableFuture<String> failure = new CompletableFuture<>();
     private final List<String> orders = new ArrayList<>();
 
-    /** The pipe to a watchdog that is stopped fills up. */
+    /** Writes on a separate thread, because the pipe to a suspended watchdog fills up and blocks. */
     private final ExecutorService deadlineWriter = Executors.newSingleThreadExecutor(task -> daemon("deadlines", task));
 
     private @Nullable Process process;
@@ -172,7 +172,7 @@ public final class Watchdog {
         write(process, order);
     }
 
-    /** Has the command killed just after this time, in case this process is stopped or dead by then. Does not block. */
+    /** Tells the watchdog to kill the command just after this time, in case this process is suspended or dead. Does not block. */
     public synchronized void limitTo(long leftMillis) {
         long epochMillis = System.currentTimeMillis() + leftMillis + 2 * TOLERANCE_MILLIS;
         if (Math.abs(epochMillis - deadlineEpochMillis) > TOLERANCE_MILLIS) {

@@ -38,7 +38,7 @@ public final class WatchdogProcess {
     /** How long a command that was being started when {@code exec} died may take to appear. */
     private static final Duration APPEARANCE_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Timers stand still while the machine sleeps. */
+    /** The deadline is checked this often, because timers stand still while the machine sleeps. */
     private static final long CHECK_MILLIS = 200;
 
     private static final long READ_MILLIS = 10;
@@ -140,7 +140,7 @@ public final class WatchdogProcess {
         }
     }
 
-    /** Under its own name, {@code killall -9 java} would end this process together with {@code exec}. */
+    /** If this process were named java, {@code killall -9 java} would end it together with {@code exec}. */
     private static void rename() {
         try {
             Files.writeString(Path.of("/proc/self/comm"), "rtm-watchdog");
