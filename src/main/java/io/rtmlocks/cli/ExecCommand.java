@@ -138,7 +138,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     /** With {@code --no-wait}: longer than the start times of one job differ between machines. */
     private static final Duration NO_WAIT_HOLD = Duration.ofSeconds(10);
 
-    /** The limit of the service. This process does a longer hold itself. */
+    /** The longest minimum hold that the service accepts. For a longer one, this process keeps running and holds the lock. */
     private static final Duration MIN_HOLD_OF_SERVICE_MAX = Duration.ofDays(1);
 
     @Option(
@@ -304,8 +304,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         LocksClient client = builder.open();
         AutoCloseable signals = ProcessSignals.listen(signal -> locked.onSignal(signal, client::close));
         try {
-            // Before the acquire, which may take the lock from its owner, or keep it from other machines for the
-            // minimum hold.
+            // Without a watchdog, acquiring would needlessly take the lock over, or block it for the minimum hold.
             awaitReady(watchdog);
             Grant grant = acquisition.acquire(client, names, acquireOptions(), !noWait);
             awaitReplacement(watchdog, grant);

@@ -82,7 +82,7 @@ final class ExecMachine {
 
         void kill();
 
-        /** Why there is no watchdog any more. */
+        /** Why the watchdog could not be replaced; empty while there is one. */
         Optional<String> watchdogFailure();
 
         void dismissWatchdog();
@@ -155,12 +155,11 @@ final class ExecMachine {
             return Reaction.EXIT;
         }
         isAskedToEnd |= signal.kind() == Kind.TERM;
-        return state == State.RUNNING && signal.kind() != Kind.TERM && !signal.isFromKeyboard()
-                ? Reaction.PASS_TO_ALL
-                : Reaction.NONE;
+        // This includes Ctrl-C: it misses processes outside the process group, and looks the same as SIGINT from kill.
+        return state == State.RUNNING && signal.kind() != Kind.TERM ? Reaction.PASS_TO_ALL : Reaction.NONE;
     }
 
-    /** Only the keyboard can suspend a survivor, which must not go on while nobody keeps its lock. */
+    /** Only Ctrl-Z also suspends a process that has survived SIGKILL. Other signals are ignored then, so that its lock is kept. */
     private Reaction onSuspendSignal(Received signal) {
         if (state == State.RUNNING) {
             return Reaction.FOLLOW_SUSPENSION;
@@ -244,7 +243,7 @@ final class ExecMachine {
         }
     }
 
-    /** A silent service may still keep the lock for this session, so only its own word ends the wait. */
+    /** An unreachable service may still keep the lock for this session, so wait until it reports that the grant has ended. */
     private void whileSurvived(long nowMillis, GrantWatch.Status grant, Job job) {
         List<String> running = job.running();
         if (running.isEmpty()) {
@@ -258,7 +257,8 @@ final class ExecMachine {
     private void hold(long nowMillis, GrantWatch.Status grant, Job job) {
         job.dismissWatchdog();
         state = State.HOLDING;
-        untilMillis = isLost || grant.isKeptByService() ? nowMillis : startMillis + options.minHold.toMillis();
+        long holdEndMillis = startMillis + options.minHold.toMillis();
+        untilMillis = isLost || grant.keptUntilMillis() >= holdEndMillis ? nowMillis : holdEndMillis;
         if (untilMillis > nowMillis && job.isInForeground()) {
             long seconds = Duration.ofMillis(untilMillis - nowMillis).toSeconds();
             messages.accept("Keeping " + lock + " for another " + seconds + " s. See --min-hold.");

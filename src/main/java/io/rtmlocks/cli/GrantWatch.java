@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Tells by when the command of a grant must have ended, and warns early enough to terminate it when the service is silent or the time of
- * the grant is running out. One thread at a time polls it.
+ * Computes the deadline by which the command must have ended. Warns early enough to terminate the command when the service is silent, or
+ * when the maximum hold time or a take-over notice is running out. Only one thread at a time may poll it.
  *
  * <p>Before it gives a grant up, it asks the service about the lock, because heartbeats may be too rare for a short ttl.
  */
@@ -22,9 +22,9 @@ final class GrantWatch {
      * @param isEnding whether it is time to terminate the command
      * @param isGone whether the service has ended the grant
      * @param reason why the grant is ending, for the user
-     * @param isKeptByService whether the service itself keeps the lock from others for a time, so that this process need not
+     * @param keptUntilMillis a minimum hold that ends by this time can be left to the service
      */
-    record Status(long deadlineMillis, boolean isEnding, boolean isGone, String reason, boolean isKeptByService) {
+    record Status(long deadlineMillis, boolean isEnding, boolean isGone, String reason, long keptUntilMillis) {
         boolean isLost(long nowMillis) {
             return isGone || nowMillis >= deadlineMillis;
         }
@@ -37,12 +37,15 @@ final class GrantWatch {
     /** A longer time between two polls means that this process did not run. */
     private static final long POLL_GAP_MILLIS_MAX = 1_000;
 
+    /** The service counts a minimum hold in whole seconds, and begins to count shortly before the command starts. */
+    private static final long KEEP_TOLERANCE_MILLIS = 2_000;
+
     private final Grant grant;
     private final ExpiryNotice notice;
     private final EndNotice endNotice;
     private final ServiceLink link;
 
-    /** Why the grant has ended. It arrives a moment after the end. */
+    /** Why the grant has ended. The client reports this shortly after the grant has become invalid. */
     private volatile String cause = UNCERTAIN;
 
     private Status status;
@@ -73,6 +76,8 @@ final class GrantWatch {
         ExpiryNotice ofEnd = endNotice.of(endsInMillis);
         boolean isEndFirst = endsInMillis <= remainingMillis;
         ExpiryNotice first = isEndFirst ? ofEnd : notice;
+        // With a grace period above the ttl, this is true before isEndFirst is.
+        boolean isEndDue = ofEnd.isDue(endsInMillis);
         if (notice.beginCheckIfDue(remainingMillis)) {
             grant.confirm();
         } else if (!notice.isChecking()) {
@@ -80,15 +85,25 @@ final class GrantWatch {
         }
         return new Status(
                 nowMillis + first.usableMillis(remainingMillis),
-                first.isDue(remainingMillis),
+                isEndDue || first.isDue(remainingMillis),
                 false,
-                isEndFirst
+                isEndDue || isEndFirst
                         ? "its maximum hold time or take-over notice is about to end"
                         : link.whyUnconfirmed() + ", so another client may own the lock soon",
-                !grant.keptFor().isZero());
+                keptUntilMillis(nowMillis, endsInMillis));
     }
 
-    /** The deadline of the last poll stays, and so does the reason once it has passed. */
+    /** The service cuts a minimum hold to {@code lock.keepMaxSeconds}, and to the maximum hold time, which waiting cannot extend. */
+    private long keptUntilMillis(long nowMillis, long endsInMillis) {
+        long keptMillis = grant.keptFor().toMillis();
+        if (keptMillis == 0) {
+            return nowMillis;
+        }
+        long coveredMillis = keptMillis + KEEP_TOLERANCE_MILLIS;
+        return coveredMillis >= endsInMillis ? NO_DEADLINE : nowMillis + coveredMillis;
+    }
+
+    /** Keeps the deadline of the last poll, unless the lock was taken away. Once the deadline has passed, the reason is kept too. */
     private Status afterEnd(long nowMillis) {
         String ended = cause;
         boolean isGone = !ended.equals(UNCERTAIN);
@@ -101,7 +116,7 @@ final class GrantWatch {
             reason = reasonOf(ended);
             deadlineMillis = TAKEN_AWAY.contains(ended) ? NO_DEADLINE : deadlineMillis;
         }
-        return new Status(deadlineMillis, isGone || isOver || status.isEnding, isGone, reason, false);
+        return new Status(deadlineMillis, isGone || isOver || status.isEnding, isGone, reason, nowMillis);
     }
 
     private String reasonOf(String ended) {
@@ -119,9 +134,9 @@ final class GrantWatch {
                 : text.raw(", ").quoted(revocation.reason()).toString();
     }
 
-    /** The notice before the end of a grant. Its command first gets half of the time that was left when that end became known. */
+    /** The notice before a maximum hold time or a take-over ends the grant: at most half of the time left when that became known. */
     static final class EndNotice {
-        /** An end that moves by more between two polls is another one. */
+        /** If the end moves by more than this between two polls, it counts as a new end. */
         private static final long MOVE_MILLIS_MAX = 1_000;
 
         private final long noticeMillis;
@@ -189,7 +204,7 @@ final class GrantWatch {
             return Math.max(0, remainingMillis - marginMillis);
         }
 
-        /** Whether the grant is so old that the service is being asked about it. */
+        /** Whether the grant is so close to its expiry that the service is being asked to confirm it. */
         boolean isChecking() {
             return lastCheckRemainingMillis != Long.MAX_VALUE;
         }

@@ -26,13 +26,13 @@ final class TokenFile implements Supplier<String> {
         this.messages = messages;
     }
 
-    /** A pipe can be read only once, and may be the input of the command. */
+    /** Whether the variable names a regular file. A pipe can be read only once, and may be the input of the command. */
     static boolean isNamedIn(Map<String, String> environment) {
         String name = environment.get(ExecVariable.RTM_LOGIN_TOKEN_FILE.name());
-        return name != null && new File(name).isFile();
+        return name != null && new File(name.strip()).isFile();
     }
 
-    /** A file that is being rewritten may be empty or missing for a moment. The token before it then stays in use. */
+    /** A file that is being rewritten may be empty or missing for a moment. The previous token is then used again. */
     @Override
     public synchronized String get() {
         try {

@@ -181,6 +181,30 @@ class ExecCommandTest {
     }
 
     @Test
+    void minHoldAboveTheLimitOfTheService_isHeldByExecItself() {
+        try (RunningNode limited = RunningNode.with("lock.keepMaxSeconds", "1")) {
+            TestClient watcher = limited.login("watcher");
+            watcher.subscribe();
+            String arguments = "exec --url ws://127.0.0.1:" + limited.port() + " --create --min-hold 4s c/l true";
+
+            assertThat(run(Map.of(), arguments.split(" "))).isZero();
+
+            long acquiredAt = watcher.lockEvent("ACQUIRED").getLong("timestamp");
+            JsonObject released = watcher.lockEvent("RELEASED");
+            long freeAt = released.getLong("timestamp") + released.getLong("expiresInMs", 0L);
+            assertThat(freeAt - acquiredAt).isGreaterThan(3_900);
+        }
+    }
+
+    @Test
+    void minHoldAboveTheMaximumHoldTime_isLeftToTheService() throws Exception {
+        node.login("bob").callLock("setLock", "l", "maxHoldSeconds", 300);
+
+        assertThat(start("--min-hold", "1h", "c/l", "true").get(60, TimeUnit.SECONDS))
+                .isZero();
+    }
+
+    @Test
     void jobThatDoesNotWait_keepsTheLockForAShortestHold() {
         TestClient watcher = node.login("watcher");
         watcher.subscribe();
@@ -282,6 +306,25 @@ class ExecCommandTest {
 
         assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
         awaitEnd(Long.parseLong(readFile("started")));
+    }
+
+    /** An inner {@code exec} for a second lock replaces these variables, and may be killed before it has ended its own command. */
+    @Test
+    void lostLock_terminatesOrphansWithTheVariablesOfAnotherLock() throws Exception {
+        String inner = "RTM_FENCING_TOKEN=1 RTM_LOCK_NAME=inner sh -c '" + background("started") + "'";
+        CompletableFuture<Integer> status =
+                start("--create", "c/l", "--", "sh", "-c", inner + "; " + echoTo("orphaned", "x") + "; exec sleep 600");
+        awaitFile("orphaned");
+        ProcessHandle orphan =
+                ProcessHandle.of(Long.parseLong(readFile("started"))).orElseThrow();
+        try {
+            node.login("bob").callLock("revokeLock", "l");
+
+            assertThat(status.get(60, TimeUnit.SECONDS)).isEqualTo(ExitStatus.LOCK_LOST);
+            awaitEnd(orphan.pid());
+        } finally {
+            orphan.destroyForcibly();
+        }
     }
 
     @Test
@@ -435,14 +478,15 @@ class ExecCommandTest {
         }
     }
 
-    @Test
-    void tokenFile_isReadAgainBeforeTheTokenExpires_andItsRefusalIsNamed() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "\r"})
+    void tokenFile_isReadAgainBeforeTheTokenExpires_andItsRefusalIsNamed(String afterName) throws Exception {
         Vertx vertx = Vertx.vertx();
         try {
             ScriptedGateway gateway = new ScriptedGateway(vertx, frame -> {});
             Path file = Files.writeString(directory.resolve("token"), "first");
             CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() -> run(
-                    Map.of("RTM_LOGIN_TOKEN_FILE", file.toString()), "exec", "--url", gateway.url(), "c/l", "true"));
+                    Map.of("RTM_LOGIN_TOKEN_FILE", file + afterName), "exec", "--url", gateway.url(), "c/l", "true"));
             Duration limit = Duration.ofSeconds(60);
             assertThat(gateway.awaitConnection(limit)).isTrue();
             gateway.reply(gateway.nextFrame(limit), LOGGED_IN);

@@ -126,6 +126,26 @@ class ExecProcessTest {
         assertThat(output()).contains("caught");
     }
 
+    @Test
+    void interruptFromAnotherProcess_reachesTheCommand_alsoInTheForegroundOfATerminal() throws Exception {
+        inTerminal(exec("c/l"), "trap 'echo caught; exit' INT; kill -INT $PPID; while :; do sleep 0.1; done");
+
+        awaitOutput("caught");
+    }
+
+    /** The terminal signals only its foreground process group, which {@code timeout}, for example, leaves. */
+    @Test
+    void ctrlC_reachesACommandThatHasLeftTheProcessGroup() throws Exception {
+        Process terminal = inTerminal(
+                exec("c/l"),
+                "exec timeout 100 sh -c \"trap 'echo caught; exit' INT; echo ready; while :; do sleep 0.1; done\"");
+        awaitOutput("ready");
+
+        press(terminal, CTRL_C);
+
+        awaitOutput("caught");
+    }
+
     @ParameterizedTest
     @CsvSource({"INT, 130", "TERM, 143", "USR2, 140"})
     void signalDuringTheWait_endsItWithoutAMessage(ProcessSignals.Kind signal, int status) throws Exception {

@@ -3,6 +3,10 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.client.AcquireOptions;
+import io.rtmlocks.client.Grant;
+import io.rtmlocks.testing.MemoryNode;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,5 +52,24 @@ class GrantWatchTest {
         assertThat(notice.of(2_400).isDue(2_400)).isFalse();
         assertThat(notice.of(1_800).isDue(1_800)).isTrue();
         assertThat(notice.of(1_800).usableMillis(1_800)).isEqualTo(1_500);
+    }
+
+    @Test
+    void maximumHoldTime_leavesTheWholeGracePeriod_evenIfTheTtlIsShorter() {
+        try (MemoryNode node = new MemoryNode()) {
+            AcquireOptions terms =
+                    AcquireOptions.CREATE.ttl(Duration.ofSeconds(10)).maxHold(Duration.ofMinutes(2));
+            Grant grant = node.connect("alice").acquireUninterruptibly("c", "l", terms);
+            GrantWatch watch = new GrantWatch(grant, 30_000, new ServiceLink(), 0);
+            long nowMillis = 0;
+
+            while (!watch.poll(nowMillis).isEnding()) {
+                node.advance(Duration.ofMillis(100));
+                nowMillis += 100;
+            }
+
+            assertThat(grant.endsIn().orElseThrow()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(31));
+            assertThat(watch.poll(nowMillis).reason()).contains("maximum hold time");
+        }
     }
 }
