@@ -96,7 +96,7 @@ final class AdminApiOptions extends ConsoleCommand {
         reportGaps(Gaps.of(reply));
     }
 
-    /** Fails if the state of a shard is missing. A node that is down, whose shards others lead, is worth only a warning. */
+    /** Fails if the state of a shard is missing. Only warns if a node is down but other nodes lead its shards. */
     void reportGaps(Gaps gaps) throws FailedException {
         if (gaps.isComplete()) {
             return;

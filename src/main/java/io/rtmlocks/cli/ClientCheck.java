@@ -50,7 +50,7 @@ final class ClientCheck {
     private long lastId;
     private long acquireId;
 
-    /** That of the latest login reply. */
+    /** The resume token from the latest login reply. */
     private @Nullable String resumeToken;
 
     /** @param report gets a line for each step */

@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The base of all commands: their environment, their output and their failures. A mixin extends it to have those of the command that
+ * The base of all commands: their environment, their output and their failures. A mixin extends it to share them with the command that
  * includes the mixin.
  */
 abstract class ConsoleCommand {
@@ -85,6 +85,13 @@ abstract class ConsoleCommand {
 
     Output err() {
         return new Output(spec.commandLine().getErr());
+    }
+
+    /** For a command whose output is its only result. Fails if the disk is full, or the reader of a pipe has exited. */
+    void requireOutputWritten() throws FailedException {
+        if (spec.commandLine().getOut().checkError()) {
+            throw new FailedException("Could not write to standard output.");
+        }
     }
 
     /**

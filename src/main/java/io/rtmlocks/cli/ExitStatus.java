@@ -24,7 +24,7 @@ final class ExitStatus {
     /** A port or the data folder is in use, or a host name does not resolve. A later restart may help. */
     static final int RESOURCE_IN_USE = 69;
 
-    /** {@code exec}: the service gives no lock: it does not answer, or refuses. The command runs nowhere. */
+    /** {@code exec}: the service is unreachable or has refused the request. The command may not be running anywhere. */
     static final int SERVICE_UNAVAILABLE = 69;
 
     /** {@code exec}: no watchdog could be started, so the command was not started, or was terminated. */

@@ -24,7 +24,7 @@ final class LockAcquisition {
     /** After this time, the user learns why a wait without a limit may take long. */
     private static final int NOTICE_SECONDS = 5;
 
-    /** A time limit limits the wait for another owner. However short it is, a service that can be reached has this long to answer. */
+    /** The time limit is for waiting on another owner. However short it is, a reachable service gets this long to answer. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
     /** By error code. After any other refusal the service counts as unavailable. */
@@ -57,7 +57,7 @@ final class LockAcquisition {
         });
     }
 
-    /** An outer {@code exec} has run this one under the same lock. That is legal if the outer one does not wait for it. */
+    /** For an {@code exec} that runs inside another one for the same lock. It only warns, because the outer one may not wait for it. */
     void warnOfOuterExec() {
         var unused =
                 queued.thenRun(() -> messages.accept("Waiting for " + lock + ", but this exec was started by a command"

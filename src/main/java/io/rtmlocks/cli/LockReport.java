@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record LockReport(ConsoleCommand command) {
     private static final int MILLIS_PER_SECOND = 1_000;
 
-    /** @param reply of the administration API. That of a removed lock has only the history */
+    /** @param reply from the administration API. For a removed lock, it contains only the history */
     void print(JsonObject reply) {
         JsonObject lock = reply.getJsonObject("lock");
         List<List<String>> facts = new ArrayList<>();

@@ -76,7 +76,7 @@ final class LockedCommand {
         machine.advance(nowMillis, status, job);
     }
 
-    /** Ends this process as the command has ended, if that was by Ctrl-C. */
+    /** If Ctrl-C has ended the command, ends this process by SIGINT too, so that a calling script stops. */
     void endAsInterrupted(int exitStatus) {
         ProcessSignals.Received signal = interruption;
         if (signal != null && signal.exitStatus() == exitStatus) {
@@ -84,7 +84,7 @@ final class LockedCommand {
         }
     }
 
-    /** Takes a signal that this process has got. */
+    /** Handles a signal that this process has received. */
     void onSignal(ProcessSignals.Received signal, Runnable logOut) {
         if (signal.isFromKeyboard() && signal.kind() == ProcessSignals.Kind.INT) {
             interruption = signal;

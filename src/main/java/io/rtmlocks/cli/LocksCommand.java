@@ -182,7 +182,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                             description = "The number of polls. Default: 0 (unlimited)")
                     int rounds)
             throws FailedException, InterruptedException {
-        Map<String, JsonObject> previous = new LinkedHashMap<>();
+        Map<JsonObject, JsonObject> previous = new LinkedHashMap<>();
         boolean wasComplete = true;
         for (int round = 1; ; round++) {
             Gaps gaps;
@@ -198,6 +198,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                 gaps = new Gaps(false, List.of(), List.of());
                 failure = e;
             }
+            requireOutputWritten();
             if (round == rounds) {
                 if (failure != null) {
                     throw failure;
@@ -213,27 +214,31 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         }
     }
 
-    private void printChanges(Map<String, JsonObject> previous, JsonObject listing, boolean json) {
+    /** @param previous the last printed state of each lock, by its {@link #namesOf names} */
+    private void printChanges(Map<JsonObject, JsonObject> previous, JsonObject listing, boolean json) {
         String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        Set<String> gone = new LinkedHashSet<>(Gaps.of(listing).isComplete() ? previous.keySet() : Set.of());
+        Set<JsonObject> gone = new LinkedHashSet<>(Gaps.of(listing).isComplete() ? previous.keySet() : Set.of());
         for (JsonObject lock : objects(listing, "locks")) {
-            String name = LockReport.displayedName(lock);
-            gone.remove(name);
-            if (!lock.equals(previous.put(name, lock))) {
+            JsonObject names = namesOf(lock);
+            gone.remove(names);
+            if (!lock.equals(previous.put(names, lock))) {
+                String name = LockReport.displayedName(lock);
                 String state = displayedOwner(lock) + ", " + lock.getInteger("waiters") + " waiting";
                 out().println(json ? lock.encode() : time + "  " + name + "  " + state);
             }
         }
-        for (String name : gone) {
-            JsonObject lock = Objects.requireNonNull(previous.remove(name));
-            out().println(json ? unlisted(lock) : time + "  " + name + "  is no longer listed");
+        for (JsonObject names : gone) {
+            previous.remove(names);
+            String text = time + "  " + LockReport.displayedName(names) + "  is no longer listed";
+            out().println(json ? names.copy().put("listed", false).encode() : text);
         }
     }
 
-    private static String unlisted(JsonObject lock) {
-        JsonObject line = new JsonObject();
-        List.of("channel", "channelType", "lockName").forEach(field -> line.put(field, lock.getString(field)));
-        return line.put("listed", false).encode();
+    /** The fields that identify a lock. Its displayed name does not, because names can contain slashes. */
+    private static JsonObject namesOf(JsonObject lock) {
+        JsonObject names = new JsonObject();
+        List.of("channel", "channelType", "lockName").forEach(field -> names.put(field, lock.getString(field)));
+        return names;
     }
 
     @Command(

@@ -19,7 +19,7 @@ final class ManagementClient {
 
     ManagementClient(HttpUrl url, Map<String, String> environment) {
         String authority = environment.getOrDefault(ConfigKey.OUTBOUND_TLS_AUTHORITY.environmentVariable(), "");
-        client = new OutboundClient(url, new OutboundSettings(authority, "", List.of()), TIMEOUT);
+        client = new OutboundClient(url, new OutboundSettings(authority.strip(), "", List.of()), TIMEOUT);
     }
 
     /** @param body of a POST; null for a GET */

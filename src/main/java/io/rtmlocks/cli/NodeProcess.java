@@ -211,7 +211,7 @@ record NodeProcess(
         } catch (ExecutionException | TimeoutException | InterruptedException e) {
             LogEvent.NOT_DRAINED.log(LOG, "why", e);
         }
-        // The parts that close now are not lost.
+        // Closing the parts of a node must not count as a failure.
         Failures.setExit((reason, cause) -> {});
         nodes.forEach(node -> closeQuietly(node.vertx()));
         exit.halt(ExitStatus.OK);
@@ -243,7 +243,7 @@ record NodeProcess(
         return future.toCompletionStage().toCompletableFuture().get(timeoutSeconds, TimeUnit.SECONDS);
     }
 
-    /** Few event loops reduce the messages between them. Each gateway needs one, which a member of a cluster adds to these. */
+    /** Fewer event loops mean fewer messages between them. Each gateway needs one, but in a cluster the gateways have their own. */
     private static VertxOptions vertxOptions(Config config) {
         int cores = Runtime.getRuntime().availableProcessors();
         int gateways = config.cluster().isSingleNode() ? config.http().threadsFor(cores) : 1;

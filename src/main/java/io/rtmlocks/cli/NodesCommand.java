@@ -144,7 +144,7 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
         return !incarnation.isEmpty() && !former.isEmpty() && !incarnation.equals(former);
     }
 
-    /** Fails if the queried node does not know where all replicas are: the node would seem to have none. */
+    /** Fails if the queried node does not know where all replicas are, because the named node might then seem to have none. */
     private static Optional<JsonObject> find(AdminApiOptions admin, String name)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("nodes");

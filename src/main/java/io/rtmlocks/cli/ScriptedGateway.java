@@ -63,7 +63,7 @@ final class ScriptedGateway {
         return next != null;
     }
 
-    /** The script does not see a connection that the client has not used yet, or has given up: it may be a spare one. */
+    /** The client may open spare connections, so the script sees a connection only from its first frame until it closes. */
     private void onConnection(ServerWebSocket socket) {
         Connected connected = new Connected(socket, new LinkedBlockingQueue<>());
         AtomicBoolean isUsed = new AtomicBoolean();
@@ -86,7 +86,7 @@ final class ScriptedGateway {
         }
     }
 
-    /** The next frame that is no heartbeat, or null. */
+    /** The next frame other than a heartbeat, or null. */
     @Nullable
     JsonObject nextFrame(Duration limit) throws InterruptedException {
         Connected source = current;
@@ -98,7 +98,7 @@ final class ScriptedGateway {
         return repliedHeartbeat;
     }
 
-    /** When the client last proved on this machine's clock that it was there. */
+    /** The {@link System#nanoTime} at which the client last answered a heartbeat. */
     long provenNanos() {
         return provenNanos;
     }

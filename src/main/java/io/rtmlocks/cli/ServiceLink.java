@@ -41,7 +41,7 @@ final class ServiceLink {
         }
     }
 
-    /** The service has decided a request, so its earlier refusals explain nothing any more. */
+    /** The service has answered a request, so its earlier refusals are out of date. */
     synchronized void onDecided() {
         refusal = null;
     }

@@ -156,7 +156,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 "Prints a login token.",
                 "Signs it with the configured auth.hmacSecret (HS256), or with --private-key."
             })
-    void create(@Mixin ConfigCommand.FileOption config, @Mixin NewToken token) {
+    void create(@Mixin ConfigCommand.FileOption config, @Mixin NewToken token) throws FailedException {
         if (!NameRules.isLegal(token.user)) {
             throw token.usageError("-u " + token.user + ": the user id " + NameRules.problem(token.user));
         }
@@ -166,6 +166,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
         } catch (IllegalArgumentException e) {
             throw token.usageError(e.getMessage());
         }
+        requireOutputWritten();
     }
 
     @Command(

@@ -25,6 +25,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,6 +196,17 @@ class CommandLineTest {
     void tokenCreateWithInvalidArguments_isRefused(String arguments) {
         assertThat(run(Map.of("RTM_AUTH_HMAC_SECRET", SECRET), arguments)).isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(out.toString()).isEmpty();
+    }
+
+    /** On a full disk, a script that renews a token file must not replace it with an empty one. */
+    @Test
+    void tokenThatCannotBeWritten_isAFailure() throws IOException {
+        Writer closed = Writer.nullWriter();
+        closed.close();
+
+        assertThat(Commands.run(SECRET_ENVIRONMENT, System.in, closed, err, "token", "create", "-u", "bob"))
+                .isEqualTo(ExitStatus.FAILED);
+        assertThat(err.toString()).contains("Could not write to standard output");
     }
 
     @Test
@@ -383,8 +395,8 @@ class CommandLineTest {
                     .listen(0, "127.0.0.1")
                     .await()
                     .actualPort();
-            Map<String, String> environment = Map.of(
-                    "RTM_OUTBOUND_TLS_AUTHORITY", certificate.certificate().toString());
+            // White space around the value of a variable is ignored.
+            Map<String, String> environment = Map.of("RTM_OUTBOUND_TLS_AUTHORITY", certificate.certificate() + "\r");
 
             assertThat(run(environment, command + " --url https://localhost:" + port))
                     .isEqualTo(ExitStatus.FAILED);

@@ -11,6 +11,7 @@ import io.rtmlocks.text.SavedForm;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -185,6 +186,30 @@ class LocksCommandTest {
         assertThat(lines.get(1))
                 .isEqualTo(new JsonObject(
                         "{'channel':'c','channelType':'MESSAGE','lockName':'held','listed':false}".replace('\'', '"')));
+    }
+
+    @Test
+    void watchOfLocksWhoseNamesPrintAlike_printsEachOnce() {
+        alice.callSuccessfully("setLock", "channel", "a/b", "lockName", "c");
+        alice.callSuccessfully("setLock", "channel", "a", "lockName", "b/c");
+
+        assertThat(run("locks", "watch", "--every", "10ms", "--times", "3")).isZero();
+
+        assertThat(out.toString().lines().filter(line -> line.contains("a/b/c")))
+                .hasSize(2);
+    }
+
+    /** As with {@code locks watch | head -1}. */
+    @Test
+    void watchWhoseReaderHasGone_ends() throws IOException {
+        Writer closed = Writer.nullWriter();
+        closed.close();
+        String watch = "locks watch --every 10ms --times 3 --url http://127.0.0.1:"
+                + node.node().managementPort();
+
+        assertThat(Commands.run(Map.of("RTM_MANAGEMENT_TOKEN", TOKEN), System.in, closed, err, watch.split(" ")))
+                .isEqualTo(ExitStatus.FAILED);
+        assertThat(err.toString()).containsOnlyOnce("Could not write to standard output");
     }
 
     @Test
