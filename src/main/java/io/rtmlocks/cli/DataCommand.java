@@ -5,7 +5,6 @@ import io.rtmlocks.node.DataRestore;
 import io.rtmlocks.node.StoredNode;
 import io.rtmlocks.storage.FileReport;
 import io.rtmlocks.storage.FolderBackup;
-import io.rtmlocks.storage.FolderCheck;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.StorageException;
 import java.nio.file.Path;
@@ -132,14 +131,14 @@ final class DataCommand extends ConsoleCommand implements Runnable {
                 + (lastChange == null ? "" : ", last changed at " + lastChange.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    private void print(StoredNode node) {
+    private void print(StoredNode node) throws StorageException {
         Output out = out();
         boolean isWhole = node.folder().isWhole();
         out.println("owner     " + node.folder().owner());
-        out.println("format    " + FolderCheck.FORMAT_VERSION);
         if (node.isNodeKnown()) {
             out.println("shards    " + node.shardCount()
                     + (node.isClusterMember() ? " of a cluster" : " of a single node"));
+            node.lastChange().ifPresent(time -> out.println("changed   " + time.truncatedTo(ChronoUnit.SECONDS)));
         } else {
             out.println("shards    unknown: the node's metadata is damaged");
         }

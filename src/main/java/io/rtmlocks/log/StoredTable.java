@@ -23,11 +23,16 @@ public final class StoredTable {
     private StoredTable() {}
 
     public static ReplayedTable read(ShardContents contents) throws BadMessageException, StorageException {
+        return replay(contents.snapshotPieces(), entriesOf(contents), true);
+    }
+
+    /** The entries after the snapshot. */
+    public static List<ShardLogEntry> entriesOf(ShardContents contents) throws BadMessageException {
         List<ShardLogEntry> entries = new ArrayList<>();
         for (LogEntry entry : contents.entries()) {
             entries.add(ShardLogEntry.read(new BinaryReader(entry.payload())));
         }
-        return replay(contents.snapshotPieces(), entries, true);
+        return entries;
     }
 
     /**

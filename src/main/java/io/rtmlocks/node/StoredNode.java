@@ -2,13 +2,20 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ShardBootstrap;
+import io.rtmlocks.log.ShardLogEntry;
+import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.raft.ReplicaStorage;
+import io.rtmlocks.raft.StoredReplica;
 import io.rtmlocks.storage.FolderCheck;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.wire.BadMessageException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -56,6 +63,23 @@ public final class StoredNode {
         } catch (BadMessageException e) {
             throw NodeState.ofLaterRelease(e);
         }
+    }
+
+    /** The time of the last command in the intact shards. Empty if they have only snapshots, which do not record it. */
+    public Optional<Instant> lastChange() throws StorageException {
+        List<ShardLogEntry> entries = new ArrayList<>();
+        try {
+            for (ShardContents shard : shards().values()) {
+                if (shard.damage() == null) {
+                    entries.addAll(isClusterMember() ? StoredReplica.entriesOf(shard) : StoredTable.entriesOf(shard));
+                }
+            }
+        } catch (BadMessageException e) {
+            throw NodeState.ofLaterRelease(e);
+        }
+        return entries.stream()
+                .map(entry -> Instant.ofEpochMilli(entry.moment().utcMillis()))
+                .max(Instant::compareTo);
     }
 
     /** The number of shards, including those without data in the folder. */

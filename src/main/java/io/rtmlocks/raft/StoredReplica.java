@@ -21,15 +21,20 @@ public final class StoredReplica {
 
     /** Reads the table with all entries of the replica, committed or not. */
     public static ReplayedTable read(ShardContents contents) throws BadMessageException, StorageException {
+        // The first piece has the members of the group.
+        List<byte[]> tablePieces = contents.snapshotPieces().stream().skip(1).toList();
+        return StoredTable.replay(tablePieces, entriesOf(contents), false);
+    }
+
+    /** The entries after the snapshot, without those of Raft itself. */
+    public static List<ShardLogEntry> entriesOf(ShardContents contents) throws BadMessageException {
         List<ShardLogEntry> entries = new ArrayList<>();
         for (LogEntry entry : contents.entries()) {
             if (RaftModelCodec.operation(entry.payload()) instanceof ShardLogEntry commands) {
                 entries.add(commands);
             }
         }
-        // The first piece has the members of the group.
-        List<byte[]> tablePieces = contents.snapshotPieces().stream().skip(1).toList();
-        return StoredTable.replay(tablePieces, entries, false);
+        return entries;
     }
 
     /**

@@ -22,9 +22,6 @@ public record FolderCheck(
         Map<Integer, ShardContents> shards,
         @Nullable String hidden) {
 
-    /** The format version of the folder: the only one that there is. */
-    public static final int FORMAT_VERSION = LogFile.FORMAT_VERSION;
-
     /** Whether no shard is damaged. */
     public boolean isWhole() {
         return hidden == null && shards.values().stream().allMatch(shard -> shard.damage() == null);

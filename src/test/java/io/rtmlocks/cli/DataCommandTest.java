@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +60,22 @@ class DataCommandTest {
                         "2 of a single node",
                         "shard 1   entries up to",
                         "No corruption found.");
+    }
+
+    @Test
+    void backup_isDescribedWithTheTimeOfItsLastChange() {
+        Instant before = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        writeFolder();
+        Instant after = Instant.now();
+        Path backup = temporary.resolve("backup");
+        assertThat(run("data", "backup", folder().toString(), backup.toString()))
+                .isEqualTo(ExitStatus.OK);
+
+        assertThat(check(backup)).isEqualTo(ExitStatus.OK);
+
+        String time = out.toString().replaceFirst("(?s).*\nchanged +(\\S+).*", "$1");
+        assertThat(Instant.parse(time)).isBetween(before, after);
+        assertThat(out.toString()).doesNotContain("format");
     }
 
     @Test

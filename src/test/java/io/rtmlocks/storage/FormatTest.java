@@ -46,9 +46,14 @@ public class FormatTest {
         assertThat(texts(log.shard(7, Runnable::run).restore())).containsExactly("1=" + "x".repeat(900), "2=y");
     }
 
+    /** The folder of the current file format. */
+    public static Path currentIn(Path folders) {
+        return folders.resolve("format-" + LogFile.FORMAT_VERSION);
+    }
+
     /** Writes the folder of the current file format, unless an earlier release has done so. */
     public static void freeze(Path folders) throws Exception {
-        Path folder = folders.resolve("format-" + LogFile.FORMAT_VERSION);
+        Path folder = currentIn(folders);
         if (Files.exists(folder)) {
             return;
         }

@@ -4,7 +4,7 @@ package io.rtmlocks.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.storage.FolderCheck;
+import io.rtmlocks.storage.FormatTest;
 import io.rtmlocks.version.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ class FormatFreezerTest {
     @BeforeEach
     void releaseThePreviousFormat() throws IOException {
         frozen = new FrozenFormats(folder);
-        dataFolder = folder.resolve("format-" + FolderCheck.FORMAT_VERSION);
+        dataFolder = FormatTest.currentIn(folder);
         Files.writeString(frozen.releasesFile(), (FORMAT - 1) + " 1.0.0\n");
         Files.writeString(frozen.typesFile(), TYPES);
     }
