@@ -64,7 +64,7 @@ public final class DataRestore {
      * Reads the backups.
      *
      * @param backups of one cluster or node. A cluster of more than three nodes needs several: a node has only some of the shards
-     * @throws StorageException if one of them cannot be used, or if {@link ShardCopy#latest} finds no copy of a shard
+     * @throws StorageException if one of them cannot be used, or if a shard has no {@linkplain ShardCopy latest intact copy}
      */
     public DataRestore(List<Path> backups) throws StorageException {
         List<StoredNode> nodes = new ArrayList<>();
@@ -84,14 +84,16 @@ public final class DataRestore {
     }
 
     private void takeLatest(List<StoredNode> nodes, int shard) throws StorageException {
-        ShardCopy latest = ShardCopy.latest(nodes, shard);
+        List<ShardCopy> copies = ShardCopy.allIn(nodes, shard);
+        ShardCopy latest = ShardCopy.latest(copies, shard);
         ReplayedTable table = latest.replay();
         failedCommands += table.failedCommands();
         tables.add(table.afterRestoreAt(System.currentTimeMillis()));
         sources.computeIfPresent(latest.backup().path(), (path, source) -> source.with(shard, table));
-        for (StoredNode node : nodes) {
-            if (ShardCopy.of(node, shard).mayBeLaterThan(latest)) {
-                warnings.add("Shard " + shard + " is damaged or missing in " + node.path() + ", so it comes from "
+        for (ShardCopy copy : copies) {
+            if (copy.mayBeLaterThan(latest)) {
+                Path other = copy.backup().path();
+                warnings.add("Shard " + shard + " is damaged or missing in " + other + ", so it comes from "
                         + latest.backup().path() + ", which may be older.");
             }
         }

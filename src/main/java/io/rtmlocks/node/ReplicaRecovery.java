@@ -141,7 +141,8 @@ final class ReplicaRecovery {
         int[] shards = BitSet.valueOf(note.shards).stream().toArray();
         CountDownLatch written = new CountDownLatch(shards.length);
         for (int shard : shards) {
-            Snapshot table = ShardCopy.latest(backup, shard).replay().afterRestoreAt(bootstrap.recoveredUtcMillis());
+            ShardCopy copy = ShardCopy.latest(ShardCopy.allIn(backup, shard), shard);
+            Snapshot table = copy.replay().afterRestoreAt(bootstrap.recoveredUtcMillis());
             replica(shard).discard(DiscardReason.SET_ASIDE);
             StoredReplica.write(
                     replica(shard),

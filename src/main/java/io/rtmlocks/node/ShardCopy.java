@@ -38,20 +38,26 @@ record ShardCopy(StoredNode backup, @Nullable ShardBootstrap bootstrap, ShardCon
             .thenComparingLong(copy -> copy.contents.lastTerm())
             .thenComparingLong(copy -> copy.contents.lastIndex());
 
-    static ShardCopy of(StoredNode backup, int shard) throws StorageException {
-        return new ShardCopy(backup, backup.bootstrapOf(shard), backup.shards().getOrDefault(shard, NOTHING));
-    }
-
-    /** @throws StorageException if no copy is intact, or if it is unknown which is the latest */
-    static ShardCopy latest(List<StoredNode> backups, int shard) throws StorageException {
+    /**
+     * One copy for each backup.
+     *
+     * @throws StorageException if it is unknown which is the latest
+     */
+    static List<ShardCopy> allIn(List<StoredNode> backups, int shard) throws StorageException {
         List<ShardCopy> copies = new ArrayList<>();
         for (StoredNode backup : backups) {
-            ShardCopy copy = of(backup, shard);
+            ShardContents contents = backup.shards().getOrDefault(shard, NOTHING);
+            ShardCopy copy = new ShardCopy(backup, backup.bootstrapOf(shard), contents);
             for (ShardCopy other : copies) {
                 other.requireSameHistory(copy, shard);
             }
             copies.add(copy);
         }
+        return copies;
+    }
+
+    /** @throws StorageException if no copy is intact */
+    static ShardCopy latest(List<ShardCopy> copies, int shard) throws StorageException {
         return copies.stream()
                 .filter(ShardCopy::isUsable)
                 .max(OLDEST_FIRST)

@@ -66,7 +66,8 @@ class ReplicaRecoveryTest {
     }
 
     private static Snapshot tableIn(Path data) throws StorageException {
-        return ShardCopy.latest(List.of(StoredNode.read(data)), 0).replay().snapshot();
+        List<ShardCopy> copies = ShardCopy.allIn(List.of(StoredNode.read(data)), 0);
+        return ShardCopy.latest(copies, 0).replay().snapshot();
     }
 
     private DataFolder open(Path data, Disk disk) throws StorageException {
@@ -209,7 +210,7 @@ class ReplicaRecoveryTest {
 
         List<StoredNode> nodes = List.of(StoredNode.read(folder), StoredNode.read(temporary.resolve("n1")));
 
-        assertThat(ShardCopy.latest(nodes, 0).backup()).isSameAs(nodes.get(1));
+        assertThat(ShardCopy.latest(ShardCopy.allIn(nodes, 0), 0).backup()).isSameAs(nodes.get(1));
     }
 
     private void appendEntries(String node, long term, int count) throws StorageException {
