@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -73,9 +72,7 @@ final class OutboundTls {
     private static CurrentTrustManager trustManager(String authorityFile) throws IOException, GeneralSecurityException {
         List<X509Certificate> defaults = defaultAuthorities();
         if (!authorityFile.isEmpty()) {
-            WatchedFile<List<X509Certificate>> own = authoritiesIn(authorityFile);
-            return new CurrentTrustManager(
-                    () -> Stream.concat(defaults.stream(), own.get().stream()).toList());
+            return new CurrentTrustManager(defaults, authoritiesIn(authorityFile));
         }
         if (defaults.isEmpty()) {
             throw new IOException(

@@ -8,18 +8,30 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Checks each new TLS connection as Java does, with the authorities of that moment. Existing connections stay open. Thread-safe. */
 public final class CurrentTrustManager extends X509ExtendedTrustManager {
+    private final List<X509Certificate> fixed;
     private final Supplier<List<X509Certificate>> current;
     private List<X509Certificate> authorities = List.of();
     private @Nullable X509ExtendedTrustManager delegate;
 
     public CurrentTrustManager(Supplier<List<X509Certificate>> current) {
+        this(List.of(), current);
+    }
+
+    /** @param fixed further authorities, which never change */
+    public CurrentTrustManager(List<X509Certificate> fixed, Supplier<List<X509Certificate>> current) {
+        this.fixed = fixed;
         this.current = current;
+    }
+
+    private List<X509Certificate> withFixed(List<X509Certificate> others) {
+        return Stream.concat(fixed.stream(), others.stream()).toList();
     }
 
     private synchronized X509ExtendedTrustManager delegate() throws CertificateException {
@@ -27,7 +39,7 @@ public final class CurrentTrustManager extends X509ExtendedTrustManager {
         if (delegate == null || !latest.equals(authorities)) {
             try {
                 delegate = (X509ExtendedTrustManager)
-                        TrustedAuthorities.trustManagers(latest).getTrustManagers()[0];
+                        TrustedAuthorities.trustManagers(withFixed(latest)).getTrustManagers()[0];
             } catch (GeneralSecurityException | IOException e) {
                 throw new CertificateException("a key store in memory failed", e);
             }
@@ -72,6 +84,6 @@ public final class CurrentTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public X509Certificate[] getAcceptedIssuers() {
-        return current.get().toArray(X509Certificate[]::new);
+        return withFixed(current.get()).toArray(X509Certificate[]::new);
     }
 }
