@@ -2,12 +2,12 @@
 package io.rtmlocks.webhook;
 
 import io.rtmlocks.outbound.OutboundClient;
-import io.rtmlocks.reload.FileWatcher;
 import io.rtmlocks.reload.WatchedFile;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.time.NodeClocks;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -81,13 +81,8 @@ final class HttpEndpoint implements WebhookEndpoint {
     }
 
     @Override
-    public void watch(FileWatcher watcher) {
-        watcher.watch(credentials);
-    }
-
-    /** See {@link WatchedFile#reload}. */
-    boolean reloadSecrets() {
-        return credentials.reload();
+    public List<WatchedFile<?>> secretFiles() {
+        return List.of(credentials);
     }
 
     private static Outcome outcomeOf(OutboundClient.Response response) {

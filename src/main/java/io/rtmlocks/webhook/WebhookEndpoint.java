@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.webhook;
 
-import io.rtmlocks.reload.FileWatcher;
+import io.rtmlocks.reload.WatchedFile;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** The receiver of one webhook. All shards of a node share it. A simulation replaces it. */
@@ -32,6 +33,8 @@ public interface WebhookEndpoint {
         }
     }
 
-    /** Follows the changes of the files with its secrets, if it has any. */
-    default void watch(FileWatcher watcher) {}
+    /** The files with its secrets. */
+    default List<WatchedFile<?>> secretFiles() {
+        return List.of();
+    }
 }

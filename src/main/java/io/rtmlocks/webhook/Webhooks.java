@@ -51,7 +51,7 @@ public final class Webhooks {
 
     /** Follows the changes of the files with secrets. */
     public void watch(FileWatcher watcher) {
-        endpoints.values().forEach(endpoint -> endpoint.watch(watcher));
+        endpoints.values().forEach(endpoint -> endpoint.secretFiles().forEach(watcher::watch));
     }
 
     /** The deliveries of a shard for one term of its leader. */

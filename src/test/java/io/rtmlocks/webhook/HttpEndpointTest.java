@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.outbound.HttpUrl;
 import io.rtmlocks.outbound.OutboundSettings;
+import io.rtmlocks.reload.WatchedFile;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.webhook.WebhookEndpoint.Outcome;
 import io.rtmlocks.webhook.WebhookTarget.Source;
@@ -60,7 +61,7 @@ class HttpEndpointTest {
         for (String content :
                 List.of(Receiver.secret('a') + "\n" + Receiver.secret('b'), "whsec_", Receiver.secret('b'))) {
             Files.writeString(file, content);
-            endpoint.reloadSecrets();
+            endpoint.secretFiles().forEach(WatchedFile::reload);
             post(endpoint, MESSAGE);
         }
 
@@ -78,7 +79,7 @@ class HttpEndpointTest {
 
         for (String content : List.of("", "Bearer two\n")) {
             Files.writeString(file, content);
-            endpoint.reloadSecrets();
+            endpoint.secretFiles().forEach(WatchedFile::reload);
             post(endpoint, MESSAGE);
         }
 
