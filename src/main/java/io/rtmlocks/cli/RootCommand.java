@@ -11,7 +11,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -98,10 +97,9 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
                 .setUsageHelpAutoWidth(true);
     }
 
-    /** The version is in the manifest of the jar. The format says with which releases a node can share a cluster. */
+    /** The format says with which releases a node can share a cluster. */
     private static String[] versionLines() {
-        String release =
-                Objects.requireNonNullElse(RootCommand.class.getPackage().getImplementationVersion(), "(not packaged)");
+        String release = Release.VERSION.isEmpty() ? "(not packaged)" : Release.VERSION;
         return new String[] {
             "rtm-locks " + release + " (format " + FormatVersion.CURRENT + ")",
             "Java " + Release.JAVA + " in " + System.getProperty("java.home")
