@@ -1,20 +1,20 @@
 #!/bin/sh
-# Builds the jar of the previous release from the Git history, keeps it in target, and prints its path. Prints no path in a shallow clone
-# or a source archive.
+# Builds the jar of an earlier release from the Git history, keeps it in target, and prints its path: `previous-release.sh [COMMIT]`. The
+# default is the previous release. Prints no path in a shallow clone or a source archive.
 set -eu
 cd "$(dirname "$0")/../.."
 
-commit=020011f4
+commit=${1:-020011f4}
 jar=$PWD/target/releases/$commit.jar
 
 if [ ! -f "$jar" ]; then
-  if ! git cat-file -e $commit 2> /dev/null; then
-    echo "WARNING: The Git history lacks the previous release ($commit), so RollingUpgradeIT can only imitate it." >&2
+  if ! git cat-file -e "$commit" 2> /dev/null; then
+    echo "WARNING: The Git history lacks the release $commit, so tests can only imitate it, or fail." >&2
     exit 0
   fi
   sources=$(mktemp -d)
   trap 'rm -r "$sources"' EXIT
-  git archive $commit | tar -x -C "$sources"
+  git archive "$commit" | tar -x -C "$sources"
   (cd "$sources" && mvn -B -q -DskipTests package >&2)
   mkdir -p target/releases
   mv "$sources/target/rtm-locks.jar" "$jar"
