@@ -59,10 +59,18 @@ class KubernetesSuite {
                 "--service-account-signing-key-file=" + certificate.privateKey(),
                 "--token-auth-file=" + Files.writeString(directory.resolve("tokens"), token + ",operator,1"));
         await().atMost(Duration.ofMinutes(3))
+                .failFast("A server has exited. See target/etcd.log and target/kube-apiserver.log.", this::hasExited)
                 .pollInterval(Duration.ofSeconds(1))
                 .ignoreExceptions()
-                .untilAsserted(() -> kubectl("get", "--raw=/readyz"));
-        kubectl("label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted");
+                .untilAsserted(() -> {
+                    kubectl("get", "--raw=/readyz");
+                    // The server creates this namespace in the background.
+                    kubectl("label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted");
+                });
+    }
+
+    private boolean hasExited() {
+        return !servers.stream().allMatch(Process::isAlive);
     }
 
     @AfterEach

@@ -9,12 +9,12 @@ import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import io.rtmlocks.tls.TestCertificate;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -23,6 +23,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Tags.EXTERNAL)
 class ProxyCapacitySuite {
     private static final int PAGES = 5_000;
+
+    /** Has the proxy's configuration, and its log unless that goes to standard error. */
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private Path directory;
 
     /** With fewer heartbeats, because one machine runs the node, the proxy and all pages. */
     private static RunningNode startNode() {
@@ -35,7 +39,7 @@ class ProxyCapacitySuite {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NGINX_WITH_FIREWALL")
     @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void proxy_carriesAllPages(ReverseProxy.Kind kind, @TempDir Path directory) throws Exception {
+    void proxy_carriesAllPages(ReverseProxy.Kind kind) throws Exception {
         TestCertificate certificate = new TestCertificate(directory, "localhost");
         try (RunningNode node = startNode();
                 ReverseProxy proxy = new ReverseProxy(
@@ -49,14 +53,18 @@ class ProxyCapacitySuite {
                             "src/test/js/open-pages.js",
                             proxy.url().replace("https:", "wss:") + "/rtm",
                             String.valueOf(PAGES))
-                    .redirectError(Redirect.INHERIT);
+                    .redirectErrorStream(true);
             pages.environment()
                     .put("NODE_EXTRA_CA_CERTS", certificate.certificate().toString());
             Process process = pages.start();
             try {
-                assertThat(process.inputReader(UTF_8).readLine()).isEqualTo("ready");
+                List<String> problems = process.inputReader(UTF_8)
+                        .lines()
+                        .takeWhile(line -> !line.equals("ready"))
+                        .toList();
+                assertThat(problems).as("the proxy's files are in " + directory).isEmpty();
 
-                await().until(() -> node.node().clientCount() >= PAGES);
+                await().until(node.node()::clientCount, count -> count >= PAGES);
                 proxy.newClient().get("openapi.yaml").expect(200);
             } finally {
                 process.destroyForcibly().waitFor();

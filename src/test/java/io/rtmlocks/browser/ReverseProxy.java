@@ -235,7 +235,7 @@ public final class ReverseProxy implements AutoCloseable {
     private Process run(String... command) throws IOException {
         // As under systemd, the proxy has to raise its own limit on open files.
         ProcessBuilder builder = new ProcessBuilder("prlimit", "--nofile=1024:")
-                .redirectOutput(Redirect.DISCARD)
+                .redirectOutput(Redirect.appendTo(directory.resolve("output").toFile()))
                 .redirectError(Redirect.INHERIT);
         builder.command().addAll(List.of(command));
         builder.environment()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Programs;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -27,6 +29,9 @@ import org.awaitility.Awaitility;
  *
  * <p>It runs in a {@link Sandbox}, which is the machine of the proxies. The scripts in {@code src/test/resources/machines} make the other
  * machines, and stand in for systemd and SSH.
+ *
+ * <p>A run takes long, so it continues after a command that fails, unless that command has hung. At its end it prints the nodes' logs and
+ * all failures.
  */
 final class OperatorRun {
     private static final Path SCRIPTS = Path.of("src/test/resources/machines").toAbsolutePath();
@@ -37,6 +42,9 @@ final class OperatorRun {
     private static final List<String> CLUSTER = List.of(NODE_A, "node-b", "node-c");
     private static final String SINGLE = "node-d";
 
+    private static final int STATUS_OF_TIMEOUT = 124;
+    private static final int LOG_LINES = 80;
+
     /** These need a public host name for Caddy, or a fourth node, which {@code JoinAndRemoveIT} has. */
     private static final List<String> NOT_RUN = List.of("systemctl reload caddy", "nodes remove");
 
@@ -44,6 +52,7 @@ final class OperatorRun {
     private final TestCertificate certificate;
     private final List<ReverseProxy> proxies = new ArrayList<>();
     private final Set<String> blocksRun = new HashSet<>();
+    private final List<String> failures = new ArrayList<>();
 
     private OperatorRun(Path directory) throws Exception {
         this.directory = directory;
@@ -55,12 +64,26 @@ final class OperatorRun {
         Awaitility.setDefaultTimeout(Duration.ofMinutes(2));
         int status = 1;
         try {
-            new OperatorRun(Path.of(arguments[0])).run();
+            new OperatorRun(Path.of(arguments[0])).runAndReport();
             status = 0;
         } catch (Exception | AssertionError e) {
             e.printStackTrace();
         }
         Runtime.getRuntime().halt(status);
+    }
+
+    private void runAndReport() throws Exception {
+        try {
+            run();
+        } catch (Exception | AssertionError e) {
+            e.printStackTrace();
+            failures.add("The run has ended early: " + e);
+        }
+        if (!failures.isEmpty()) {
+            System.out.println(Programs.run(withEnvironment(
+                    "sh", "-c", "tail -v -n " + LOG_LINES + " \"$MACHINES\"/*/var/log/rtm-locks || true")));
+        }
+        assertThat(failures).as("The machines are in %s. Failures", directory).isEmpty();
     }
 
     private void run() throws Exception {
@@ -104,7 +127,7 @@ final class OperatorRun {
                     text -> text.replace(NODE_A, node).replace("RTM_CLUSTER_HOST=10.0.0.11", address));
         }
         onEach(CLUSTER, "go-live", "daemon-reload");
-        assertThat(on(NODE_A, "go-live", "smoke=*")).contains("it works");
+        expect(on(NODE_A, "go-live", "smoke=*"), "it works");
         if (proxies.isEmpty()) {
             List<String> nodes =
                     CLUSTER.stream().map(node -> addressOf(node) + ":8080").toList();
@@ -116,12 +139,12 @@ final class OperatorRun {
         for (ReverseProxy proxy : proxies) {
             String place = proxy.url().replace("https://", "");
             // With the files of a node, but on the network of the proxies, which listen on loopback.
-            assertThat(on("--outside " + NODE_A, "go-live", "wss://", text -> text.replace("example.com/locks", place)))
-                    .contains("it works", "\"keys\"");
+            String output =
+                    on("--outside " + NODE_A, "go-live", "wss://", text -> text.replace("example.com/locks", place));
+            expect(output, "it works");
+            expect(output, "\"keys\"");
         }
-        assertThat(shell(NODE_A, "curl -s -o /dev/null -w '%{http_code}' localhost:8080/"))
-                .as("the demo page")
-                .isEqualTo("404");
+        expect(shell(NODE_A, "curl -s -o /dev/null -w 'demo page: %{http_code}' localhost:8080/"), "demo page: 404");
     }
 
     private void handleIncidents() throws Exception {
@@ -129,16 +152,16 @@ final class OperatorRun {
         call(NODE_A, "alice", "PUT", "room/locks/seat-12", "{}");
         call(NODE_A, "alice", "POST", "room/leases", "{\"lockName\":\"seat-12\",\"seconds\":600}");
         on(NODE_A, "runbook", "--sort bytes");
-        assertThat(on(NODE_A, "runbook", "locks revoke")).contains("alice");
+        expect(on(NODE_A, "runbook", "locks revoke"), "alice");
         on(NODE_A, "runbook", "webhooks refused");
 
         call(NODE_A, "mallory", "POST", "room/leases", "{\"lockName\":\"seat-12\",\"seconds\":600}");
         write(NODE_A, "mallory", "spam-1", "spam");
         write(NODE_A, "mallory", "spam-2", "spam");
-        assertThat(on(NODE_A, "abusive-user", "users list")).contains("mallory");
+        expect(on(NODE_A, "abusive-user", "users list"), "mallory");
         on(NODE_A, "abusive-user", "--reason");
         on(NODE_A, "abusive-user", "--ban");
-        assertThat(on(NODE_A, "abusive-user", "delete-storage")).contains("\"spam\"");
+        expect(on(NODE_A, "abusive-user", "delete-storage"), "\"spam\"");
         on(NODE_A, "abusive-user", "users list", text -> text + "rtm-locks users unblock mallory");
 
         on(NODE_A, "cluster", "nodes list");
@@ -151,7 +174,7 @@ final class OperatorRun {
         shellOnAllNodes("systemctl stop rtm-locks");
         on(NODE_A, "backup", "--nodes");
         shellOnAllNodes("systemctl start rtm-locks");
-        assertThat(read("node-c")).contains(saved);
+        expect(read("node-c"), saved);
     }
 
     /** Returns the value that the backup has, and the node no longer. */
@@ -176,7 +199,9 @@ final class OperatorRun {
         }
         onEach(CLUSTER, "upgrade", "--strip-components");
         on(NODE_A, "upgrade", "on_all");
-        assertThat(read("node-c")).contains("before the upgrade");
+        // The page's on_all does not pass failures on.
+        shellOnAllNodes("[ ! -e /opt/rtm-locks-new ]");
+        expect(read("node-c"), "before the upgrade");
     }
 
     private void runSingleNode() throws Exception {
@@ -185,11 +210,11 @@ final class OperatorRun {
         }
         on(SINGLE, "go-live", "cat >", text -> text.replaceAll("RTM_CLUSTER_.*\n", ""));
         on(SINGLE, "go-live", "daemon-reload");
-        on(SINGLE, "go-live", "smoke=*");
+        expect(on(SINGLE, "go-live", "smoke=*"), "it works");
         String saved = backUpAndChange(SINGLE);
         on(SINGLE, "backup", "--to \"$new\"");
         shell(SINGLE, "systemctl start rtm-locks");
-        assertThat(read(SINGLE)).contains(saved);
+        expect(read(SINGLE), saved);
     }
 
     private static String addressOf(String node) {
@@ -209,9 +234,9 @@ final class OperatorRun {
                 until curl -sf localhost:9080/health/ready > /dev/null; do sleep 1; done
                 [ -s %1$s.token ] ||
                   RTM_AUTH_HMAC_SECRET_FILE=/etc/rtm-locks/hmac.secret rtm-locks token create -u %1$s --allow '*=*' > %1$s.token
-                curl -s --fail-with-body --retry 5 -H "Authorization: Bearer $(< %1$s.token)" -X %2$s --json '%3$s' \\
+                curl -s --fail-with-body --retry 5 -H "Authorization: Bearer $(< %1$s.token)" -X %2$s %3$s \\
                   localhost:8080/v1/channels/%4$s
-                """.formatted(user, method, body, route));
+                """.formatted(user, method, body.isEmpty() ? "" : "--json '" + body + "'", route));
     }
 
     private void onEach(List<String> machines, String page, String words) throws Exception {
@@ -258,14 +283,28 @@ final class OperatorRun {
     }
 
     private String shell(String machine, String script) throws IOException, InterruptedException {
-        System.out.println(script.lines().collect(Collectors.joining("\n> ", machine + "# ", "")));
+        String prompt = Instant.now() + " " + machine + "# ";
+        String input = script.lines().collect(Collectors.joining("\n> ", prompt, ""));
+        System.out.println(input);
         ProcessBuilder command =
                 withEnvironment("timeout", "300", SCRIPTS.resolve("ssh").toString());
         command.command().addAll(List.of(machine.split(" ")));
         command.command().add("set -eo pipefail\n" + script);
-        String output = Programs.run(command);
+        Process process = command.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         System.out.println(output);
+        int status = process.waitFor();
+        if (status != 0) {
+            failures.add(input + "\nended with status " + status + ":\n" + output);
+        }
+        assertThat(status).as("the status of a command that must not hang").isNotEqualTo(STATUS_OF_TIMEOUT);
         return output;
+    }
+
+    private void expect(String output, String text) {
+        if (!output.contains(text)) {
+            failures.add(Instant.now() + " the output lacks " + text + ":\n" + output);
+        }
     }
 
     private ProcessBuilder withEnvironment(String... command) {

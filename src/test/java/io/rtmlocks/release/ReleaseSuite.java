@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,7 +38,7 @@ class ReleaseSuite {
     private final String version = new JsonObject(Files.readString(Path.of("package.json"))).getString("version");
     private final int port = FreePorts.firstForDevNodes(1);
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
     private Process node;
@@ -152,7 +153,8 @@ class ReleaseSuite {
                 trap 'gpgconf --kill all' EXIT
                 gpg --batch --passphrase '' --quick-generate-key alice@example.com ed25519
                 %s
-                jar xf "$DIST/../central-bundle.zip"
+                mv "$DIST/../central-bundle.zip" .
+                jar xf central-bundle.zip
                 for file in io/rtmlocks/rtm-locks-{client,testing}/$VERSION/*.{pom,jar}; do
                   gpg --verify "$file.asc" "$file"
                   echo "$(cat "$file.sha1")  $file" | sha1sum --check
