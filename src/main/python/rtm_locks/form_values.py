@@ -3,12 +3,15 @@
 
 from __future__ import annotations
 
+import hashlib
 import time
 from datetime import datetime, timezone
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
+from django.core.files.uploadedfile import UploadedFile
 from django.db.models import Model, QuerySet
+from django.db.models.fields.files import FieldFile
 from django.forms import ModelMultipleChoiceField
 from django.forms.formsets import DELETION_FIELD_NAME, ORDERING_FIELD_NAME
 from django.forms.models import InlineForeignKeyField
@@ -19,6 +22,7 @@ from .records import values_of, version_of
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator
 
+    from django.core.files import File
     from django.forms import ModelForm
     from django.http import HttpRequest
 
@@ -84,9 +88,35 @@ def submits_only(request: HttpRequest, unbound: ModelForm, prefix: str | None, *
     for name in {*_editable(unbound), *of_formset} & unbound.fields.keys():
         field = unbound.fields[name]
         submitted = field.widget.value_from_datadict(request.POST, request.FILES, f"{prefix}-{name}" if prefix else name)
-        if field.has_changed(unbound.get_initial_for_field(field, name), submitted):
+        stored = unbound.get_initial_for_field(field, name)
+        if field.has_changed(stored, submitted) and not _is_same_file(stored, submitted):
             return False
     return True
+
+
+def _is_same_file(stored: object, submitted: object) -> bool:
+    """Django counts every upload as a change, and also the checkbox "Clear", which it reports as `False`."""
+    if not isinstance(stored, FieldFile):
+        return False
+    if not stored or not isinstance(submitted, UploadedFile):
+        return not stored and submitted is False
+    try:
+        if stored.size != submitted.size:
+            return False
+        with stored.storage.open(stored.name) as file:
+            return _digest_of(submitted) == _digest_of(file)
+    except Exception:
+        # Each storage has its own errors. A file that cannot be read counts as different.
+        return False
+
+
+def _digest_of(file: File) -> bytes:
+    digest = hashlib.sha256()
+    for chunk in file.chunks():
+        digest.update(chunk)
+    # The form reads the upload again when it is validated.
+    file.seek(0)
+    return digest.digest()
 
 
 def _editable(form: ModelForm) -> Iterator[str]:

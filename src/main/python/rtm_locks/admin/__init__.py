@@ -25,8 +25,8 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
 
     A form is stale if its version is not the stored one. The version is a hash of the editable values of the form and its inlines. A form
     does not become stale when somebody adds an inline row. A submission of exactly the stored values is not stale either. If its added
-    rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. A repeat is not
-    recognized if it uploads a file, if saving alters its values, or if the version leaves out its rows.
+    rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. Uploads are
+    compared by their content. A repeat is not recognized if saving alters its values or files, or if the version leaves out its rows.
 
     Two failures come from Django itself. SQLite has no row locks, so it fails one of two simultaneous saves with "database is locked",
     which overwrites nothing. Deleting 1,000 selected rows needs a higher `DATA_UPLOAD_MAX_NUMBER_FIELDS`.

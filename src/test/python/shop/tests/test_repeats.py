@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A form of the admin that adds or deletes inline rows is submitted twice."""
+"""A form of the admin that adds or deletes inline rows or files is submitted twice."""
 
 from django.contrib.admin.models import LogEntry
+from django.core.files.uploadedfile import SimpleUploadedFile
+from rtm_locks.admin import LockMixin
 
-from .support import LIST, REPEAT, STALE, ShopTest, edited_by
+from ..admin import VariantInline
+from ..models import Maker, Product
+from .support import LIST, REPEAT, STALE, ShopTest, edited_by, fields_in, serving
 
 
 def adding(*names):
@@ -53,3 +57,47 @@ class RepeatTest(ShopTest):
         for change in ({"price": 2}, {"variant_set-0-name": "Blue"}, {"variant_set-0-DELETE": "on"}, adding("Green", "Green")):
             with self.subTest(change):
                 self.assertContains(self.client.post(self.url, {**form, **change}), STALE)
+
+
+class FileRepeatTest(ShopTest):
+    def upload(self, url, form, field, content):
+        return self.client.post(url, {**form, field: SimpleUploadedFile("leaflet.txt", content)}, follow=True)
+
+    def assert_leaflets(self, *contents):
+        stored = []
+        for product in Product.objects.exclude(leaflet=""):
+            with product.leaflet as leaflet:
+                stored.append(leaflet.read())
+        self.assertEqual(stored, list(contents))
+
+    def test_added_row_is_a_repeat_only_if_its_file_has_the_same_content(self):
+        class ProductInline(VariantInline):
+            model = Product
+            fields = ["name", "leaflet"]
+
+        class MakerAdmin(LockMixin):
+            inlines = [ProductInline]
+
+        url, field = f"/admin/shop/maker/{self.maker.pk}/change/", "product_set-2-leaflet"
+        with serving({Maker: MakerAdmin}):
+            form = {**fields_in(self.client.get(url)), "product_set-TOTAL_FORMS": 3, "product_set-2-name": "Chair"}
+            self.assertNotContains(self.upload(url, form, field, b"One"), REPEAT)
+            self.assertContains(self.upload(url, form, field, b"One"), REPEAT)
+            self.assertNotContains(self.upload(url, form, field, b"Two"), REPEAT)
+        self.assert_leaflets(b"One", b"Two")
+
+    def test_upload_is_no_conflict_only_if_its_content_is_stored(self):
+        form = self.open_form()
+        for _ in range(2):
+            self.assertNotContains(self.upload(self.url, form, "leaflet", b"One"), STALE)
+        self.assertContains(self.upload(self.url, form, "leaflet", b"Two"), STALE)
+        self.assert_leaflets(b"One")
+        Product.objects.update(leaflet="missing.txt")
+        self.assertContains(self.upload(self.url, form, "leaflet", b"One"), STALE)
+
+    def test_clearing_is_no_conflict_only_if_no_file_is_stored(self):
+        Product.objects.update(leaflet="old.txt")
+        form = {**self.open_form(), "leaflet-clear": "on"}
+        self.assertEqual([self.client.post(self.url, form).status_code for _ in range(2)], [302, 302])
+        Product.objects.update(leaflet="new.txt")
+        self.assertContains(self.client.post(self.url, form), STALE)
