@@ -117,7 +117,8 @@ def lock_form(
 ) -> FormLock:
     """Locks the form of a stored record. A submission that must not be saved gets a form error.
 
-    Call it before you validate the form and its formsets, in the transaction that saves.
+    Call it before you validate the form and its formsets, in the transaction that saves. Read the record with `select_for_update`,
+    because Django also writes back the columns that the form does not have.
 
     `formsets` are the model formsets that the view saves with the form. The version then covers their rows, and a row that somebody else
     is editing cannot be changed. A repeated submission that adds or deletes rows gets the error "These changes have already been saved.",

@@ -45,3 +45,4 @@ class Document(models.Model):
     key = models.CharField(max_length=300, primary_key=True)
     title = models.CharField(max_length=100)
     body = models.TextField(blank=True)
+    views = models.IntegerField(default=0, editable=False)

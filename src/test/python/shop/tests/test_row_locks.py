@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Saves that overlap in PostgreSQL."""
 
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from threading import Event
 
 from django.contrib.auth.models import User
@@ -10,7 +10,7 @@ from django.test import Client, TransactionTestCase
 from rtm_locks.admin import LockMixin
 
 from ..admin import VariantInline
-from ..models import Maker, Product, Variant
+from ..models import Document, Maker, Product, Variant
 from .support import STALE, fields_in, serving
 
 TIMEOUT_SECONDS = 60
@@ -95,3 +95,14 @@ class RowLockTest(TransactionTestCase):
 
     def test_two_change_forms(self):
         self.assert_first_wins(self.inline, self.inline, locked=[Product, Variant])
+
+    def test_view_of_the_guide_keeps_a_column_that_changes_while_it_waits(self):
+        Document.objects.create(key="minutes", title="Old")
+        alice = open_page("alice", "/documents/minutes", "title")
+        with ThreadPoolExecutor() as threads, transaction.atomic():
+            Document.objects.update(views=7)
+            hers = threads.submit(alice)
+            while not hers.done() and not somebody_waits():
+                wait([hers], 0.01)
+        self.assertEqual(hers.result().status_code, 302)
+        self.assertEqual(Document.objects.values_list("title", "views").get(), ("alice", 7))
