@@ -10,9 +10,14 @@ export const VERSION_FIELD = "lock_version";
 
 /** @param {Element} element @returns {Element | null} */
 export function formOf(element) {
+  // A field named "form" would appear as that property of its form.
+  if (element instanceof HTMLFormElement) return element;
   const form = Reflect.get(element, "form");
   return form instanceof Element ? form : element.closest("form");
 }
+
+/** The content of a nested `<rtm-lock>` belongs to that one alone. @param {Element} host @param {Element} element */
+export const isInside = (host, element) => element.closest("rtm-lock") === host;
 
 /** @param {Element} host @param {Element} element */
 export function isGuardedBy(host, element) {
@@ -74,6 +79,8 @@ export function valuesOf(field) {
   if ("options" in field) return [...field.selectedOptions].map((option) => option.value);
   return isChoice(field) && !field.checked ? [] : [field.value];
 }
+
+export const hashOf = (/** @type {string} */ text) => [...text].reduce((hash, char) => (Math.imul(hash, 31) + char.charCodeAt(0)) | 0, 0);
 
 /** @param {Element | null | undefined} label */
 export function textOf(label) {

@@ -10,7 +10,7 @@
  */
 import { safely } from "../base/events.js";
 import { adoptStyles } from "./base-element.js";
-import { controlsOf, fieldsOf, formOf, isChoice, isGuardedBy } from "./fields.js";
+import { controlsOf, fieldsOf, formOf, isChoice, isGuardedBy, isInside } from "./fields.js";
 /** @import { Widget } from "../elements.js" */
 /** @import { Field } from "./fields.js" */
 /** @import { Part } from "./parts.js" */
@@ -146,10 +146,10 @@ export function createReadOnly(host, signal) {
   signal.addEventListener("abort", () => told.forEach(({ isLocked }, widget) => isLocked && safely(() => widget.setReadOnly?.(false))));
 
   return {
-    /** @param {boolean} isLocked @param {Part[]} parts @param {MutationRecord[]} changes those of others since the previous call */
+    /** @param {boolean} isLocked @param {Part[]} parts @param {MutationRecord[]} changes made by the app since the previous call */
     apply(isLocked, parts, changes) {
       for (const { target, attributeName } of changes)
-        if (target instanceof Element && attributeName === attributeOf(target)) target.removeAttribute(MARKER);
+        if (target instanceof Element && attributeName === attributeOf(target) && isInside(host, target)) target.removeAttribute(MARKER);
       const before = told;
       isFormLocked = isLocked;
       widgets = parts.filter(({ fields }) => !fields);

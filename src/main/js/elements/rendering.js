@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A form as the server has rendered it, and as it would render it now. */
-import { VERSION_FIELD, defaultsOf, fieldsOf, groupByName, isGuardedBy, isVisible } from "./fields.js";
+import { VERSION_FIELD, defaultsOf, fieldsOf, groupByName, hashOf, isGuardedBy, isInside, isVisible } from "./fields.js";
 import { isTokenName, renewTokens } from "./form-tokens.js";
 import { rowIn } from "./rows.js";
 
@@ -21,10 +21,9 @@ export const pendingRenderings = () => requests;
 /** What tells one rendering from the next. @param {Element} host */
 export const identityOf = (host) => ({
   form: [...host.querySelectorAll("form")].find((form) => isGuardedBy(host, form)),
-  version: host.querySelector(`input[name=${VERSION_FIELD}]`)?.getAttribute("value") ?? undefined,
+  version: [...host.querySelectorAll(`input[name=${VERSION_FIELD}]`)].find((field) => isInside(host, field))
+    ?.getAttribute("value") ?? undefined,
 });
-
-const hashOf = (/** @type {string} */ text) => [...text].reduce((hash, char) => (Math.imul(hash, 31) + char.charCodeAt(0)) | 0, 0);
 
 /** @param {Element} host */
 export function renderingOf(host) {

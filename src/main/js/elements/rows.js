@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rows of a list in a form, such as the lines of an order: which record a row shows, and what its user would call it. */
-import { groupByName, isVisible, textOf } from "./fields.js";
+import { groupByName, hashOf, isVisible, textOf } from "./fields.js";
 /** @import { Field } from "./fields.js" */
 
 /** @typedef {{ position: number, title?: string }} Row */
@@ -12,12 +12,15 @@ const TITLE_LENGTH_MAX = 60;
 /** The part of a field's name that stands for its row, if it is in one. @param {string} name */
 export const rowIn = (name) => ROW.exec(name)?.[0];
 
-/** @param {Field[]} fields @returns {Map<string | undefined, string[]>} by row, the hidden values that say which record it shows */
+/**
+ * The hidden fields of a row say which record it shows. Their values are hashed, because they become part of the key of a stored draft.
+ * @param {Field[]} fields @returns {Map<string | undefined, number[]>} by row
+ */
 export function identitiesOfRows(fields) {
   const rows = new Map();
   for (const [name, [first]] of groupByName(fields)) {
     const row = rowIn(name);
-    if (row && !isVisible(first)) rows.set(row, [...(rows.get(row) ?? []), first.value]);
+    if (row && !isVisible(first)) rows.set(row, [...(rows.get(row) ?? []), hashOf(first.value)]);
   }
   return rows;
 }

@@ -70,6 +70,12 @@ export function watchUserActions(host, form, signal) {
   const hasFocusInFrame = (/** @type {Part} */ { element }) =>
     !!root.activeElement?.matches("iframe") && element.contains(root.activeElement);
 
+  /** The page cannot see what is typed in a frame, so entering one counts as typing. */
+  const noteOtherFrame = () => {
+    const focused = document.activeElement;
+    hasTypedElsewhere ||= !!focused?.matches("iframe") && !isGuardedBy(host, focused);
+  };
+
   /** @param {Part} part @returns {Cause} */
   const causeOf = (part, isAnnounced = false) => {
     if (timer && latest && reaches(latest.part, part)) return latest.cause;
@@ -146,6 +152,8 @@ export function watchUserActions(host, form, signal) {
   for (const type of ["focus", "pagehide", "visibilitychange"]) addEventListener(type, flush, { signal });
   // The user enters a frame, whose events do not arrive here.
   addEventListener("blur", () => form.read(form.parts().filter(hasFocusInFrame), () => (timer ? "user" : "script")), { signal });
+  // A browser may update `activeElement` only after the event.
+  addEventListener("blur", () => setTimeout(noteOtherFrame), { signal });
 
   return {
     announce,

@@ -95,6 +95,21 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
+    void waiter_isNotReloaded_afterTypingInAFrameOutsideTheForm() {
+        Page alice = openRecord("alice", "editing");
+        Page bob = openRecord("bob", "waiting");
+        bob.evaluate("document.body.insertAdjacentHTML('beforeend', '<iframe srcdoc=\"<input>\"></iframe>')");
+        bob.frameLocator("iframe").locator("input").click();
+        bob.keyboard().type("A comment");
+        site.record.set("body", "Newer");
+
+        part(alice, "hand-over").click();
+
+        expectState(bob, "stale");
+        assertThat(bob.frameLocator("iframe").locator("input")).hasValue("A comment");
+    }
+
+    @Test
     void failedSave_isKept_andNeitherUseNorAMorphDestroysText() {
         site.head = "<script src='/turbo.js'></script><meta name='turbo-refresh-method' content='morph'>";
         site.record.outcome = Outcome.FAILED;
@@ -144,6 +159,7 @@ class FormDraftsTest extends FormTests {
     void storage_hasNoSecrets_andNothingAfterAConfirmationOrASignOut() {
         site.record.fields += """
                 <input type="password" name="a"><input name="b"><input name="cvc"><p data-rtm-no-draft><input name="c"></p>
+                <input type="hidden" name="keys-0-token" value="private"><input name="keys-0-label">
                 <button type="button" id="show" onclick="form.a.type = 'text'">Show</button>""";
         Page alice = openRecord("alice", "editing");
         alice.click("#show");
@@ -151,6 +167,7 @@ class FormDraftsTest extends FormTests {
             alice.fill("[name=" + name + "]", "private");
         }
         alice.locator("[name=b]").pressSequentially("4111 1111 1111 1111");
+        alice.fill("[name=keys-0-label]", "public");
         alice.fill(BODY, "public");
         assertThat(storageOf(alice)).contains("public").doesNotContain("private", "4111 ");
 

@@ -236,6 +236,8 @@ class LockElementTest extends FormTests {
 
     @Test
     void confirmedText_isNoDraft_evenIfTheServerHasChangedIt() {
+        // A field hides the property of its form that has the same name.
+        site.versionField = "<input name='form' aria-label='Dosage form'>";
         Page alice = open("alice", "editing");
         alice.fill("[name=title]", "Saved");
         alice.fill("[name=body]", "The site does not store this field");
@@ -353,6 +355,33 @@ class LockElementTest extends FormTests {
         open("bob", "editing");
 
         expectState(alice, "stale");
+    }
+
+    @Test
+    void nestedElements_eachHaveTheirOwnFieldsAndVersion() {
+        site.form = """
+                <rtm-lock id="outer" channel="CHANNEL" name="7" token-url="/lock-token">
+                  <rtm-lock id="inner" channel="CHANNEL" name="8">
+                    <form method="post"><input type="hidden" name="lock_version" value="1"><input name="title"></form>
+                  </rtm-lock>
+                  <form method="post">VERSION_FIELD</form>
+                </rtm-lock>""";
+        site.versionField = VERSION.formatted(1);
+        Page alice = newPage("alice");
+        alice.navigate(site.url("/edit"));
+        assertThat(alice.locator("rtm-lock[state=editing]")).hasCount(2);
+        Page bob = newPage("bob");
+        bob.navigate(site.url("/edit"));
+        assertThat(bob.locator("rtm-lock[state=waiting]")).hasCount(2);
+
+        alice.locator("#inner").locator("[part~=hand-over]").click();
+        assertThat(bob.locator("#inner")).hasAttribute("state", "editing");
+        assertThat(bob.locator("[name=title]")).isEditable();
+
+        bob.fill("[name=title]", "By Bob");
+        site.versionField = VERSION.formatted(2);
+        alice.locator("#outer").evaluate("(lock) => lock.remove()");
+        assertThat(bob.locator("#outer")).hasAttribute("state", "stale");
     }
 
     @Test
