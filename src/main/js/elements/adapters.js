@@ -197,7 +197,7 @@ function select2(element) {
 /** Any other editor. Its text can be copied, but nothing is known of how to put it back. @type {Adapter["attach"]} */
 const richText = (element) => ({ read: () => element.innerText });
 
-/** The same in a frame. Of one from another origin, only this is known: the user has entered it. @type {Adapter["attach"]} */
+/** An unknown editor in a frame. If the frame has another origin, only its focus can be observed. @type {Adapter["attach"]} */
 const frame = (element) => ({
   read() {
     const { body } = element.contentDocument ?? {};
@@ -212,7 +212,7 @@ const frame = (element) => ({
   },
 });
 
-/** The first that attaches to an element has it, with all that is inside. @type {Adapter[]} */
+/** The first adapter that attaches to an element handles it and everything inside it. @type {Adapter[]} */
 export const adapters = Object.entries({
   ".tox-tinymce, .mce-content-body": tinyMce,
   ".cke, .cke_editable_inline": ckEditor4,

@@ -56,7 +56,7 @@ export function arrive(trail, { basis, version, values }, { navigation, entry, i
     isFromCache,
     isFromHistory: isBack,
     isForTurn: navigation?.type === "turn",
-    /** The browser may fill it with the values of other data. Nothing tells those from what the app's scripts fill in. */
+    /** The browser may restore the values of an older version, which cannot be told apart from those that scripts fill in. */
     mayHaveOldValues,
     /** Undefined if only the server can say. */
     isFresh,

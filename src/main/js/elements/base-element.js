@@ -48,7 +48,7 @@ export class BaseElement extends Base {
   connectedCallback() {
     this.disconnectedCallback();
     if (!this.isConnected) return;
-    // A page from the browser's cache speaks of an earlier submission.
+    // On a page from the browser's cache, `saved` refers to an earlier submission.
     if (currentNavigation()?.type === "back_forward") this.removeAttribute("saved");
     this.#running = new AbortController();
     this.run({ channel: this.getAttribute("channel") ?? "", lockName: this.getAttribute("name") ?? "" }, this.#running.signal);

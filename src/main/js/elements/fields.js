@@ -41,7 +41,7 @@ export const fieldsOf = (host) => /** @type {Field[]} */ (controlsOf(host)).filt
 export const isSecret = (field) => field.matches("[type=password], [type=file], [autocomplete*=cc- i]")
   || ["autocomplete", "name", "id"].some((attribute) => isSecretName(field.getAttribute(attribute) ?? ""));
 
-/** What the browser knows of the time before this script ran. It marks a field only when the user leaves it. @param {Field} field */
+/** For edits before this script ran. The browser marks a field only when the user leaves it, so focus counts too. @param {Field} field */
 export const wasChangedByUser = (field) =>
   field.matches(":is(:user-valid, :user-invalid)") || (field.matches(":focus") && !!navigator.userActivation?.hasBeenActive);
 
@@ -116,7 +116,7 @@ export function announceChange(field) {
   for (const type of ["input", "change"]) field.dispatchEvent(new Event(type, { bubbles: true }));
 }
 
-/** A widget without an adapter stands in front of it, and would not show a new value. @param {Field} field */
+/** Whether a widget without an adapter hides the field. That widget would not show a restored value. @param {Field} field */
 export const isCovered = (field) => field.matches("[aria-hidden=true], [tabindex='-1']") || getComputedStyle(field).display === "none";
 
 /**

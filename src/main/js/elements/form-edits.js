@@ -83,9 +83,9 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     },
 
     /**
-     * A field that the user cannot see counts only if nothing else explains its change: it may copy an editor, or count the rows of a list.
+     * A change of an invisible field is an edit only if nothing else explains it. Such a field may mirror an editor, or count rows.
      * @param {Part[]} some @param {(part: Part) => Cause} causeOf @param {Part} [origin] where the user has acted
-     * @returns {Cause[]} those of the changes
+     * @returns {Cause[]} the cause of each change
      */
     read(some, causeOf, origin) {
       let isExplained = hasRearranged || (!!origin && (!origin.fields || ledger.isEdited(origin)));
@@ -107,7 +107,7 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       return !source || !part || formOf(part.widget.field ?? part.element) === formOf(source);
     }),
 
-    /** Keeps the fields that the server now renders otherwise. @param {Rendering} shown @param {Rendering} latest */
+    /** Keeps the values that differ from the stored ones. @param {Rendering} shown @param {Rendering} latest */
     keepUnrecorded: (shown, latest) => differences(shown, latest).forEach(([part]) => ledger.keepUnrecorded(part)),
 
     /** Whether a save would overwrite no value that has been stored since. @param {Rendering} known @param {Rendering} latest */

@@ -31,7 +31,7 @@
  * @property {boolean} [showsSubmission] see arrival.js
  * @property {boolean} [hadOutage] since the rendering
  * @property {boolean} hadOtherOwner since the rendering, or since the latest check
- * @property {boolean} [sawOtherEditor] in that time, while it had no turn. Unlike `hadOtherOwner`, it counts only if a check fails.
+ * @property {boolean} [sawOtherEditor] in that time, without waiting for the lock. It counts only if the server cannot be asked.
  * @property {boolean} comparesValues somebody else may have had the lock in that time, or a later page of the tab may have saved
  * @property {number} checks how many have begun
  */

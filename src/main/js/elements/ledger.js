@@ -50,7 +50,7 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  * @typedef {object} Verdict
  * @property {Edit} draft
  * @property {boolean} canUse
- * @property {boolean} hasChanged its field shows something on which it is not based
+ * @property {boolean} hasChanged the stored value of its field is not the one that the user began with
  * @property {boolean} isUnsaved for certain
  * @property {boolean} mayBeSaved it was submitted, and the data has changed since
  * @property {boolean} isOfThisData
@@ -80,7 +80,7 @@ const revealsSecret = ({ label, text, value, before }) =>
 /** A row can be named after its account or card. @param {Row | undefined} row */
 const withoutSecretTitle = (row) => (row?.title && looksLikePaymentData(row.title) ? { position: row.position } : row);
 
-/** No page shows such a value again, and the user cannot copy it. */
+/** The user has to enter a password or a file again, because it can be neither restored nor copied. */
 const mustBeRepeated = (/** @type {FieldId} */ { kind }) => kind === "password" || kind === "file";
 
 const wasSent = (/** @type {Edit} */ { sent, value }) => isSame(sent?.value, value);
@@ -146,7 +146,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     if (!settled.has(edit)) replaced.push(edit);
   };
 
-  /** An earlier release may have stored it, or a page on which its field was not private yet. @param {Edit} draft */
+  /** Such a draft can come from an earlier release, or from a page on which its field was not private. @param {Edit} draft */
   const isSecret = (draft) => revealsSecret(draft) || [...fields.values()].some(({ key, isPrivate }) => isPrivate && key === draft.key);
 
   /** After a validation error, what the user has removed still belongs to the next submission. @param {Edit} draft */
@@ -159,7 +159,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     return true;
   };
 
-  /** The first two rows of the table. @param {Edit} draft @returns whether the form shows its value */
+  /** Applies the first two rows of the table above. @param {Edit} draft @returns whether the form shows its value */
   const absorb = (draft) => {
     const own = fields.get(idOf(draft));
     // A new row of a list has another key once it is saved.
@@ -182,7 +182,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     return edit ? isAlike(edit.value, stored) || isBasedOn(edit, stored) : isAlike(fields.get(idOf(id))?.value, stored);
   };
 
-  /** The last two rows. @param {Edit} draft @returns {Verdict} */
+  /** Applies the last two rows of the table above. @param {Edit} draft @returns {Verdict} */
   const judge = (draft) => {
     const isOfThisData = draft.basis === rendering.basis;
     const found = fields.get(idOf(draft));
@@ -203,7 +203,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       && openEdits().every((edit) => mustBeRepeated(edit) || (drafts?.isStored() && drafts.has(JSON.stringify(edit)))),
     /** The labels of the passwords and files that the user has entered. */
     toRepeat: () => openEdits().filter(mustBeRepeated).map(({ label, name = "" }) => label || name),
-    /** The user has typed, which counts as an edit if there is no value that would say so. @param {FieldId} [field] */
+    /** Typing counts as an edit by itself if it goes into something whose value cannot be read. @param {FieldId} [field] */
     noteTyping: (field) => void (hasUnreadEdits ||= !field || !fields.has(idOf(field))),
     /** @param {boolean} isAsStored whether the server renders the same now */
     verify: (isAsStored) => void (isFresh ??= isAsStored),
@@ -247,7 +247,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       backUp();
     },
 
-    /** Keeps a value that the user may have entered where nothing recorded it. @param {FieldId} id */
+    /** Keeps a value that the user may have entered on a page where the element did not run. @param {FieldId} id */
     keepUnrecorded(id) {
       const field = fields.get(idOf(id));
       if (field && !edits.has(idOf(id))) put(editOf(field, { basis: rendering.basis }));

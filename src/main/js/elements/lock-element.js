@@ -44,24 +44,24 @@ import { formView, nextWaiter, otherEditors } from "./view.js";
  * @property {{ rendering: Rendering, wasSubmitted: boolean }} [former] the previous rendering, if its fields are still in place
  * @property {Rendering} [stored] what the server rendered for the same data, without submitted values and the changes of scripts
  * @property {Promise<unknown>} [fetched] the first request for the stored data
- * @property {boolean} mayReload by itself; not for two turns in a row, or two slow pages would pass the lock back and forth
- * @property {number} [submission] the latest one
+ * @property {boolean} mayReload it may reload by itself, but not twice in a row, or two slow pages would pass the lock back and forth
+ * @property {number} [submission] the ID of the latest submission
  * @property {boolean} [isLoading] it has just begun to reload by itself
  * @property {boolean} [hasWaited]
  * @property {boolean} [wasReadOnly]
  * @property {boolean} [knowsOwner] the service has said who has the lock
- * @property {string} [others] who else was editing at the latest check without a turn
+ * @property {string} [others] who else was editing when the form was last checked without holding the lock exclusively
  * @property {number} [staleSince]
  * @property {boolean} [hasClaimed] the user has asked for the lock or taken it over
  */
 
 const IDLE_SECONDS = 300;
 const NOTICE_SECONDS = 10;
-/** A save long after the click would surprise the user. */
+/** How long a submission waits for its ticket. A save long after the click would surprise the user. */
 const TICKET_MS = 5000;
-/** A page on a slow line may still be asking for the lock when the user saves. */
+/** How long a submission waits for the lock, which a page on a slow connection may still be requesting. */
 const START_MS = 20_000;
-/** If the form is still there so long after it began to reload by itself, the user gets the button. */
+/** If an automatic reload has not replaced the form after this time, the element offers the reload button. */
 const RELOAD_MS = 5000;
 
 /** @template T @param {Promise<T>} promise @param {number} ms @param {Error} error @returns {Promise<T>} */
@@ -89,7 +89,7 @@ export class RtmLockElement extends BaseElement {
   #isCopy = false;
   #isRendering = false;
   #checked = Promise.resolve();
-  /** They are called once, after the next `render`. @type {((value: unknown) => void)[]} */
+  /** Each is called once, after the next `render`. @type {((value: unknown) => void)[]} */
   #renderListeners = [];
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #releaseTimer;
@@ -227,7 +227,7 @@ export class RtmLockElement extends BaseElement {
   /** @param {MutationRecord[]} [changes] */
   render(changes = []) {
     if (!this.#actions) return;
-    // A widget that is locked or written tells the app, whose listeners may change the element.
+    // Locking a widget or writing to it runs the app's listeners, which may change the element.
     if (this.#isRendering) return queueMicrotask(() => this.render(changes));
     const before = this.#view;
     this.#isRendering = true;
@@ -324,7 +324,7 @@ export class RtmLockElement extends BaseElement {
       this.#freshness = { ...this.#freshness, token: memory.read().token };
     }
     if (this.takeConfirmation()) this.confirmSave();
-    // The view depends on the edits that this rendering carries on.
+    // This can turn drafts back into edits, on which the view depends.
     if (!form.arrival.mayHaveOldValues) form.ledger.review();
     form.hasWaited ||= handle.status === "waiting";
     form.mayReload ||= form.arrival.isForTurn && this.#freshness.status === "current";
@@ -384,7 +384,7 @@ export class RtmLockElement extends BaseElement {
   /** @param {Form} form */
   #fetchLatest(form) {
     const request = latestRenderingOf(this);
-    // A page that cannot be fetched would not come back either.
+    // If the page cannot be fetched, a reload would fail too.
     request.catch(() => (form.mayReload = false));
     form.fetched ??= request.then((latest) => this.#compare(form, latest), () => form.ledger.verify(false));
     return request;
@@ -397,7 +397,7 @@ export class RtmLockElement extends BaseElement {
     const isSame = showsSameData(rendering, latest);
     ledger.verify(isSame);
     if (!isSame && arrival.isUnrecorded) edits.keepUnrecorded(rendering, latest);
-    // After the page's own submission, a difference is what the backend has made of it.
+    // After the page's own submission, a difference only means that the backend has altered a value.
     if (former && !edits.reconcile(former.rendering, latest) && !former.wasSubmitted) {
       this.#freshness = withOldValues(this.#freshness);
       trailMemory(form.ref).write({ basis: (arrival.trail.basis = null) });
@@ -435,7 +435,7 @@ export class RtmLockElement extends BaseElement {
     this.render();
   }
 
-  /** The tab may have saved on a later page. */
+  /** The page is back from the back/forward cache, and the tab may have saved on a later page. */
   #onRestored() {
     if (!this.#form) return;
     const { ledger, arrival, ref } = this.#form;
@@ -525,7 +525,7 @@ export class RtmLockElement extends BaseElement {
   #reload(form, type) {
     if (!this.dispatchEvent(new CustomEvent("rtm-lock-reload", { bubbles: true, cancelable: true }))) return true;
     if ((type !== "button" && !comesWithPage(this)) || !loadAgain(type)) return false;
-    // The next page takes the lock along, so it gets time to load.
+    // The next page inherits the lock, so keep it long enough for that page to load.
     Object.assign(form, { hasClaimed: true, staleSince: Date.now(), mayReload: false });
     this.render();
     return true;

@@ -18,7 +18,7 @@ export const restoration = new Promise((resolve) => {
   else addEventListener("pageshow", () => setTimeout(resolve), { once: true });
 }).then(() => (navigation = undefined));
 
-/** Nothing once the document has loaded: a form that appears later has not come with it. */
+/** Undefined once the document has loaded, because a form that appears later was inserted by a script. */
 export const currentNavigation = () => navigation;
 
 /** @returns {string | undefined} */
@@ -35,7 +35,7 @@ export function mayFollowSubmissionOf(form) {
 /** @param {import("./arrival.js").OwnReload} type @returns whether the page is being loaded again */
 export function loadAgain(type) {
   reloadMemory.write({ type });
-  // A page that cannot know of this might reload too, without end.
+  // Without storage, the next page cannot know about this reload, and might reload again in an endless loop.
   if (type !== "button" && reloadMemory.read().type !== type) return false;
   // Unlike `reload`, this neither repeats a POST nor restores fields. With a fragment, it would only scroll.
   location.replace(location.href.split("#")[0]);

@@ -24,7 +24,7 @@ import { identitiesOfRows, rowIn, rowOf } from "./rows.js";
  * @typedef {{ adapter: Adapter, widget: Widget }} Attached
  */
 
-/** A widget may become ready without a change of the DOM, so an element that no adapter takes is tried again, this often. */
+/** A widget may become ready without a change of the DOM, so the adapters are retried at this interval. */
 const RETRY_MS = 200;
 const RETRIES_MAX = 150;
 
@@ -40,7 +40,7 @@ function isPrivate(element) {
 /**
  * @param {HTMLElement} host
  * @param {(widget: Widget) => void} onEdit
- * @param {() => void} onChange the parts may be others now
+ * @param {() => void} onChange called when the set of parts may have changed
  * @param {AbortSignal} signal
  * @returns {() => Part[]} in the order of the page
  */

@@ -67,7 +67,7 @@ function undoOfWidget({ widget }) {
   return () => void (json && read() !== json && safely(() => widget.write?.(JSON.parse(json))));
 }
 
-/** Whether a button stands in a toolbar, or with a value that has no field of its own to show it. @param {Element} button */
+/** Whether a button is in a toolbar, or next to an editor or a hidden field with no visible field nearby. @param {Element} button */
 function belongsToWidget(button) {
   const wrappers = [button.parentElement, button.parentElement?.parentElement];
   return !!button.closest(TOOLBAR)?.closest("form") || wrappers.some((wrapper) => wrapper && !wrapper.querySelector("form")
@@ -114,7 +114,7 @@ export function createReadOnly(host, signal) {
     setTimeout(() => isFormLocked && all.forEach((undo) => undo()));
   };
 
-  /** @param {Event} event @param {Element} target @returns whether the browser may still react to it, if it has to be stopped */
+  /** @param {Event} event @param {Element} target @returns nothing if the event may pass, or else whether to cancel its default too */
   const judge = (event, target) => {
     // An editor has shortcuts of its own. The browser's, such as that for copying, still work.
     const isInEditor = !locksItself(target) && widgets.some(({ element }) => element.contains(target));

@@ -7,7 +7,7 @@ import { rowIn } from "./rows.js";
 /** @typedef {ReturnType<typeof renderingOf>} Rendering */
 
 const FETCH_TIMEOUT_MS = 30_000;
-/** What follows it in a version are the versions of rows. */
+/** In a version, this separates the version of the record from those of its rows. */
 const ROWS_IN_VERSION = ";rows=";
 /** One value without spaces or markup, as JSON. */
 const TOKEN_VALUE = /^\["[\w+/=.:%|~$-]+"\]$/;
@@ -34,10 +34,10 @@ export function renderingOf(host) {
     .filter(([name, all]) => all.some(isVisible) === areVisible && (areVisible || !isTokenName(name)))
     .map(([name, all]) => [name, JSON.stringify(all.flatMap(defaultsOf))]));
   const [visible, hidden] = [valuesOf(true), valuesOf(false)];
-  /** Without lists of choices, which widgets rebuild sooner or later than this script runs. */
+  /** Leaves out multiple selects, because widgets may rebuild them either before or after this script runs. */
   const values = hashOf(`${groups.filter(([name, [first]]) => visible.has(name) && !first.matches("[multiple]"))
     .map(([name]) => visible.get(name))}`);
-  /** Equal for renderings of the same data, which hidden fields may not be. */
+  /** Equal for renderings of the same data. It leaves out hidden fields, which can differ between them. */
   const basis = version ?? hashOf(`${[...visible]}`);
   return { form, version, visible, hidden, values, basis };
 }
@@ -76,7 +76,7 @@ const possibleTokens = (earlier, later) => [...earlier.hidden].flatMap(([name, f
   return from !== to && TOKEN_VALUE.test(from) && TOKEN_VALUE.test(to) && !rowIn(name) ? name : [];
 });
 
-/** A token with an unusual name is told from data by one more request, in which only a token differs again. */
+/** A second request identifies tokens with unusual names: unlike data, a token changes again. */
 async function fetchWithTokens(/** @type {Element} */ host, /** @type {string} */ url) {
   const first = renderingOf(await fetchRendering(host, url));
   if (!host.isConnected || !possibleTokens(renderingOf(host), first).length) return first;
@@ -88,7 +88,7 @@ async function fetchWithTokens(/** @type {Element} */ host, /** @type {string} *
   return second;
 }
 
-/** Asks the server. Rejects if it does not say. @param {Element} host */
+/** Fetches the form from the server. Rejects if that fails, or if the response lacks the element. @param {Element} host */
 export function latestRenderingOf(host) {
   const url = host.getAttribute("src") ?? location.href;
   const request = requests.then(() => fetchWithTokens(host, url));

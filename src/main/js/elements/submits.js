@@ -40,8 +40,8 @@ function submitAgain(/** @type {Element} */ form, /** @type {HTMLElement | null}
 /**
  * @param {HTMLElement} host
  * @param {object} element
- * @param {(source: Element) => Promise<string | undefined>} element.getTicket if the form must not be saved, it tells the user why, and
- *   has none; if it may be saved without the lock, the ticket is empty
+ * @param {(source: Element) => Promise<string | undefined>} element.getTicket resolves to an empty ticket if the form may be saved without
+ *   the lock. If the form must not be saved, it tells the user why and resolves to undefined.
  * @param {(form: Element) => void} element.onExempt a form is submitted with a button that needs no lock
  * @param {AbortSignal} signal
  */

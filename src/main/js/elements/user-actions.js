@@ -26,7 +26,7 @@ import { isGuardedBy } from "./fields.js";
  * @property {() => void} onActivity
  */
 
-/** Reading an editor with a long text is too slow for each keystroke, so an action in a widget lasts for so long. */
+/** Reading an editor with a long text is too slow for each keystroke, so a widget is read this long after an action begins. */
 const WIDGET_ACTION_MS = 250;
 const TYPING_EVENTS = ["beforeinput", "input", "paste", "cut", "drop"];
 const OTHER_EVENTS = ["change", "keydown", "keypress", "keyup", "pointerdown", "pointerup", "mousedown", "click", "dblclick", "touchend"];
@@ -44,7 +44,7 @@ function isTyping(event, target) {
 /** @param {HTMLElement} host @param {Watched} form @param {AbortSignal} signal */
 export function watchUserActions(host, form, signal) {
   const root = /** @type {Document | ShadowRoot} */ (host.getRootNode());
-  /** Without a part, it was on a button, or in a picker outside the form. @type {{ part?: Part, cause: Cause } | undefined} */
+  /** The latest action. One on a button or outside the form has no part. @type {{ part?: Part, cause: Cause } | undefined} */
   let latest;
   /** Set while the latest action lasts. @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
@@ -102,7 +102,7 @@ export function watchUserActions(host, form, signal) {
     form.read(form.parts().filter(({ element }) => opened.has(element)), causeOf);
   };
 
-  /** What follows has nothing to do with the user's actions so far. */
+  /** Later changes are not attributed to the user's earlier actions. */
   const reset = () => {
     flush();
     latest = undefined;

@@ -52,7 +52,7 @@ def stable_values(build: Callable[[], Iterable[ModelForm]], ignored: Collection[
 
 
 def _report_if_restless(entry: Entry, record: Model) -> None:
-    """A value that changes every second is the same in both builds, and makes every form stale. A change of the row explains a new one."""
+    """Warns of a value that keeps changing while its row does not. It can be equal in both builds, and then makes every form stale."""
     row = version_of([_plain(vars(record).get(field.attname)) for field in record._meta.concrete_fields])
     seen = _values_seen(entry.field, row, int(time.time()) // 60)
     if entry.digest not in seen:
@@ -130,7 +130,7 @@ def _initial(form: ModelForm, name: str) -> object:
     value = form.initial.get(name, form.fields[name].initial)
     if not callable(value):
         return value
-    # A function that the class declares knows nothing about the record.
+    # A callable default that is declared on the form class cannot depend on the record.
     return None if name in form.declared_fields and value is form.declared_fields[name].initial else value()
 
 
@@ -149,7 +149,7 @@ def _entries(form: ModelForm, ignored: Collection[str], started: float) -> Itera
 
 
 def _is_current_time(value: object, started: float) -> bool:
-    """Without its microseconds, the time is the same in both builds."""
+    """Comparing two builds does not reveal the current time if the form drops its microseconds."""
     if not isinstance(value, datetime):
         return False
     return datetime.fromtimestamp(int(started), value.tzinfo) <= value <= datetime.now(value.tzinfo)

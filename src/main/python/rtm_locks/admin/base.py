@@ -57,7 +57,7 @@ class Guard(admin.ModelAdmin):
 
     @property
     def urls(self) -> list[URLPattern | URLResolver]:
-        """Unlike `get_urls`, this comes after the overrides of all subclasses."""
+        """Overrides `urls` instead of `get_urls`, so that the token routes precede those that any subclass adds."""
         view, name = self.admin_site.admin_view(self._lock_token_view), self._lock_url_name("lock_token")
         return [path("lock-token/", view, name=name), path("<path:object_id>/lock-token/", view, name=name), *super().urls]
 
@@ -88,7 +88,7 @@ class Guard(admin.ModelAdmin):
         raise PermissionDenied
 
     def _lock_find(self, request: HttpRequest, object_id: str | None, page: HttpRequest | None = None) -> Model | None:
-        """Asks with a copy of the request, in which `get_object` may leave messages or cache the record."""
+        """Calls `get_object` with a copy of the request, because an override may add messages to it or cache the record on it."""
         to_field = request.POST.get(TO_FIELD_VAR, request.GET.get(TO_FIELD_VAR))
         if object_id is None or (to_field and not self.to_field_allowed(request, to_field)):
             return None

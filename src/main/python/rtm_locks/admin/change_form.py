@@ -186,7 +186,7 @@ class ChangeFormGuard(Guard):
         return _checking(form, edit) if edit and request.method == "POST" and isinstance(form, type) else form
 
     def save_form(self, request: HttpRequest, form: ModelForm, change: bool, *args: Any, **kwargs: Any) -> Model:
-        """For a form that has not been checked in its validation."""
+        """Checks a form that an override has kept from being checked during its validation."""
         if edit := self._lock_edit(request):
             edit.check()
         elif change and is_enabled() and not VersionedFormSet.has_checked(form):

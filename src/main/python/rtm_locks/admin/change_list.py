@@ -106,7 +106,7 @@ class VersionedFormSet(BaseModelFormSet):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         if self.is_bound:
-            # Before the forms read their records, because Django saves all columns of a record.
+            # Locks the rows before the forms read them, because Django saves all columns of a record.
             self.queryset = self.queryset.using(self.queryset.select_for_update().db)
             lock_rows(self.queryset.all())
         self._stored = {record.pk: copy(record) for record in self.get_queryset()}
