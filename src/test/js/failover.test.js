@@ -15,11 +15,11 @@ const HELD = { held: [{ ...LOCK, fencingToken: 7 }] };
 test("anyOneNodeFails_noGrantEnds_andNoPlaceIsLost", () =>
   forEachSeed(FAILOVER_SEEDS, (seed) => new FailoverSimulation(seed, sdkOfPage, process.env.RTM_TRACE && console.log).run()));
 
-async function owner(world, url = URLS) {
+async function owner(world, url = URLS, ttl = 10) {
   const rtm = await (await world.page()).loggedIn({ url });
   const acquired = rtm.lock.acquireLock(LOCK);
   await turn();
-  await world.last.grant(world.last.expect("acquireLock"), 7, { ttl: 10 });
+  await world.last.grant(world.last.expect("acquireLock"), 7, { ttl });
   return { rtm, grant: await acquired };
 }
 
@@ -80,10 +80,40 @@ test("newLineIsSlowerThanTheOldOne_secondAttemptHasTimeToOpen", inWorld(async (w
   assert.deepEqual([world.server.spares.length, grant.validForMs()], [2, 7150]);
 }));
 
-test("longAttemptHangsToo_theNextOnesAreShortAgain", inWorld(async (world) => {
+test("longAttemptHangsToo_theNextOnesGetHalfOfTheTimeLeft", inWorld(async (world) => {
   await owner(world, URLS[0]);
-  for (const ms of [4900, 500, 2000, 500, 500]) await spareAfter(world, ms);
+  for (const ms of [4900, 500, 2000, 1200, 600, 500]) await spareAfter(world, ms);
 }));
+
+test("grantOutlastsTheSession_attemptsLeaveTimeToMoveWhileItIsOnline", inWorld(async (world) => {
+  await owner(world, URLS[0], 60);
+  for (const ms of [7500, 500, 2000, 2500, 1250, 625]) await spareAfter(world, ms);
+}));
+
+test("muchTimeIsLeft_attemptsDouble", inWorld(async (world) => {
+  (await world.page()).client({ url: URLS[0] }).lock.acquireLock(LOCK);
+  await turn();
+  await world.last.welcome({ offlineAfterMs: 60_000 });
+  await world.last.grant(world.last.expect("acquireLock"), 7, { ttl: 60 });
+  for (const ms of [7500, 500, 2000, 4000, 8000, 10_000]) await spareAfter(world, ms);
+}));
+
+// A spare opens in three round trips, and its login takes a fourth.
+for (const [ttl, deadSpares, roundTripMs] of [[10, 0, 660], [10, 2, 200], [10, 2, 380], [10, 3, 180], [10, 4, 80], [15, 0, 800]])
+  test(`ttlOf${ttl}_${deadSpares}SparesMeetADeadNode_ownerKeepsItsGrantWithRoundTripsOf${roundTripMs}`, inWorld(async (world) => {
+    const { grant } = await owner(world, URLS[0], ttl);
+    const { spares } = world.server;
+    for (let openingMs = 0; spares.length <= deadSpares || openingMs < 3 * roundTripMs;) {
+      const { length } = spares;
+      await world.time.advance(10);
+      openingMs = spares.length === length ? openingMs + 10 : 0;
+      assert.equal(grant.signal.aborted, false);
+    }
+    const login = await loginOf(world, spares.at(-1));
+    await world.time.advance(roundTripMs);
+    await resume(spares.at(-1), login);
+    assert.ok(grant.validForMs() > 0);
+  }));
 
 test("attemptsThatAreRefused_doNotUseUpTheLongOne", inWorld(async (world) => {
   await owner(world, URLS[0]);

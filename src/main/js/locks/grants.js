@@ -251,6 +251,11 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     if (grant && grant.lock.fencingToken <= lock.fencingToken) end(grant, ending);
   };
 
+  /** When the first grant has only this part of its validity left, among those that another node could extend. */
+  const firstWithValidityLeft = (/** @type {number} */ part) => [...held.values()]
+    .filter((grant) => !grant.isUnproven && isTtlStopped(grant))
+    .reduce((first, grant) => Math.min(first, provenUntilOf(grant) - part * grant.validMs), Infinity);
+
   return {
     get,
     lose,
@@ -394,10 +399,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       return locksOf((grant) => grant.isDoubted || provenUntilOf(grant) < Math.min(neededUntil, ends.endsAt(grant.lock)));
     },
 
-    /** When the first grant has only half of its validity left, among those that another node could extend. */
-    halfValidAt: () => [...held.values()]
-      .filter((grant) => !grant.isUnproven && isTtlStopped(grant))
-      .reduce((first, grant) => Math.min(first, provenUntilOf(grant) - grant.validMs / 2), Infinity),
+    halfValidAt: () => firstWithValidityLeft(0.5),
+    validUntil: () => firstWithValidityLeft(0),
 
     /** @returns {GrantRef[]} the locks that ended */
     loseAll(/** @type {string} */ cause) {

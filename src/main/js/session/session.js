@@ -82,6 +82,7 @@ export function createSession(options, emit) {
   const stakes = {
     hasLocks,
     halfValidAt: () => grants.halfValidAt(),
+    validUntil: () => grants.validUntil(),
     askForProofs: () => proofs.askForProofs(),
     roundTripMs: () => requests.roundTripMs(),
   };

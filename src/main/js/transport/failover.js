@@ -35,6 +35,7 @@ const REVIEW_MS = 1000;
 /**
  * @typedef {object} Stakes
  * @property {() => number} halfValidAt when the first grant has only half of its validity left
+ * @property {() => number} validUntil when the first grant ends
  * @property {() => boolean} hasLocks whether the client has or wants a lock
  * @property {() => void} askForProofs asks the shards about the grants that are running out
  * @property {() => number} roundTripMs
@@ -42,7 +43,8 @@ const REVIEW_MS = 1000;
  * @param {Stakes} stakes
  * @param {{ urls: string[], isLoggedIn: () => boolean, openSpare: () => void, closeSpare: () => void }} connection
  */
-export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripMs }, { urls, isLoggedIn, openSpare, closeSpare }) {
+export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare }) {
+  const { halfValidAt, validUntil, hasLocks, askForProofs, roundTripMs } = stakes;
   let login = { at: 0, tookMs: 0, heartbeatMs: 0, offlineAfterMs: 0 };
   let spreadMs = 0;
   /** A random part of that, for which a client without locks lets the others go first. */
@@ -77,6 +79,16 @@ export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripM
     const lineMs = Math.min(2 * login.tookMs, ROUND_TRIPS_PER_STEP * roundTripMs() || Infinity);
     const slowMs = hasLocks() ? Math.min(SLOW_STEP_MS, Math.max(lineMs, spreadMs / 2)) : SLOW_STEP_MS;
     return Math.max(STEP_MS, slowMs, Math.min(OUTAGE_STEP_MS, (since(overdueSince) - MOVE_MS) / 2));
+  };
+
+  /**
+   * After a socket has hung, the client may be on a slower line than it has measured, so its attempts grow. The socket may as well have met
+   * a dead node. Only the first long attempt may therefore take more than half of the time until a grant ends or the session goes offline.
+   */
+  const grownMs = () => {
+    if (hungMs < SLOW_STEP_MS) return hungMs && SLOW_STEP_MS;
+    const leftMs = Math.min(validUntil(), isLoggedIn() ? servedAt + login.offlineAfterMs : Infinity) - now();
+    return Math.min(OUTAGE_STEP_MS, 2 * hungMs, leftMs / 2);
   };
 
   const stop = () => {
@@ -129,15 +141,11 @@ export function createFailover({ halfValidAt, hasLocks, askForProofs, roundTripM
     /** Whether a login was sent beside the connection. */
     isCommitted: () => isCommitted && isLoggedIn(),
 
-    /**
-     * A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. After one has hung, the
-     * client may also be on a slower line than it has measured. One long attempt finds that out, and leaves time for further short ones.
-     */
+    /** A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. */
     onAttempt() {
       attemptAt = now();
       isOpening = true;
-      const mayBeSlowLine = hungMs > 0 && hungMs < SLOW_STEP_MS;
-      wait(Math.max(Math.min(2, urls.length) * stepMs(), mayBeSlowLine ? SLOW_STEP_MS : 0));
+      wait(Math.max(Math.min(2, urls.length) * stepMs(), grownMs()));
     },
 
     /** The login waits for its token, which another socket would not get sooner. */

@@ -112,15 +112,11 @@ final class Failover {
         return isCommitted && connection.isLoggedIn();
     }
 
-    /**
-     * A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. After one has hung, the
-     * client may also be on a slower line than it has measured. One long attempt finds that out, and leaves time for further short ones.
-     */
+    /** A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. */
     void onAttempt(int urlCount) {
         attemptMillis = loop.nowMillis();
         isOpening = true;
-        boolean mayBeSlowLine = hungMillis > 0 && hungMillis < SLOW_STEP_MILLIS;
-        waitFor(Math.max(Math.min(2, urlCount) * stepMillis(), mayBeSlowLine ? SLOW_STEP_MILLIS : 0), null);
+        waitFor(Math.max(Math.min(2, urlCount) * stepMillis(), grownMillis()), null);
     }
 
     /** The login waits for its token, which another socket would not get sooner. */
@@ -204,6 +200,20 @@ final class Failover {
                 : SLOW_STEP_MILLIS;
         long outageMillis = overdueSinceMillis == NEVER ? 0 : loop.nowMillis() - overdueSinceMillis - MOVE_MILLIS;
         return Math.max(Math.max(STEP_MILLIS, slowMillis), Math.min(OUTAGE_STEP_MILLIS, outageMillis / 2));
+    }
+
+    /**
+     * After a socket has hung, the client may be on a slower line than it has measured, so its attempts grow. The socket may as well have
+     * met a dead node. Only the first long attempt may therefore take more than half of the time until a grant ends or the session goes
+     * offline.
+     */
+    private long grownMillis() {
+        if (hungMillis < SLOW_STEP_MILLIS) {
+            return hungMillis == 0 ? 0 : SLOW_STEP_MILLIS;
+        }
+        long offlineMillis = connection.isLoggedIn() ? servedMillis + login.offlineAfterMillis : NEVER;
+        long leftMillis = Math.min(session.locks().validUntilMillis(), offlineMillis) - loop.nowMillis();
+        return Math.min(OUTAGE_STEP_MILLIS, Math.min(2 * hungMillis, leftMillis / 2));
     }
 
     /** @param thenLogIn null if another spare follows */

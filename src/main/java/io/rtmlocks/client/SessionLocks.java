@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -288,9 +289,18 @@ final class SessionLocks {
 
     /** When the first grant has only half of its validity left. */
     long halfValidMillis() {
+        return earliest(Validity::halfValidMillis);
+    }
+
+    /** When the ttl of the first grant ends. */
+    long validUntilMillis() {
+        return earliest(Validity::ttlEndMillis);
+    }
+
+    private long earliest(ToLongFunction<Validity> moment) {
         return heldValidities()
                 .filter(validity -> validity.leftMillis() > 0)
-                .mapToLong(Validity::halfValidMillis)
+                .mapToLong(moment)
                 .min()
                 .orElse(Failover.NEVER);
     }

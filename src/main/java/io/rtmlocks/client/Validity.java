@@ -138,7 +138,7 @@ final class Validity {
         return endMillis == LatestEnd.NONE ? Optional.empty() : Optional.of(Duration.ofMillis(leftUntil(endMillis)));
     }
 
-    private long ttlEndMillis() {
+    synchronized long ttlEndMillis() {
         return Math.max(confirmedMillis + validMillis(), returnUntilMillis);
     }
 

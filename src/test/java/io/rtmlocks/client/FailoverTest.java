@@ -24,9 +24,13 @@ class FailoverTest {
     }
 
     private Grant ownerWithOneUrl() {
+        return ownerWithOneUrl(10);
+    }
+
+    private Grant ownerWithOneUrl(int ttl) {
         LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
         node.welcome(false);
-        return node.acquire(client, 7, 10);
+        return node.acquire(client, 7, ttl);
     }
 
     /** The spare that opens after exactly this time. */
@@ -99,9 +103,51 @@ class FailoverTest {
     }
 
     @Test
-    void longAttemptHangsToo_theNextOnesAreShortAgain() {
+    void longAttemptHangsToo_theNextOnesGetHalfOfTheTimeLeft() {
         ownerWithOneUrl();
-        LongStream.of(4_900, 500, 2_000, 500, 500).forEach(this::spareAfter);
+        LongStream.of(4_900, 500, 2_000, 1_200, 600, 500).forEach(this::spareAfter);
+    }
+
+    @Test
+    void grantOutlastsTheSession_attemptsLeaveTimeToMoveWhileItIsOnline() {
+        ownerWithOneUrl(60);
+        LongStream.of(7_500, 500, 2_000, 2_500, 1_250, 625).forEach(this::spareAfter);
+    }
+
+    @Test
+    void muchTimeIsLeft_attemptsDouble() {
+        LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
+        node.reply(node.accept(), Map.of("resumeToken", "r1", "heartbeatMs", 5_000, "offlineAfterMs", 60_000));
+        node.acquire(client, 7, 60);
+        LongStream.of(7_500, 500, 2_000, 4_000, 8_000, 10_000).forEach(this::spareAfter);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 0, 660", "10, 2, 380", "10, 3, 180", "10, 4, 80", "15, 0, 800", "15, 2, 800"})
+    void firstSparesMeetADeadNode_ownerKeepsItsGrantUpToARoundTrip(int ttl, int deadSpares, int roundTripMillisMax) {
+        for (int roundTripMillis = 20; roundTripMillis <= roundTripMillisMax; roundTripMillis += 20) {
+            assertThat(new FailoverTest().keepsGrant(ttl, deadSpares, roundTripMillis))
+                    .as("with round trips of %d ms", roundTripMillis)
+                    .isTrue();
+        }
+    }
+
+    /** A spare opens in three round trips, and its login takes a fourth. */
+    private boolean keepsGrant(int ttl, int deadSpares, int roundTripMillis) {
+        Grant grant = ownerWithOneUrl(ttl);
+        int openingMillis = 0;
+        while (node.spares.size() <= deadSpares || openingMillis < 3 * roundTripMillis) {
+            int count = node.spares.size();
+            node.loop.advance(10);
+            openingMillis = node.spares.size() == count ? openingMillis + 10 : 0;
+            if (grant.validFor().isZero()) {
+                return false;
+            }
+        }
+        JsonObject login = loginOf(node.spares.get(node.spares.size() - 1));
+        node.loop.advance(roundTripMillis);
+        node.welcome(login, true, HELD);
+        return !grant.validFor().isZero();
     }
 
     @Test
