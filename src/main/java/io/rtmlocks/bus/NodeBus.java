@@ -78,7 +78,8 @@ public final class NodeBus {
                 busContext,
                 receiver -> liveNodes().versionFor(receiver),
                 receiver -> pulses.relayTo(nodeOf(receiver)),
-                receiver -> pulses.onRefused(nodeOf(receiver)));
+                receiver -> pulses.onRefused(nodeOf(receiver)),
+                (receiver, bytes) -> pulses.onSent(nodeOf(receiver), bytes));
         node.gateways.put(address, this);
     }
 
@@ -186,6 +187,7 @@ public final class NodeBus {
         String target = nodeOf(bundle.receiver());
         if (pulses.canForwardTo(target)) {
             Outbox.send(vertx.eventBus(), bundle.receiver(), bundle.body(), () -> pulses.onRefused(target));
+            pulses.onSent(target, bundle.body().length);
         }
     }
 

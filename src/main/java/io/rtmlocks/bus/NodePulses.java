@@ -44,6 +44,9 @@ public final class NodePulses {
     /** False refusals cause at most one election in this time. */
     static final long DISTRUST_MILLIS = 30_000;
 
+    /** The bytes of messages after which a node gets another probe ahead of its time. */
+    private static final int BYTES_PER_PROBE = 256 * 1024;
+
     private static final String PREFIX = "pulse.";
 
     private final EventBus eventBus;
@@ -52,6 +55,7 @@ public final class NodePulses {
     private final Map<String, Long> heardMillisByNode = new ConcurrentHashMap<>();
     private final Set<String> goneNodes = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> distrustEndsByNode = new ConcurrentHashMap<>();
+    private final Map<String, Integer> bytesSinceProbeByNode = new ConcurrentHashMap<>();
     private volatile Step lastStep = new Step(() -> 0, 0, 0);
 
     /** Pulses announce a probe only after the event loop has had a turn in which to write it. */
@@ -104,17 +108,31 @@ public final class NodePulses {
         }
     }
 
-    /** A probe takes no detour, because it tests the link itself. */
     private void sendProbes(long number) {
-        LiveNodes nodes = bus.liveNodes();
         long nowMillis = lastStep.listenedMillisNow();
-        for (String node : nodes.addresses()) {
-            int version = nodes.versionFor(node);
-            if (!bus.isLocal(node) && version >= Probe.SINCE) {
-                byte[] padding = new byte[links.needsLargeProbes(node, nowMillis) ? Probe.PADDING_BYTES : 0];
-                byte[] body = NodeMessageCodec.encode(List.of(new Probe(bus.nodeAddress(), number, padding)), version);
-                Outbox.send(eventBus, node, body, () -> onRefused(node));
-            }
+        bytesSinceProbeByNode.clear();
+        for (String node : bus.liveNodes().addresses()) {
+            sendProbe(node, number, links.needsLargeProbes(node, nowMillis) ? Probe.PADDING_BYTES : 0);
+        }
+    }
+
+    /**
+     * Repeats the latest probe within a burst of messages, such as the entries for a replica that catches up. A slow link can need seconds
+     * for the messages of one period, and would count as broken meanwhile.
+     */
+    void onSent(String node, int bytes) {
+        if (bytesSinceProbeByNode.merge(node, bytes, Integer::sum) >= BYTES_PER_PROBE) {
+            bytesSinceProbeByNode.remove(node);
+            sendProbe(node, writtenProbe, 0);
+        }
+    }
+
+    /** A probe takes no detour, because it tests the link itself. */
+    private void sendProbe(String node, long number, int paddingBytes) {
+        int version = bus.liveNodes().versionFor(node);
+        if (!bus.isLocal(node) && version >= Probe.SINCE) {
+            Probe probe = new Probe(bus.nodeAddress(), number, new byte[paddingBytes]);
+            Outbox.send(eventBus, node, NodeMessageCodec.encode(List.of(probe), version), () -> onRefused(node));
         }
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +43,7 @@ final class Outbox {
 
     private final EventBus bus;
     private final Consumer<String> onRefused;
+    private final ObjIntConsumer<String> onSent;
     private final Context context;
     private final ToIntFunction<String> versions;
     private final Function<String, @Nullable String> relays;
@@ -61,15 +63,18 @@ final class Outbox {
      * @param versions the version in which a receiver gets its messages
      * @param relays the node through which a receiver gets them, or null
      * @param onRefused is given a receiver whose node has refused the connection
+     * @param onSent is given the receiver or the relay of each bundle, and its bytes
      */
     Outbox(
             EventBus bus,
             Context context,
             ToIntFunction<String> versions,
             Function<String, @Nullable String> relays,
-            Consumer<String> onRefused) {
+            Consumer<String> onRefused,
+            ObjIntConsumer<String> onSent) {
         this.relays = relays;
         this.onRefused = onRefused;
+        this.onSent = onSent;
         this.bus = bus;
         this.context = context;
         this.versions = versions;
@@ -125,6 +130,7 @@ final class Outbox {
         } else {
             send(bus, relay, new RelayedBundle(receiver, body).encode(), () -> onRefused.accept(relay));
         }
+        onSent.accept(relay == null ? receiver : relay, body.length);
     }
 
     /** Vert.x can throw when the connection to a node ends. Then only the messages for this node are lost. */

@@ -29,7 +29,8 @@ class OutboxTest {
                     .as(Context.class),
             receiver -> FormatVersion.CURRENT,
             receiver -> null,
-            refused::add);
+            refused::add,
+            (receiver, bytes) -> {});
 
     private Future<Void> send(String receiver) {
         if (receiver.equals("closing")) {

@@ -24,6 +24,23 @@ final class Network {
 
     private record WrongMtu(int bytesMax, long endMillis) {}
 
+    private static final class SlowLink {
+        private final int bytesPerMilli;
+
+        /** When the link will have sent what is queued, as the number of bytes that it can send until then. */
+        private long busyUntil;
+
+        SlowLink(int bytesPerMilli) {
+            this.bytesPerMilli = bytesPerMilli;
+        }
+
+        /** Queues a message, and returns the time until its last byte is sent. */
+        long enqueue(int bytes, long nowMillis) {
+            busyUntil = Math.max(busyUntil, nowMillis * bytesPerMilli) + bytes;
+            return busyUntil / bytesPerMilli - nowMillis;
+        }
+    }
+
     private final VirtualScheduler scheduler;
     private final SplittableRandom random;
 
@@ -38,6 +55,7 @@ final class Network {
     /** Until when a connection is stuck behind a large message, by its sender and the address or the node that it leads to. */
     private final Map<String, Long> stallEnds = new HashMap<>();
 
+    private final Map<String, SlowLink> slowLinks = new HashMap<>();
     private final Map<String, Long> lastArrivals = new HashMap<>();
     private FaultRates faultRates = FaultRates.NONE;
     private int latencyMillis;
@@ -89,6 +107,25 @@ final class Network {
         wrongMtus.put(from + ">" + to, new WrongMtu(bytesMax, scheduler.nowMillis() + millis));
     }
 
+    /** From now on, messages in this direction wait for the ones before them. */
+    void limitRate(String from, String to, int bytesPerMilli) {
+        slowLinks.put(from + ">" + to, new SlowLink(bytesPerMilli));
+    }
+
+    /** Runs the sending once the link has carried the message. Pulses have their own connection, so they wait for nothing. */
+    void transmit(String from, String to, String address, int bytes, Runnable sending) {
+        SlowLink link = slowLinks.get(from + ">" + to);
+        if (link == null || isPulse(address)) {
+            sending.run();
+        } else {
+            scheduler.after(link.enqueue(bytes, scheduler.nowMillis()), sending);
+        }
+    }
+
+    private static boolean isPulse(String address) {
+        return address.startsWith(NodePulses.addressOf(""));
+    }
+
     /** Whether a message is lost because it is too large, or follows such a one on its connection. Pulses have their own connection. */
     boolean stalls(String from, String to, String address, int bytes) {
         WrongMtu mtu = wrongMtus.isEmpty() ? null : wrongMtus.get(from + ">" + to);
@@ -96,7 +133,7 @@ final class Network {
         if (mtu == null || nowMillis >= mtu.endMillis) {
             return false;
         }
-        String connection = from + ">" + (address.startsWith(NodePulses.addressOf("")) ? address : to);
+        String connection = from + ">" + (isPulse(address) ? address : to);
         if (bytes > mtu.bytesMax && nowMillis >= stallEnds.getOrDefault(connection, 0L)) {
             stallEnds.put(connection, nowMillis + STALLED_CONNECTION_MILLIS);
         }

@@ -330,15 +330,13 @@ public final class SimulatedCluster {
     // --- for the nodes
 
     void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
+        String from = sender.process().name();
         for (ScriptedNode node : nodes.values()) {
-            if (node.platform().hasConsumer(address)
-                    && !network.stalls(sender.process().name(), node.process().name(), address, message.length)) {
+            String to = node.process().name();
+            if (node.platform().hasConsumer(address) && !network.stalls(from, to, address, message.length)) {
                 network.connect(sender, node.process());
-                Runnable arrival = () -> node.platform().receive(address, message);
-                network.sendInOrder(
-                        sender.process().name(),
-                        node.process().name(),
-                        () -> node.process().run(arrival));
+                Runnable arrival = () -> node.process().run(() -> node.platform().receive(address, message));
+                network.transmit(from, to, address, message.length, () -> network.sendInOrder(from, to, arrival));
             }
         }
     }
