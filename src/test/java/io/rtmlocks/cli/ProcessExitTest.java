@@ -27,4 +27,20 @@ class ProcessExitTest {
         }
         assertThat(exits).contains("Java ran out of memory or threads");
     }
+
+    @Test
+    @SuppressWarnings("try") // the exit only has to be installed
+    void errorEndsAThread_processEnds() throws InterruptedException {
+        List<String> exits = new CopyOnWriteArrayList<>();
+        Thread thread = new Thread(() -> {
+            throw new NoClassDefFoundError("planted");
+        });
+        try (ProcessExit exit = ProcessExit.install()) {
+            Failures.setExit((reason, cause) -> exits.add(reason));
+
+            thread.start();
+            thread.join();
+        }
+        assertThat(exits).contains("an internal error");
+    }
 }

@@ -50,6 +50,9 @@ class DurableShardLogTest {
     /** Runs before each command reaches the table. */
     private Runnable beforeApply = () -> {};
 
+    /** Runs when the leader gets the effects of a command. */
+    private Runnable onApplied = () -> {};
+
     @RegisterExtension
     private final RecordedExit exit = new RecordedExit();
 
@@ -73,7 +76,7 @@ class DurableShardLogTest {
         ReplicaTable.Host host = new Stub()
                 .answer("log", none -> log)
                 .answer("slices", none -> slices)
-                .run("onApplied", given -> {})
+                .run("onApplied", given -> onApplied.run())
                 .run("onCommandFailed", given -> {})
                 .run("onSettledLeader", given -> terms.add((Integer) given[0]))
                 .run("onStopped", given -> {})
@@ -210,6 +213,21 @@ class DurableShardLogTest {
         start(false);
         assertThat(users()).containsExactlyInAnyOrder("alice", "bob", "carol");
         assertThat(exit.reasons()).isEmpty();
+    }
+
+    /** A leader that went on would wait for that tick forever, and nothing would expire. */
+    @Test
+    void deliveryOfTickThrows_nextTermBegins() {
+        onApplied = () -> {
+            onApplied = () -> {};
+            throw new InjectedFailure();
+        };
+
+        assertThat(log.append("", new Command.Tick())).isEqualTo(ShardLog.AppendResult.ACCEPTED);
+        runAll();
+
+        assertThat(terms).containsExactly(1, 2);
+        assertThat(log.isLeader()).isTrue();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.RunningNode;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ShardLog;
@@ -29,6 +30,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The parts of a node that the simulations replace, on a real Vert.x and with a clock that throws once in a given method. */
 class FailingPartsTest {
@@ -86,7 +89,20 @@ class FailingPartsTest {
     }
 
     @Test
-    void replicaFailsToStart_processEnds() throws IOException {
+    void errorReachesAnEventLoopOfANode_processEnds() {
+        try (RunningNode node = RunningNode.with()) {
+            node.vertx().runOnContext(v -> {
+                throw new NoClassDefFoundError("planted");
+            });
+
+            await().until(() -> exit.reasons().contains("an internal error"));
+        }
+    }
+
+    /** Without a set of shards, the failure comes before any replica is deployed. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void replicaFailsToStart_processEnds(boolean hasShards) throws IOException {
         String port = String.valueOf(FreePorts.one());
         Config alone = Config.of(Map.of("cluster.port", port, "cluster.members", "127.0.0.1:" + port));
         Membership.JoinedNode joined =
@@ -95,7 +111,8 @@ class FailingPartsTest {
         failingMethod.set("ShardVerticle.start");
 
         try {
-            tasks.onBootstrap(new ShardBootstrap("b", List.of(self)), BitSet.valueOf(new byte[] {1}));
+            BitSet shards = hasShards ? BitSet.valueOf(new byte[] {1}) : null;
+            tasks.onBootstrap(new ShardBootstrap("b", List.of(self)), shards);
 
             await().until(() -> exit.reasons().contains("the replicas on this node failed to start"));
         } finally {
