@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.sim.InjectedFailure;
+import io.rtmlocks.sim.Stub;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.version.FormatVersion;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A receiver on the context of the bus, which is called directly, throws on an empty message. */
+/** A receiver on the context of the bus throws on an empty message. */
 class NodeBusTest {
 
     private static final NodeMessage FAILING = new MemberMessage(new byte[0]);
@@ -58,6 +59,25 @@ class NodeBusTest {
             receiveOnThisContext();
             vertx.eventBus()
                     .send(bus.address(), NodeMessageCodec.encode(List.of(FAILING, GOOD), FormatVersion.CURRENT));
+        });
+
+        assertOnlyTheFailingMessageIsLost();
+    }
+
+    /** A receiver is called in a task of its own, so only a failure to start that task can reach the other messages. */
+    @Test
+    void contextRefusesATask_restOfTheBundleIsDelivered() {
+        Context refusing = new Stub()
+                .run("runOnContext", given -> {
+                    throw new InjectedFailure();
+                })
+                .as(Context.class);
+        bus.registerShard(0, refusing, new Stub().as(ShardMessage.ShardEndpoint.class));
+        List<NodeMessage> bundle = List.of(new ReplicaMessage(0, new byte[1]), GOOD);
+
+        context.runOnContext(v -> {
+            receiveOnThisContext();
+            vertx.eventBus().send(bus.address(), NodeMessageCodec.encode(bundle, FormatVersion.CURRENT));
         });
 
         assertOnlyTheFailingMessageIsLost();

@@ -15,6 +15,8 @@ import io.rtmlocks.log.EarlierGrants;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.sim.InjectedFailure;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.RecordedExit;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.webhook.Webhooks;
@@ -74,18 +76,20 @@ class FailingPartsTest {
     }
 
     @Test
-    void observationFails_nextOneMakesTheNodeReady() {
+    void observationFails_itIsCountedAndTheNextOneMakesTheNodeReady() {
         parts.gateways().deploy().await();
         parts.shards()
                 .host(IntStream.of(0), ShardLog.Factory.inMemory(EarlierGrants.NONE))
                 .await();
         ServiceMonitor monitor = new ServiceMonitor(parts, null);
+        long failuresBefore = Failures.count(FailureScope.TASK);
         failingMethod.set("shardHealth");
 
         vertx.runOnContext(v -> monitor.start());
 
         await().until(() -> monitor.state().isReady());
         assertThat(failingMethod).hasValue("");
+        assertThat(Failures.count(FailureScope.TASK)).isGreaterThan(failuresBefore);
     }
 
     @Test

@@ -165,6 +165,8 @@ class FailureScopesTest {
 
         fail(Site.LEADER_TIMER, 1, FailureScope.TERM, () -> {});
 
+        cluster.runFor(NEW_TERM_MILLIS_MAX);
+        assertThat(cluster.metric("rtm_shards_led", leader)).isZero();
         assertBobGetsTheLock();
     }
 
