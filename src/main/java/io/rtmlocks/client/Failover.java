@@ -32,10 +32,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A device that has just switched from Wi-Fi to a mobile network might need longer to connect than the timeout allows. After one spare
- * has failed to open in time, the client therefore gives the next ones at least 2 s. If one of those times out too, the client returns to
- * its normal timeout. With the default ttl, an owner keeps its grant on a new network with round trips of up to 600 ms.
+ * has failed to open in time, the client therefore gives the next ones at least 2 s. If one of those times out too, the timeout keeps
+ * doubling as far as {@link #grownMillis} allows. With the default ttl, an owner keeps its grant on a new network with round trips of up to
+ * 600 ms, or about 300 ms if the attempt of 2 s reaches a dead node.
  *
- * <p>The default ttl leaves an owner time for about nine attempts if they are refused, six if the connection never opens, or three if the
+ * <p>The default ttl leaves an owner time for about nine attempts if they are refused, five if the connection never opens, or three if the
  * login hangs. Over the HTTP transport, an attempt that reaches a dead machine hangs at the login.
  *
  * <p>There is no way back from COMMITTED: a login that was sent can take the session at any time, until a later one has succeeded.
