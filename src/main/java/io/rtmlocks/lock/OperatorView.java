@@ -41,9 +41,8 @@ public final class OperatorView {
     public record Cursor(ChannelKey channel, String lockName) implements Comparable<Cursor> {
         @Override
         public int compareTo(Cursor other) {
-            int byName = channel.name().compareTo(other.channel.name());
-            int byType = byName != 0 ? byName : channel.type().compareTo(other.channel.type());
-            return byType != 0 ? byType : lockName.compareTo(other.lockName);
+            int byChannel = channel.compareTo(other.channel);
+            return byChannel != 0 ? byChannel : lockName.compareTo(other.lockName);
         }
     }
 

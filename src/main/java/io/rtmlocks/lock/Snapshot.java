@@ -208,8 +208,14 @@ public record Snapshot(
         }
     }
 
-    /** The identity of a lock. It has its own {@code equals} and {@code hashCode} for the same reason as {@link ChannelKey}. */
-    public record LockRef(ChannelKey channel, String lockName) {
+    /** The identity of a lock. It is comparable and has its own {@code equals} and {@code hashCode}, like {@link ChannelKey}. */
+    public record LockRef(ChannelKey channel, String lockName) implements Comparable<LockRef> {
+
+        @Override
+        public int compareTo(LockRef other) {
+            int byChannel = channel.compareTo(other.channel);
+            return byChannel != 0 ? byChannel : lockName.compareTo(other.lockName);
+        }
 
         @Override
         public boolean equals(Object other) {

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of a {@link Journal}, the oldest first, with an index for each channel and each lock.
  *
- * <p>Entries are immutable, and a link to the next one never changes once it is set. So an {@link #iterator} costs nothing to begin, and
- * returns the entries of that moment whatever is added or removed later. A {@code SnapshotScan} needs no more than that.
+ * <p>Entries are immutable, and a link to the next one never changes once it is set. An {@link #iterator} therefore needs no copy, and
+ * returns the entries that existed when it was created, whatever is added or removed later. {@code SnapshotScan} relies on this.
  */
 public final class JournalEntries implements Iterable<JournalEntry> {
 
-    /** The name under which a whole channel is in the index. No lock has it. */
+    /** The lock name under which the index lists all entries of a channel. It is not a legal name. */
     private static final String ALL_LOCKS = "";
 
     private final Map<Key, EntryQueue> index = new HashMap<>();
@@ -29,7 +29,14 @@ public final class JournalEntries implements Iterable<JournalEntry> {
     private int size;
     private long bytes;
 
-    private record Key(ChannelKey channel, String lockName) {}
+    /** Comparable for the same reason as {@link ChannelKey}. */
+    record Key(ChannelKey channel, String lockName) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            int byChannel = channel.compareTo(other.channel);
+            return byChannel != 0 ? byChannel : lockName.compareTo(other.lockName);
+        }
+    }
 
     private static final class Link {
         private final JournalEntry entry;

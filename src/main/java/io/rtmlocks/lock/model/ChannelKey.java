@@ -1,11 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-/** The identity of a channel: its type and its name. */
-public record ChannelKey(ChannelType type, String name) {
+/**
+ * The identity of a channel: its type and its name.
+ *
+ * <p>Clients choose the names, and can make their hash codes collide. A {@code HashMap} stays fast then only if its keys are comparable, so
+ * this key is, and every key that contains one must be too.
+ */
+public record ChannelKey(ChannelType type, String name) implements Comparable<ChannelKey> {
 
-    // Every request looks channels up several times, and the methods that a record generates are slow until they are
-    // compiled. The hash is the same in every process, so that a seed always gives the same run.
+    /** Orders by name, then by type. */
+    @Override
+    public int compareTo(ChannelKey other) {
+        int byName = name.compareTo(other.name);
+        return byName != 0 ? byName : type.compareTo(other.type);
+    }
+
+    // Written by hand, because every request looks up channels several times, and a record's generated methods are slow until the JIT
+    // has compiled them. The hash code is the same in every process, so that a simulation's seed always gives the same run.
 
     @Override
     public boolean equals(Object other) {
