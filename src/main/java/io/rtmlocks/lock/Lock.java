@@ -224,7 +224,7 @@ final class Lock implements Deadline.Subject {
         context.channels.update(channel, context.limits);
     }
 
-    /** The time of the owner is over: its ttl while it was offline, or the longest time to hold the lock. */
+    /** Ends a grant whose ttl, keep period or maximum hold time has run out. */
     void expire(Owner owner, LockEvent.Cause cause, ApplyContext context) {
         owner.sendLoss(cause, context);
         endOwnership(owner, null, cause, "", context);

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Some entries of a {@link Journal} in their order: a queue that can be searched. */
+/** A queue of {@link Journal} entries, the oldest first, with binary search by number and by time. */
 public final class EntryQueue {
 
     private List<@Nullable JournalEntry> slots = new ArrayList<>(2);
@@ -25,7 +25,7 @@ public final class EntryQueue {
         slots.add(entry);
     }
 
-    /** @return whether there was an entry up to this one */
+    /** Removes all entries up to and including this number, and returns whether there were any. */
     boolean removeThrough(long seq) {
         int formerSize = size();
         while (size() > 0 && get(0).seq() <= seq) {

@@ -16,8 +16,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The starts and ends of the {@link Hold}s in the channels that the operator has named, and how far each webhook has got them. It is part
- * of the replicated state of a table.
+ * Records the start and the end of each {@link Hold} in the channels that the operator has configured, and which of these entries each
+ * webhook has received. It is part of the replicated state of a table.
  *
  * <pre>
  * input                                | the entries                  | each webhook that wants them
@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  * no settings                          | are gone                     | is gone
  * </pre>
  *
- * <p>Age needs no deadline, so an idle shard writes nothing: {@link JournalReader} hides what the next command will drop.
+ * <p>No timer removes old entries, so an idle shard writes nothing. {@link JournalReader} hides them until the next command drops them.
  */
 public final class Journal {
 
-    /** Beyond what the command has added. Lower bounds thus take effect over several commands, and none of them takes long. */
+    /** How many more entries a command may drop than it has added. This spreads the work of a lowered limit over several commands. */
     private static final int DROPS_PER_COMMAND_MAX = 1_000;
 
     private final LongConsumer onBytesChanged;
@@ -65,7 +65,7 @@ public final class Journal {
     public record State(
             List<Coverage> coverages, Position last, Position dropped, List<WebhookBacklog.State> backlogs) {
 
-        /** What has happened since the backup is not known. */
+        /** Forgets the coverages, because the events since the backup are lost. */
         public State afterRestore() {
             return new State(List.of(), last, dropped, backlogs);
         }
@@ -207,7 +207,7 @@ public final class Journal {
         }
     }
 
-    /** Visits all entries before it, which only an operator's request may do. */
+    /** A linear search, so use it only for an operator's request. */
     public @Nullable JournalEntry find(long seq) {
         for (JournalEntry entry : entries) {
             if (entry.seq() >= seq) {
@@ -222,7 +222,7 @@ public final class Journal {
                 && (bytes() > settings.bytesMax() || (quota != null && bytes() > quota.roomOfJournal()));
     }
 
-    /** The last step of each command. */
+    /** Drops the entries that are too old or exceed the budget. The table calls this at the end of each command. */
     public void dropExcess(long nowUtcMillis, @Nullable StateQuota quota) {
         if (settings == null) {
             return;

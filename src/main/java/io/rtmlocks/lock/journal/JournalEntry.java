@@ -11,7 +11,7 @@ import io.rtmlocks.lock.model.Hold;
  */
 public record JournalEntry(long seq, long utcMillis, Hold hold) {
 
-    /** The objects of an entry, its places in the indexes, and its numbers in the snapshots that a replica keeps. */
+    /** The heap that an entry takes apart from its texts: its objects, its index slots, and its share of a replica's snapshots. */
     private static final int FIXED_BYTES = 600;
 
     /** An estimate of the heap that it takes. */

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers one {@link JournalQuery}. It visits only entries of the channel or lock in question, and a bounded number of them.
  *
- * <p>The holds of a period are those that the journal has the end of, in the order of their ends, and then those that last, which the table
- * has. So a hold is found however long ago it began. One that ends between two pages may be on both.
+ * <p>A query for a period first lists the ended holds from the journal, in the order of their ends, and then the ongoing holds from the
+ * table. It thus finds a hold however long ago it began. A hold that ends between two pages may appear on both.
  */
 public final class JournalReader {
 

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a webhook has yet to get from a {@link Journal}: its undelivered entries, and the notice of a gap. It is replicated, so the next
- * leader goes on where the last {@link Command.WebhookDelivered} left it.
+ * What a webhook has yet to get from a {@link Journal}: its undelivered entries, and the notice of a gap. It is replicated, so a new
+ * leader resumes delivery after the last {@link Command.WebhookDelivered}.
  */
 public final class WebhookBacklog {
 
@@ -26,11 +26,11 @@ public final class WebhookBacklog {
     private @Nullable Gap gap;
 
     /**
-     * A period whose events the receiver may lack. It grows until the receiver has been told of all of it.
+     * A period in which the receiver may have missed events. Further losses extend it, until the receiver has been told of the latest.
      *
-     * @param seq differs between any two gaps of a journal
+     * @param seq identifies the gap, and changes whenever the gap is extended
      * @param dropped how many undelivered entries the journal has dropped, or an operator has skipped
-     * @param fromUtcMillis 0 if it includes the time before the journal, or this webhook, began
+     * @param fromUtcMillis 0 if the gap includes the time before the journal or this webhook was set up
      */
     public record Gap(long seq, long dropped, long fromUtcMillis, long untilUtcMillis) {
 
@@ -45,7 +45,7 @@ public final class WebhookBacklog {
         }
     }
 
-    /** @param deliveredSeq the webhook needs no entry up to this one */
+    /** @param deliveredSeq all entries up to this number are delivered, or are not for this webhook */
     public record State(
             String name,
             long deliveredSeq,
@@ -101,7 +101,7 @@ public final class WebhookBacklog {
                 gap == null ? Long.MAX_VALUE : gap.untilUtcMillis);
     }
 
-    /** The receiver gets no event from before this moment, other than those in the backlog. */
+    /** Records a gap for all earlier time, because the journal or this webhook has only now been set up or restored. */
     void onStarted(long seq, long utcMillis) {
         gap = gap == null
                 ? new Gap(seq, 0, 0, utcMillis)

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link CallRecord} needs to repeat a reply. A retry brings the rest with it, so the size does not depend on the request. */
+/** The part of a reply that a {@link CallRecord} stores. The rest is rebuilt from the retry, so a large request needs no more space. */
 public sealed interface CallOutcome {
 
     static CallOutcome of(Reply reply) {
@@ -29,11 +29,11 @@ public sealed interface CallOutcome {
         private static final Done ONE = new Done();
     }
 
-    /** @param lockName the one that stood in the way, or empty */
+    /** @param lockName the lock that caused the refusal, or empty */
     @Since(16)
     record Refused(String lockName, Rejection rejection) implements CallOutcome {}
 
-    /** @param revision that of all items that were set, null if there were none */
+    /** @param revision the revision of the written items, null if there were none */
     @Since(16)
     record Written(int totalCount, long majorRevision, Metadata.@Nullable Revision revision) implements CallOutcome {
 
@@ -52,17 +52,17 @@ public sealed interface CallOutcome {
     record Replied(Reply reply) implements CallOutcome {}
 
     /**
-     * The call has taken a lease, which has no lock any more.
+     * The call took a lease, which has since ended.
      *
      * @param lease see {@link #digestOf}
-     * @param lostLockName the first lock that it has lost, rather than given up; empty for none
+     * @param lostLockName the first lock that the lease lost without releasing it; empty for none
      * @param lossCause null for none
      */
     @Since(16)
     record LeaseEnded(int lease, boolean isCommitted, String lostLockName, LockEvent.@Nullable Cause lossCause)
             implements CallOutcome {
 
-        /** Tells the lease from an earlier one with the same idempotency key, and from its id in another channel. */
+        /** Distinguishes the lease from an earlier one with the same idempotency key, and from the same id used in another channel. */
         public static int digestOf(ChannelKey channel, String leaseId) {
             return Objects.hash(channel.type().name(), channel.name(), leaseId);
         }

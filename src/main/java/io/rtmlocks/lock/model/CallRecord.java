@@ -6,7 +6,7 @@ package io.rtmlocks.lock.model;
  *
  * @param id the session id of the call, which stands for its idempotency key
  * @param requestId stands for the content of its request
- * @param userId who has sent it; empty if only a gateway can repeat it
+ * @param userId the sender; empty if the call had no idempotency key, so that only a gateway can retry it
  * @param madeMillis a monotonic time
  */
 public record CallRecord(String id, long requestId, String userId, long madeMillis, CallOutcome outcome) {

@@ -106,8 +106,9 @@ public sealed interface Command {
     /**
      * The session has a connection at this gateway. Ignored when a later epoch is known.
      *
-     * @param verdicts on its waits, by the rights that it has now. The leader adds them, so that no forbidden wait is granted
-     * @param blockStampMillis of the {@link UserBlock} by which the gateway has judged the session, 0 for none. Rejected after a later one
+     * @param verdicts the waits that the session's current rights forbid. The leader adds them, so that none of these is granted
+     * @param blockStampMillis the stamp of the {@link UserBlock} that the gateway has checked the login against, 0 for none. The table
+     *     rejects the command if it has a later block
      */
     record SessionOnline(
             String sessionId,
@@ -135,7 +136,7 @@ public sealed interface Command {
     /**
      * The connection of this epoch ended or is idle for too long. Ignored when a later epoch is known.
      *
-     * @param returnMillis for how long its locks and places in queues wait for the session at least; 0 for their ttl
+     * @param returnMillis the minimum time for which the session keeps its locks and waits; 0 for just their ttl
      */
     record SessionOffline(
             String sessionId, long epoch, @Since(13) long returnMillis) implements Command {
@@ -206,7 +207,7 @@ public sealed interface Command {
      * @param kinds the channel, and what the snapshot includes
      * @param withEmptyQueues for subscribers that missed events, and may not know that a queue has become empty
      * @param keepsCopy whether the gateway keeps the locks for its next read
-     * @param revision that of its copy, 0 for none
+     * @param revision the revision of the gateway's copy, 0 for none
      */
     @Since(15)
     record ReadChannel(long number, Request.Subscribe kinds, boolean withEmptyQueues, boolean keepsCopy, long revision)
@@ -224,8 +225,8 @@ public sealed interface Command {
     }
 
     /**
-     * The rights that a session has in this epoch do not allow a request that may wait. The shard's leader judges that, and the table ends
-     * the wait, or repeats its outcome if it has ended already. Ignored in another epoch.
+     * The shard's leader has found that a session's rights in this epoch forbid an acquire that may wait. The table ends the wait, or
+     * repeats its outcome if it has already ended. Ignored in another epoch.
      *
      * @param isPromotionOnly whether the request is allowed, but not the take-over that {@code changeWait} made of it
      */
@@ -262,7 +263,7 @@ public sealed interface Command {
         }
     }
 
-    /** The nodes have other settings: from here on these limits apply. */
+    /** The settings have changed, and these limits apply from now on. */
     record LimitsChanged(TableLimits limits) implements Command {
         @Override
         public void accept(Visitor visitor) {
@@ -270,7 +271,7 @@ public sealed interface Command {
         }
     }
 
-    /** The table has another part of the budget for state. What it holds beyond that stays. */
+    /** The table's share of the state budget has changed. State that exceeds the new share is kept. */
     @Since(15)
     record QuotaChanged(StateQuota quota) implements Command {
         @Override
@@ -302,7 +303,7 @@ public sealed interface Command {
     }
 
     /**
-     * A webhook needs no entry of the {@code Journal} up to this one any more. Repeating it changes nothing.
+     * A webhook has received all its {@code Journal} entries up to this number. Repeating the command changes nothing.
      *
      * @param gapSeq of the last {@code WebhookBacklog.Gap} that its receiver was told of, 0 for none
      */
@@ -324,7 +325,7 @@ public sealed interface Command {
     }
 
     /**
-     * The first command of each leader: from here on its clock gives the moments and its limits apply, on every replica.
+     * The first command of each leader: from now on, every replica uses that leader's clock and limits.
      *
      * <p>{@code LeaderClockChange} says what happens to countdowns. Locks, waiters and items beyond the new limits stay.
      */

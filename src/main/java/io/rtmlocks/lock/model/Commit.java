@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param items to set; may be empty
  * @param majorRevision as in {@link Request.WriteMetadata}
- * @param removes whether the locks are removed; else they are released
+ * @param removes true to remove the locks, false to release them
  */
 @Since(15)
 public record Commit(List<Metadata.Change> items, long majorRevision, boolean removes) {

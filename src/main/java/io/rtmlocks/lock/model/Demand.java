@@ -16,17 +16,17 @@ package io.rtmlocks.lock.model;
 public enum Demand {
     /** Ends a grant or a wait of its sender. That can succeed only once. */
     FREES,
-    /** Renews, extends or confirms a grant of its sender, or must pass for another reason. It can be repeated. */
+    /** Renews, extends or confirms a grant of its sender, or must not be refused for another reason. It can succeed many times. */
     KEEPS,
     /** Reads or removes something, or names a lock that its sender does not have. */
     OTHER,
     /** May add a lock, an owner, a waiter or storage. */
     GROWTH;
 
-    /** What the sender of a request has, as far as the one who asks knows. */
+    /** The locks, waits and leases of a request's sender, as far as the gateway or the table knows them. */
     public interface Holdings {
 
-        /** Those of a sender without locks, waits and leases. */
+        /** A sender without locks, waits or leases. */
         Holdings NONE = new Holdings() {};
 
         default boolean owns(ChannelKey channel, String lockName) {
@@ -60,7 +60,7 @@ public enum Demand {
             // By reading its own lock, a client proves that it still has it.
             case GET_LOCK ->
                 request instanceof Request.GetLock read && sender.owns(channel, read.only()) ? KEEPS : OTHER;
-            // A retry could undo a later subscribe. Without a subscription, it costs no more than a refusal would.
+            // If it were refused, its retry could undo a later subscribe. Without a subscription it is as cheap as a refusal.
             case UNSUBSCRIBE -> KEEPS;
             // It stops the ttl that an unsubscribe has started.
             case SUBSCRIBE -> sender.ownsAnyIn(channel) ? KEEPS : OTHER;

@@ -69,7 +69,7 @@ public sealed interface Effect {
     /**
      * The reply to a request.
      *
-     * @param isDeferred whether another command than the request caused it, for example the release of the lock
+     * @param isDeferred whether a later command caused the reply, for example the release of the lock
      */
     record Replied(
             String gateway,
@@ -84,8 +84,8 @@ public sealed interface Effect {
     record LockLost(String gateway, String sessionId, Loss loss) implements Effect {}
 
     /**
-     * An online session has got a grant, or has it no longer, whatever the reason. With {@link Resumed} its gateway thus knows all its
-     * grants. Replies cannot tell that, because they are repeated.
+     * An online session has gained or lost a grant, for any reason. Together with {@link Resumed}, this tells the gateway all grants of the
+     * session. The gateway cannot infer them from replies, because a reply may be a repetition of an old one.
      */
     @Since(14)
     record GrantChanged(String gateway, String sessionId, GrantRef grant, boolean isHeld) implements Effect {}
@@ -159,7 +159,7 @@ public sealed interface Effect {
      */
     record SessionNotOnline(Caller caller, long knownEpoch, String knownGateway) implements Effect {}
 
-    /** The session has no right to send this request. The shard's leader rejects it without a look at the table. */
+    /** The session has no right to send this request. The shard's leader rejects it without consulting the table. */
     record RequestForbidden(
             String sessionId,
             long requestId,
@@ -173,8 +173,8 @@ public sealed interface Effect {
     /**
      * The shard's leader refuses a request without applying it.
      *
-     * @param isOverloaded whether it has too much work under way; if not, its disk is full
-     * @param isStateFull whether the table has no room for the session instead
+     * @param isOverloaded whether the leader has too much work in progress
+     * @param isStateFull whether the table has no room for the session. If neither flag is set, the disk is full
      */
     record NotAccepted(
             String sessionId,
@@ -194,7 +194,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Tells the former gateway of a session that the session goes on at another gateway, in a new epoch. */
+    /** Tells the former gateway of a session that the session has moved to another gateway, in a new epoch. */
     record SessionTakenOver(String gateway, String sessionId, long epoch, long newEpoch) implements Effect {}
 
     /** A lock of the channel changed. */
@@ -215,10 +215,10 @@ public sealed interface Effect {
     }
 
     /**
-     * Tells an owner when it will lose its lock: the longest time to hold it ends soon, or somebody takes it over.
+     * Tells an owner when it will lose its lock: its maximum hold time ends soon, or somebody is taking the lock over.
      *
-     * @param endsInMillis 0 when it does not lose it soon any more
-     * @param holdLeftMillis what is left of the longest time to hold then; 0 without one
+     * @param endsInMillis 0 if an earlier warning is withdrawn
+     * @param holdLeftMillis the remaining maximum hold time if a warning is withdrawn; 0 without a limit
      * @param revocation null unless somebody takes it over
      */
     record LockEnding(
@@ -271,7 +271,7 @@ public sealed interface Effect {
     }
 
     /**
-     * A session waits for a lock whose owner waits in a cycle for what this session owns: the wait cannot end by itself.
+     * A session is deadlocked: the owner of the lock that it waits for is waiting, directly or through others, for this session.
      *
      * @param requestId of the request that waits
      * @param owner the user who owns the lock

@@ -12,7 +12,7 @@ public record Glob(String pattern) {
     /** No legal name contains it. */
     private static final char ANY_TEXT = '\0';
 
-    /** Takes the place of {@link #ANY_TEXT} in a text, so that it matches no name. */
+    /** Replaces a literal {@link #ANY_TEXT} in the input, which would otherwise act as a star. No legal name contains it either. */
     private static final char NO_TEXT = '\1';
 
     public static final Glob ANY = parse("*");

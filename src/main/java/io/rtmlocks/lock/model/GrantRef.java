@@ -9,7 +9,7 @@ public record GrantRef(ChannelKey channel, String lockName, long fencingToken) i
         out.channel(channel).text("lockName", lockName).number("fencingToken", fencingToken);
     }
 
-    // Every acquire and release needs these, see ChannelKey. A token is unique in its channel.
+    // Written by hand for speed, as in ChannelKey. They ignore the lock name, because a token is unique in its channel.
 
     @Override
     public boolean equals(Object other) {

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param isShared whether others may own the lock at the same time
  * @param maxHoldSeconds how long the session may keep the lock; 0 for no other limit than that of the lock
  * @param withWaiters whether the owner is told who waits for the lock
- * @param keepSeconds for how long after the grant the lock is the user's, whatever becomes of the session; see {@code Keep}
- * @param minHoldSeconds for how long after the grant a lock that is released is not free
+ * @param keepSeconds how long after the grant the lock belongs to the user, even if the session ends; see {@code Keep}
+ * @param minHoldSeconds how long after the grant the lock stays taken, even if it is released earlier
  * @param note a text of the owner for all who see the lock; null to leave it as it is
- * @param keepsTimes whether the times of the grant go on if the session owns the lock already
+ * @param keepsTimes whether a renewal leaves the maximum hold time and the keep period running instead of restarting them
  * @param profile from the login token; null for none
  * @param lease null unless the grant is part of a lease
  */

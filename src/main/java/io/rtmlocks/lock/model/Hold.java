@@ -5,8 +5,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time for which one user has a lock. It outlasts a grant when the lock is kept or moved, and
- * then goes on with the grant of the user's next session.
+ * The period during which one user has a lock. If the lock is kept or moved, the hold continues with the grant of the user's next session.
  *
  * <p>The journal records holds instead of grants, because a reload gives a kept seat a new grant. A shop that was told of an end then would
  * sell the seat twice.
@@ -58,7 +57,7 @@ public record Hold(
         return start.utcMillis <= period.toUtcMillis() && (end == null || end.utcMillis >= period.fromUtcMillis());
     }
 
-    /** What all its texts take, see {@link TextBytes}. */
+    /** The estimated heap size of all its texts, see {@link TextBytes}. */
     public long textBytes() {
         long bytes = TextBytes.of(channel.name()) + TextBytes.of(lockName) + TextBytes.of(userId) + TextBytes.of(note);
         if (lease != null) {

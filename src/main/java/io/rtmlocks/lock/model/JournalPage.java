@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answer to a {@link JournalQuery}.
  *
- * @param period that of the query
- * @param holds for events, each as it was when it started or ended
+ * @param period the period of the query, null for events
+ * @param holds for a query of events, each hold as it was when it started or ended
  * @param cursor null unless the outcome is {@code FOUND}
  * @param hasMore whether the next page can be read at once
  * @param completeSinceUtcMillis the journal has every start and end of the channel since then

@@ -35,15 +35,15 @@ public record JournalQuery(
      * Where a page ended.
      *
      * @param origin identifies the channel, and the {@code Journal.Coverage} under which the page was read
-     * @param seq the reader needs no entry up to this one
-     * @param holdId nor a lasting hold up to this one
+     * @param seq the next page starts after the entry with this number
+     * @param holdId the next page lists only those ongoing holds that have a higher id
      */
     public record Cursor(long origin, long seq, long holdId) {
 
         private static final Pattern TEXT = Pattern.compile("([0-9a-f]{1,16})-([0-9a-f]{1,15})-([0-9a-f]{1,15})");
         private static final int RADIX = 16;
 
-        /** @return null unless {@link #text} wrote it */
+        /** @return null unless the argument has the format of {@link #text} */
         public static @Nullable Cursor parse(String text) {
             Matcher parts = TEXT.matcher(text);
             return parts.matches()

@@ -39,7 +39,8 @@ public record JournalSettings(List<Glob> channels, long keepMillis, long bytesMa
     }
 
     /**
-     * Everything that either of them records, keeps or delivers. It applies while nodes differ, so that a change of leader drops nothing.
+     * Settings that record, keep and deliver whatever either argument does. They apply while nodes are configured differently, so that a
+     * change of leader loses no entries.
      *
      * @return null if both are null
      */

@@ -9,7 +9,7 @@ import java.util.List;
  * {@link GrantTerms}. {@code Leases} has the rules.
  *
  * @param id see {@link #idOf}
- * @param takenBy the user of the backend; the user of the session may be another one
+ * @param takenBy the backend's user, who may have taken the lease for another user
  * @param ref a text by which the backend recognizes the lease, or an empty text
  * @param lockCount how many locks the lease began with
  */
@@ -36,7 +36,7 @@ public record Lease(String id, String takenBy, String ref, int lockCount) {
         }
     }
 
-    /** @param seconds for how long from now the lease lasts at least */
+    /** @param seconds the minimum time from now for which the lease lasts */
     @Since(15)
     public record Extend(ChannelKey channel, String leaseId, long seconds) implements Request.OfLease {
         @Override

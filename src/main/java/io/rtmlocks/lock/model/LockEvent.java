@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param previousOwner the owner before the change, empty for none, null where it does not apply
  * @param isShared whether the owner that came or left shares the lock, or the present owners do
  * @param holderCount how many sessions own the lock after the change
- * @param holders the first owners of a shared lock, if the event changed them; so the events of a lock with many owners stay small
+ * @param holders the first owners of a shared lock. Empty unless the event changed that list, so that most events stay small
  * @param revocation null unless the lock was revoked
  * @param limits null unless the lock was set
  * @param expiresInMillis how long the lock is kept for an owner whose session has left it, else 0
  * @param note the note of the new owner, or an empty text
- * @param profile that of {@code owner}, null for none
+ * @param profile the profile of {@code owner}, null for none
  * @param seq the event number: one more than that of the channel's previous lock event
  */
 public record LockEvent(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param queue the first waiters, null when they were not requested
  * @param endsInMillis how long the present owner may still keep it, 0 for no limit
  * @param holderCount how many sessions share the lock, 0 unless it is shared
- * @param holders the first of them, and the session that sees the view
+ * @param holders the first of those sessions, plus the viewer's own if it is not among them
  */
 public record LockView(
         String lockName,
@@ -32,7 +32,7 @@ public record LockView(
     /** How many waiters {@code queue} shows at most. */
     public static final int QUEUE_SHOWN_MAX = 100;
 
-    /** The view after this time, if nothing happens but that its countdowns run. */
+    /** The same view with its countdowns advanced by this time. */
     public LockView after(long millis) {
         if (endsInMillis == 0 && owner.expiresInMillis == 0 && holders.isEmpty()) {
             return this;
@@ -125,7 +125,7 @@ public record LockView(
     /**
      * A waiter as other clients see it.
      *
-     * @param isDeadlocked whether the wait cannot end, see {@code WaitGraph}; looked for by {@code getLock} only
+     * @param isDeadlocked whether the wait cannot end, see {@code WaitGraph}; only {@code getLock} computes this
      * @param message the message of the waiter to the owner, or an empty text
      */
     public record WaiterView(

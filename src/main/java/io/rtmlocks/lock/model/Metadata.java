@@ -17,7 +17,7 @@ public final class Metadata {
 
     private static final int KEY_LENGTH_MAX = 32;
 
-    /** The reply and every event carry all items, and a short item takes ten times its size there. This bounds them. */
+    /** Replies and events carry all items, and a short item grows tenfold in JSON, so a limit on bytes alone would not bound them. */
     public static final int KEYS_MAX = 500;
 
     private Metadata() {}

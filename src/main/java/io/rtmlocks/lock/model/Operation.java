@@ -57,17 +57,23 @@ public enum Operation {
         return failureName;
     }
 
-    /** Whether it makes a {@link Request}. The others concern only the session. */
+    /** Whether the operation becomes a {@link Request} to a shard. The others concern only the session. */
     public boolean concernsChannel() {
-        return compareTo(SUBSCRIBE) >= 0;
+        return switch (this) {
+            case LOGIN, LOGOUT, RENEW_TOKEN, PING, HEARTBEAT -> false;
+            default -> true;
+        };
     }
 
     /** Whether the operation works on channel storage, which has error codes of its own (protocol/channels.md#storage). */
     public boolean isStorage() {
-        return compareTo(SET_METADATA) >= 0 && compareTo(GET_METADATA) <= 0;
+        return switch (this) {
+            case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA, GET_METADATA -> true;
+            default -> false;
+        };
     }
 
-    /** Whether the reply is kept, so that a request that is sent again takes effect once (protocol/locks.md#rules, rule 6). */
+    /** Whether the reply is kept, so that a request that is sent again takes effect once (protocol/locks.md#resending-a-request). */
     public boolean isReplyKept() {
         return switch (this) {
             case SUBSCRIBE, UNSUBSCRIBE, GET_LOCK, GET_TICKET, ASK_FOR_LOCK, GET_METADATA -> false;
@@ -85,6 +91,6 @@ public enum Operation {
 
     /** Whether the operation counts towards the rate limits of lock operations (reference/limits.md). */
     public boolean isLock() {
-        return (compareTo(SET_LOCK) >= 0 && compareTo(REMOVE_LOCK) <= 0) || compareTo(GET_TICKET) >= 0;
+        return concernsChannel() && !isStorage() && this != SUBSCRIBE && this != UNSUBSCRIBE;
     }
 }

@@ -46,9 +46,9 @@ public sealed interface Reply extends Described {
 
     /**
      * @param isWanted whether others wait for the lock that the session owns already
-     * @param keptMillis for how long the lock stays taken, whatever becomes of the session; 0 when it ends with the session
-     * @param mode null in a table with a format before 14; then no end is stated either
-     * @param endsInMillis the latest end of the grant, by the longest time to hold or a take-over; 0 for none
+     * @param keptMillis how long the lock stays taken even if the session ends; 0 if the grant ends with the session
+     * @param mode null in a table with a format before 14, which does not report {@code endsInMillis} either
+     * @param endsInMillis the latest end of the grant, set by a maximum hold time or a take-over; 0 for none
      * @param previousToken no earlier grant of the lock had a higher token; 0 if that is not known
      * @param isFixed see {@link LockLimits#isFixed}
      */

@@ -5,12 +5,12 @@ import io.rtmlocks.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request of a client to the shard of a channel. It travels as a {@link Command.ClientRequest}, beside its caller, and gets a reply. */
+/** A request of a client to the shard of a channel. A {@link Command.ClientRequest} carries it together with its caller. */
 public sealed interface Request {
 
     ChannelKey channel();
 
-    /** Each operation has one record, so a {@code switch} over the operation may cast the request, unless only a call sends it. */
+    /** The operation determines the record type, except for {@link OfLease} and {@link OfJournal}, which borrow other operations. */
     Operation operation();
 
     /** @return the lock that the request names, or an empty string */
@@ -65,8 +65,8 @@ public sealed interface Request {
     }
 
     /**
-     * Whether an acquire came after the one that a release, a cancel or a change of a wait means. Such a request may be delayed or
-     * repeated, and must not end what the session has asked for since.
+     * Whether an acquire is later than the one that a {@code releaseLock}, {@code cancelAcquire} or {@code changeWait} refers to. Those
+     * requests may be delayed or repeated, and must not end a grant or a wait that the session has asked for since.
      *
      * @param meantId the {@code acquireId} of that request, 0 when it names none
      */
@@ -83,7 +83,7 @@ public sealed interface Request {
         return lockName().equals(lock) || lockNames().contains(lock);
     }
 
-    /** A request of a {@link Call} for an existing lease. It has the operation whose right it needs. */
+    /** A request of a {@link Call} for an existing lease. Its {@link #operation} determines which right it needs. */
     sealed interface OfLease extends Request permits Lease.Get, Lease.Extend, Lease.End, Lease.Finish {
         String leaseId();
     }
@@ -119,8 +119,8 @@ public sealed interface Request {
 
     /**
      * @param lockNames the locks that the session gets in one step, or an empty list for {@code lockName} alone
-     * @param takeOver takes the lock from its owner, before all waiters; null to leave it. Only for one lock that is not shared,
-     *     or for a {@code Handover}
+     * @param takeOver takes the lock from its owner, ahead of all waiters; null for an ordinary acquire. Allowed only for a single
+     *     lock in exclusive mode, or for a {@code Handover}
      * @param locksMax how many locks of the channel the user may have or wait for, these included; 0 for no limit. From the login token
      */
     record AcquireLock(
@@ -309,8 +309,10 @@ public sealed interface Request {
     }
 
     /**
-     * Reads all locks of the channel; with a lock name that lock alone, for a ticket. The caller must own it, with this token if not 0.
+     * Reads the locks of the channel, or the one lock for which the caller wants a ticket.
      *
+     * @param lockName the lock for the ticket, which the caller must own; empty for {@code getLock}
+     * @param fencingToken the token that the caller's grant must have, 0 for any
      * @param only the one lock to list, whoever owns it; empty for all
      */
     record GetLock(

@@ -3,7 +3,7 @@ package io.rtmlocks.lock.model;
 
 import java.util.List;
 
-/** A search of an operator through a whole table, a slice at a time. The table may apply commands between the slices. */
+/** An operator's search of a whole table, which runs in slices. The table may apply commands between the slices. */
 public interface Search {
 
     /** How many channels, locks or sessions one slice visits. */

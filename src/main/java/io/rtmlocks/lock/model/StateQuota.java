@@ -9,11 +9,12 @@ import java.util.List;
  * the leader works out the table's part and puts it in the log, again whenever the node has become much fuller or emptier.
  *
  * @param bytesMax from this size on the table refuses additions
- * @param userBytesMax a user with so much in this table may add no more
+ * @param userBytesMax a user who has this many bytes in this table may add no more
  * @param usersAtShare users who may add no more because of what they have in all shards together
  * @param spareReplyBytesMax the most that the large reply caches of one user may take, see {@code ReplyBudget}
- * @param shardShareBytes an even share of the node's budget. It does not follow the load, and bounds what the table keeps by itself
- * @param journalBytesMax its part of the room for the journals of all shards; 0 in an earlier format
+ * @param shardShareBytes an even share of the node's budget. It does not vary with the load, and bounds what the table retains
+ *     without a client asking for it, such as empty channels
+ * @param journalBytesMax the table's share of the budget for journals; 0 in an earlier format
  * @param callRecordBytesMax the same for {@code CallRecords}
  */
 public record StateQuota(

@@ -126,7 +126,7 @@ public record TableLimits(
         return keepSecondsMax == 0 ? Long.MAX_VALUE : TimeUnit.SECONDS.toMillis(keepSecondsMax);
     }
 
-    /** How many empty channels keep event number and fencing token of their own. */
+    /** For how many empty channels the table remembers the last event number and fencing token. */
     public int emptyChannelsMax() {
         return Math.max(1, channelsMax / CHANNELS_PER_EMPTY_CHANNEL);
     }

@@ -4,7 +4,7 @@ package io.rtmlocks.lock.model;
 /** Estimates the heap that a text takes in the state of a table. Replicas must agree on it, so a change needs a new format. */
 public final class TextBytes {
 
-    /** The string itself, two snapshots, the commands since each of them, and part of a snapshot that is being written. */
+    /** Bytes per character. This counts the string, and its copies in two snapshots, in the log, and in a snapshot being written. */
     public static final int LATIN_CHAR = 5;
 
     /** One character beyond Latin-1 doubles a string, and makes each of its encoded characters up to three bytes long. */

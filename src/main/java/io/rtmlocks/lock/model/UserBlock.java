@@ -5,9 +5,9 @@ import io.rtmlocks.version.Since;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest sign-out of a user, with the logins that it refuses; or the lifting of one. All times are UTC.
+ * A user's latest sign-out and the logins that it refuses, or the record that such a block was lifted. All times are UTC.
  *
- * @param stampMillis when the user was signed out. Of two blocks of a user, that with the later stamp counts
+ * @param stampMillis when the user was signed out. If a user has two blocks, the later stamp wins
  * @param endMillis when the block has no effect any more, because all tokens that it refuses have expired
  * @param tokens null for a block that was lifted
  * @param revocation what the owners and subscribers of the user's locks are told
@@ -30,7 +30,8 @@ public record UserBlock(
      * Which tokens a block refuses.
      *
      * @param issuedUntilMillis those with an {@code iat} up to this time
-     * @param lifeMillis one without {@code iat} counts as issued this long before it expires; {@link #UNKNOWN_LIFE} to refuse them all
+     * @param lifeMillis a token without {@code iat} counts as issued this long before it expires; {@link #UNKNOWN_LIFE} refuses all
+     *     such tokens
      * @param allUntilMillis until this time every login is refused, with any token or none; 0 for never
      */
     @Since(SINCE)
@@ -51,7 +52,7 @@ public record UserBlock(
                 || (stampMillis == other.stampMillis && digest() > other.digest());
     }
 
-    /** The same in every process and release, which {@code hashCode} need not be. */
+    /** A hash that is the same in every process and release, unlike {@code hashCode}. */
     long digest() {
         long digest = mix(mix(mix(userId.hashCode()) + stampMillis) + endMillis);
         return tokens == null

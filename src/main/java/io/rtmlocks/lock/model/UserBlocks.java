@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The latest {@link UserBlock} of each user. Every table and every gateway has a copy, and copies that keep merging each other's blocks
  * become equal.
  *
- * <p>That is why no clock removes a block: it goes when another one is stamped after its end.
+ * <p>For the copies to converge, no local clock may remove a block. A block is removed when any other block has a stamp after its end.
  *
  * <p>A login must not wait for a shard, and if one shard owned a block, a node that starts while that shard is down would let the user in.
  * The price of the copies is a small limit on the number of blocks.
@@ -59,7 +59,7 @@ public final class UserBlocks {
         return hasNewerBlock(announcement.userId(), announcement.blockStampMillis(), nowUtcMillis);
     }
 
-    /** A backend cannot act for a user who is banned, and a gateway not for one whose sign-out it has missed. */
+    /** Whether the call's user is banned, or has a sign-out that the call's gateway did not know of. */
     public boolean refuses(Call call, long nowUtcMillis) {
         return hasNewerBlock(call.userId(), call.blockStampMillis(), nowUtcMillis) || bans(call.userId(), nowUtcMillis);
     }
