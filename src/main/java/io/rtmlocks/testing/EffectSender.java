@@ -10,15 +10,11 @@ import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.wire.FrameWriter;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** Writes the effects of the {@link LockTable} as frames for the sessions that they concern. */
-record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession> sessions) {
+record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession> sessions, MemoryTickets tickets) {
     private static final long QUEUE_NOTICE_MILLIS = 250;
-    private static final long TICKET_MILLIS = 58_000;
 
     void send(Effect effect) {
         MemorySession session = sessions.get(effect.sessionId());
@@ -64,23 +60,16 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
             session.subscriptions.remove(request.channel());
         }
         if (request != null && request.operation() == Operation.GET_TICKET && !isRefused) {
-            session.deliver(ticketFrame(session, effect.requestId(), request.channel(), (Reply.LockList)
+            session.deliver(ticketFrame(effect.requestId(), request.channel(), (Reply.LockList)
                     effect.stampedReply().reply()));
         } else {
             session.deliver(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
         }
     }
 
-    /** The ticket has all claims, but no backend can verify its signature. */
-    private String ticketFrame(MemorySession session, long requestId, ChannelKey channel, Reply.LockList reply) {
+    private String ticketFrame(long requestId, ChannelKey channel, Reply.LockList reply) {
         LockView lock = reply.locks().get(0);
-        String claims = FrameWriter.event(out -> out.text("sub", session.userId)
-                .text("iss", "rtm-locks")
-                .channel(channel)
-                .text("lockName", lock.lockName())
-                .number("fencingToken", lock.owner().fencingToken())
-                .number("exp", TimeUnit.MILLISECONDS.toSeconds(clock.utcMillis() + TICKET_MILLIS)));
-        String ticket = base64("{\"alg\":\"ES256\",\"typ\":\"JWT\"}") + '.' + base64(claims) + '.' + base64("unsigned");
+        String ticket = tickets.issue(channel, lock, clock.utcMillis());
         return FrameWriter.success(
                 requestId,
                 clock.utcMillis(),
@@ -88,10 +77,6 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
                         .text("lockName", lock.lockName())
                         .text("ticket", ticket)
                         .optionalNumber("endsInMs", lock.endsInMillis()));
-    }
-
-    private static String base64(String text) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private void publish(Effect.Published event) {

@@ -34,8 +34,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sessions and connections above the {@link LockTable} of a node: as in protocol/sessions.md, but without limits, login tokens and shards
- * that fail. {@code gateway/Presence} has the table of a session's states. Confined to the clock's event loop, except {@link #open}.
+ * Runs sessions and connections on top of a real {@link LockTable}, as protocol/sessions.md specifies, but without rate limits, login
+ * tokens or failing shards. {@code gateway/Presence} lists a session's states. Confined to the clock's event loop, except {@link #open}.
  */
 final class MemoryGateway implements Transport {
     private static final String NAME = "node-1";
@@ -52,6 +52,7 @@ final class MemoryGateway implements Transport {
     private final TestClock clock;
     private final LockTable table;
     private final Map<String, MemorySession> sessions = new LinkedHashMap<>();
+    private final MemoryTickets tickets = new MemoryTickets();
     private final EffectSender sender;
     private final Set<String> disconnectedUsers = new HashSet<>();
     private final Map<String, Deque<ErrorCode>> refusals = new HashMap<>();
@@ -67,7 +68,7 @@ final class MemoryGateway implements Transport {
     MemoryGateway(TestClock clock, TableLimits limits) {
         this.clock = clock;
         this.table = new LockTable(limits);
-        this.sender = new EffectSender(clock, table, sessions);
+        this.sender = new EffectSender(clock, table, sessions, tickets);
         var unused = applyWithoutSending(new Command.VersionRaised(FormatVersion.CURRENT));
     }
 
@@ -167,7 +168,7 @@ final class MemoryGateway implements Transport {
         socket.logIn(session);
     }
 
-    /** The reply to the login goes before what the session has missed. */
+    /** Sends the login reply, followed by the frames that the session has missed. */
     private void welcome(MemorySession session, long requestId, String resumeToken, boolean isResumed) {
         List<Effect> effects = goOnline(session);
         session.deliver(FrameWriter.success(requestId, clock.utcMillis(), out -> {
@@ -208,19 +209,31 @@ final class MemoryGateway implements Transport {
                 socket.deliver(FrameWriter.success(frame.id(), clock.utcMillis(), out -> {}));
                 hangUp(socket, CloseCode.DONE);
             }
-            default -> {
-                Request request = frame.toRequest();
-                session.pending.put(frame.id(), request);
-                apply(new Command.ClientRequest(new Caller(session.id, session.epoch, frame.id()), request));
-            }
+            default -> onChannelRequest(socket, session, frame);
         }
+    }
+
+    private void onChannelRequest(MemorySocket socket, MemorySession session, RequestFrame frame)
+            throws BadFrameException {
+        Request request = frame.toRequest();
+        if (request instanceof Request.WriteMetadata write) {
+            String ticket = frame.ticket();
+            request = ticket == null ? write : tickets.authorize(write, ticket);
+        }
+        if (request == null) {
+            String reason = "the ticket was refused: it was not issued by this service for this channel";
+            fail(socket, frame.id(), frame.operation(), ErrorCode.STORAGE_LOCK_GUARD, reason);
+            return;
+        }
+        session.pending.put(frame.id(), request);
+        apply(new Command.ClientRequest(new Caller(session.id, session.epoch, frame.id()), request));
     }
 
     private static void hangUp(MemorySocket socket, CloseCode code) {
         socket.hangUp(code.number(), "");
     }
 
-    /** The client has closed the connection, or a proxy, or it broke. */
+    /** The connection has broken, or the client or a proxy has closed it. */
     void onClosed(MemorySocket socket, int code) {
         MemorySession session = socket.session();
         socket.end();
@@ -256,7 +269,7 @@ final class MemoryGateway implements Transport {
         return applyWithoutSending(new Command.SessionOnline(session.id, ++session.epoch, session.userId, NAME));
     }
 
-    /** @param returnMillis for how long its locks and waits stay at least */
+    /** @param returnMillis the minimum time for which the session keeps its locks and waits */
     void goOffline(MemorySession session, long returnMillis) {
         session.isOnline = false;
         apply(new Command.SessionOffline(session.id, session.epoch, returnMillis));

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A session of a client, over several connections. */
+/** A client's session, which can outlive its connection. */
 final class MemorySession {
     final String id;
     final String userId;
@@ -52,7 +52,7 @@ final class MemorySession {
         return token.equals(resumeToken) || token.equals(usedToken);
     }
 
-    /** Whether a login that arrives now was sent before the last one. */
+    /** Whether this login attempt was sent before the one that was last accepted. */
     boolean isOutdated(@Nullable String token, int attempt) {
         return attempt > 0 && attempt < usedAttempt && token != null && token.equals(usedToken);
     }

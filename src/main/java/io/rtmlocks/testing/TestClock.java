@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The clock and the event loop of a service in memory and of all its clients. Time stands still between calls of {@link #advance}.
  *
- * <p>It has no thread: the thread that submits a task runs all queued ones, unless another does. Only code of the user, which may block,
- * has threads of its own.
+ * <p>The loop has no thread of its own. The thread that submits a task runs all queued tasks, unless another thread is already doing so.
+ * Only the user's callbacks, which may block, run on separate threads.
  */
 final class TestClock {
     private static final long SETTLE_MILLIS_MAX = 1_000;
@@ -46,7 +46,7 @@ final class TestClock {
         return startUtcMillis + nowMillis();
     }
 
-    /** Runs the task after those before it. */
+    /** Runs the task after those that are already queued. If a task throws, the others still run, and then the exception is rethrown. */
     void execute(Runnable task) {
         synchronized (this) {
             tasks.add(task);
@@ -55,8 +55,19 @@ final class TestClock {
             }
             isRunning = true;
         }
-        for (Runnable next = nextTask(); next != null; next = nextTask()) {
-            next.run();
+        runQueuedTasks();
+    }
+
+    private void runQueuedTasks() {
+        Runnable next = nextTask();
+        try {
+            for (; next != null; next = nextTask()) {
+                next.run();
+            }
+        } finally {
+            if (next != null) {
+                runQueuedTasks();
+            }
         }
     }
 
@@ -78,7 +89,7 @@ final class TestClock {
         timers.remove(timer);
     }
 
-    /** Runs the timers of this time, each at its moment, and what follows from them. */
+    /** Advances the clock, and runs each timer that becomes due at its scheduled time, together with the tasks that it causes. */
     void advance(long millis) {
         long endMillis = nowMillis() + millis;
         settle();
@@ -90,11 +101,11 @@ final class TestClock {
 
     private synchronized @Nullable Timer nextTimer(long endMillis) {
         Timer next = timers.isEmpty() || timers.first().atMillis > endMillis ? null : timers.pollFirst();
-        elapsedMillis = next == null ? endMillis : Math.max(elapsedMillis, next.atMillis);
+        elapsedMillis = Math.max(elapsedMillis, next == null ? endMillis : next.atMillis);
         return next;
     }
 
-    /** Waits until nothing is left to do now. Code of the user that blocks is not waited for. */
+    /** Waits until all tasks and callbacks have finished, but for at most a second, because a user's callback may block. */
     synchronized void settle() {
         long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SETTLE_MILLIS_MAX);
         long leftMillis = SETTLE_MILLIS_MAX;
@@ -125,7 +136,7 @@ final class TestClock {
         notifyAll();
     }
 
-    /** The same clock for one client, which stops its loop when it ends. */
+    /** An event loop for one client. It shares this clock, but the client can stop it without affecting the others. */
     EventLoop loopOfClient() {
         return new ClientLoop();
     }

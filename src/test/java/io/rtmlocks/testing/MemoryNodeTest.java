@@ -9,7 +9,10 @@ import io.rtmlocks.client.Frame;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +45,37 @@ class MemoryNodeTest {
         assertThat(causes).containsExactly("REVOKED");
         assertThat(grant.validFor()).isZero();
         assertThat(waiting.getNow(null).token()).isGreaterThan(grant.token());
+    }
+
+    @Test
+    void writeWithATicket_isInTheNameOfItsOwner_untilTheGrantEnds() throws Exception {
+        String ticket = alice.acquire("room", "seat-12", CREATE).ticket();
+
+        Frame item = writeWith(ticket).object("metadata").object("k");
+        assertThat(item.text("authorUid")).isEqualTo("alice");
+        node.revoke("room", "seat-12");
+
+        for (String invalid : List.of(ticket, "invented")) {
+            assertThatThrownBy(() -> writeWith(invalid))
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            LocksException.class, e -> assertThat(e.code()).isEqualTo(-12008));
+        }
+    }
+
+    private Frame writeWith(String ticket) {
+        List<Map<String, String>> data = List.of(Map.of("key", "k", "value", "v"));
+        return bob.request("setChannelMetadata", Map.of("channel", "room", "data", data, "ticket", ticket))
+                .join();
+    }
+
+    @Test
+    void ticket_expiresBeforeTheLockCould() throws Exception {
+        String ticket = alice.acquire("room", "seat-12", CREATE).ticket();
+
+        JsonObject claims = new JsonObject(Buffer.buffer(Base64.getUrlDecoder().decode(ticket.split("\\.", -1)[1])));
+        assertThat(claims.getMap()).containsKeys("iat", "mayWriteStorage");
+        assertThat(claims.getLong("exp") - claims.getLong("iat")).isEqualTo(8);
     }
 
     @Test

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.testing;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.wire.FrameWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Issues and checks the tickets of the in-memory service (protocol/tokens.md#tickets). They have the claims of a node's tickets, but no
+ * signature that a backend could verify.
+ */
+final class MemoryTickets {
+    private static final long LIFE_MILLIS_MAX = 60_000;
+    private static final long CLOCK_DIFFERENCE_MILLIS = 2_000;
+
+    private record TicketGrant(ChannelKey channel, LockView lock) {}
+
+    private final Map<String, TicketGrant> issued = new HashMap<>();
+
+    String issue(ChannelKey channel, LockView lock, long utcMillis) {
+        long millisMax = lock.endsInMillis() == 0 ? LIFE_MILLIS_MAX : Math.min(LIFE_MILLIS_MAX, lock.endsInMillis());
+        long lifeMillis = Math.min(SECONDS.toMillis(lock.ttlSeconds()), millisMax) - CLOCK_DIFFERENCE_MILLIS;
+        String claims = FrameWriter.event(out -> out.text("sub", lock.owner().userId())
+                .text("iss", "rtm-locks")
+                .channel(channel)
+                .text("lockName", lock.lockName())
+                .number("fencingToken", lock.owner().fencingToken())
+                .flag("mayWriteStorage", true)
+                .number("iat", MILLISECONDS.toSeconds(utcMillis))
+                .number("exp", MILLISECONDS.toSeconds(utcMillis + lifeMillis)));
+        String ticket = base64("{\"alg\":\"ES256\",\"typ\":\"JWT\"}") + '.' + base64(claims) + '.' + base64("unsigned");
+        issued.put(ticket, new TicketGrant(channel, lock));
+        return ticket;
+    }
+
+    /** @return the write in the name of the ticket's user, or null unless this service has issued the ticket for that channel */
+    Request.@Nullable WriteMetadata authorize(Request.WriteMetadata write, String ticket) {
+        TicketGrant grant = issued.get(ticket);
+        if (grant == null || !grant.channel.equals(write.channel())) {
+            return null;
+        }
+        LockView.OwnerView owner = grant.lock.owner();
+        return write.inNameOf(owner.userId(), grant.lock.lockName(), owner.fencingToken());
+    }
+
+    private static String base64(String text) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+}
