@@ -2,6 +2,7 @@
 /** `rtm-locks/testing`, as the test of an app uses it. ServiceInMemoryTest compares its frames with those of a node. */
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
+import RTM from "../../main/js/rtm-locks.js";
 import { LockService } from "../../main/js/testing/index.js";
 import { estimateOf } from "../../main/js/testing/queue-notifier.js";
 
@@ -263,6 +264,57 @@ test("stop_endsClientsForGood", async () => {
   assert.equal(alice.linkState, "FAILED");
 });
 
+for (const fault of ["disconnect", "freeze"]) {
+  test(`stop_after_${fault}_endsTheClientToo`, withService({}, async (service) => {
+    const alice = await service.login("alice");
+    await service[fault]("alice");
+    await service.stop();
+    assert.equal(alice.linkState, "FAILED");
+  }));
+}
+
+test("stop_endsAClientOfTheApp_atItsNextAttemptToReconnect", withClock(async (clock) => {
+  const service = new LockService();
+  const alice = new RTM({ url: "ws://app.test/rtm", userId: "alice", WebSocket: service.WebSocket });
+  await alice.login();
+  await service.disconnect("alice");
+  await service.stop();
+  await clock.advance(60_000);
+  assert.equal(alice.linkState, "FAILED");
+}));
+
+test("stop_calledAgain_leavesTheClockOfALaterServiceAlone", async () => {
+  const first = new LockService({ fakeTimers: true });
+  await first.stop();
+  await withClock(async (second) => {
+    const start = Date.now();
+    await first.stop();
+    await second.advance(60_000);
+    assert.equal(Date.now() - start, 60_000);
+  })();
+});
+
+test("stop_ofTwoServicesInTheOrderOfTheirCreation_restoresTheRealTimers", async () => {
+  const real = { setTimeout, Date, now: performance.now };
+  const services = [new LockService({ fakeTimers: true }), new LockService({ fakeTimers: true })];
+  for (const service of services) await service.stop();
+  assert.deepEqual({ setTimeout, Date, now: performance.now }, real);
+});
+
+test("advance_byAFractionOfAMillisecond_leavesTimesAndTokensWhole", withClock(async (service) => {
+  const alice = await service.login("alice");
+  await service.advance(1000 / 60);
+  const grant = await alice.lock.acquireLock(SEAT);
+  assert.deepEqual([grant.fencingToken % 1, grant.timestamp % 1], [0, 0]);
+  await alice.lock.releaseLock(grant);
+}));
+
+test("advance_withoutANumber_isRefused_andLeavesTheClockAlone", withClock(async (service) => {
+  const start = Date.now();
+  await assert.rejects(service.advance(), /number of milliseconds/);
+  assert.equal(Date.now(), start);
+}));
+
 // Frames that the SDK hides from an app
 
 const { channel, lockName } = SEAT;
@@ -288,6 +340,46 @@ const connect = async (service, userId, login = {}) => {
 const connectAll = (service, ...users) => Promise.all(users.map((userId) => connect(service, userId)));
 const viewOf = async ({ ask }, name = lockName) => (await ask("getLock", { withQueue: true })).locks.find((lock) => lock.lockName === name);
 const queueOf = async (client) => (await viewOf(client)).queue.map(({ userId }) => userId);
+
+const DAY_MS = 86_400_000;
+const RARE_HEARTBEATS = { "session.heartbeatMs": DAY_MS, "session.offlineAfterMs": 3 * DAY_MS };
+
+test("maximumHoldTime_longerThanATimerCanWait_ends", withService({ fakeTimers: true, settings: RARE_HEARTBEATS }, async (service) => {
+  const alice = await connect(service, "alice");
+  await alice.ask("acquireLock", { maxHoldSeconds: (60 * DAY_MS) / 1000 });
+  await service.advance(60 * DAY_MS - 1);
+  assert.deepEqual(alice.events("LOCK_LOST"), []);
+  await service.advance(1);
+  assert.equal(alice.events("LOCK_LOST")[0]?.cause, "MAX_HOLD");
+}));
+
+const THREE_LOCKS = { fakeTimers: true, settings: { "limits.locksPerChannel": 3 } };
+
+test("fullChannel_dropsItsLongestUnusedLock", withService(THREE_LOCKS, async (service) => {
+  const alice = await connect(service, "alice");
+  const names = async () => (await alice.ask("getLock")).locks.map((lock) => lock.lockName);
+  for (const name of ["a", "b", "c"]) await alice.ask("acquireLock", { lockName: name });
+  for (const name of ["c", "b", "a"]) await alice.ask("releaseLock", { lockName: name });
+
+  assert.equal((await alice.ask("acquireLock", { lockNames: ["c", "d"] })).errorCode, 0);
+  assert.deepEqual(await names(), ["a", "c", "d"]);
+  assert.equal((await alice.ask("acquireLock", { lockNames: ["e", "f"] })).detail.cause, "TOO_MANY_LOCKS");
+  assert.deepEqual(await names(), ["a", "c", "d"]);
+}));
+
+const ONE_IN_FLIGHT = { fakeTimers: true, settings: { "limits.inFlightPerSession": 1 } };
+
+test("limitOfRequestsInFlight_refusesNothingThatKeepsOrFreesALock", withService(ONE_IN_FLIGHT, async (service) => {
+  const [alice, bob] = await connectAll(service, "alice", "bob");
+  await alice.ask("acquireLock");
+  await bob.ask("acquireLock", { lockName: "own" });
+  await bob.ask("acquireLock", { retry: true });
+
+  assert.equal((await bob.ask("acquireLock", { lockName: "other" })).errorCode, -10021);
+  assert.equal((await bob.ask("acquireLock", { lockName: "own" })).errorCode, 0);
+  assert.equal((await bob.ask("releaseLock", { lockName: "own" })).errorCode, 0);
+  assert.equal((await bob.ask("cancelAcquire")).cancelled, true);
+}));
 
 test("grantsAndWaits_stateTheirModeAndLatestEnd", withClock(async (service) => {
   const [alice, bob] = await connectAll(service, "alice", "bob");

@@ -19,6 +19,11 @@ export class VirtualTime extends FakeTimers {
     this.restore();
   }
 
+  /** Not rounded, so that the simulations can compare the exact times of events. */
+  wallNow() {
+    return this.wallMs + this.elapsed;
+  }
+
   /** The clocks go on, no timer runs. */
   freeze(ms) {
     this.elapsed += ms;

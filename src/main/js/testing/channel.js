@@ -10,12 +10,14 @@ export class Channel {
   /** @type {Map<string, Lock>} */
   locks = new Map();
   storage = new Storage();
-  /** Of the latest lock event. */
+  /** The number of the latest lock event. */
   seq = 0;
-  /** Of the latest grant. */
+  /** The fencing token of the latest grant. */
   token = 0;
   /** No lock that was removed had a higher token. */
   removedToken = 0;
+  /** Counts the removals that have been scheduled. */
+  removals = 0;
 
   /** @param {import("./service.js").Service} service @param {{ channel: string, channelType: string }} ref */
   constructor(service, ref) {
@@ -29,16 +31,22 @@ export class Channel {
     return lock;
   }
 
-  /** @param {Lock[]} locks new ones */
-  add(locks) {
+  /**
+   * Adds new locks. A full channel drops its longest-unused temporary locks to make room for them.
+   * @param {Lock[]} locks @param {Lock[]} [requested] all locks of the request, which are never dropped
+   */
+  add(locks, requested = []) {
     if (!locks.length) return;
     const { size } = this.locks;
     const { "limits.locksPerChannel": locksMax } = this.service.settings;
     this.checkRoomInShard();
-    if (size + locks.length > locksMax) {
+    const excess = Math.max(0, size + locks.length - locksMax);
+    const unused = excess ? [...this.locks.values()].filter((lock) => lock.isUnused && !requested.includes(lock)) : [];
+    if (unused.length < excess) {
       const reason = `the channel has ${size} locks, and limits.locksPerChannel allows ${locksMax}: remove one first`;
       throw new Refusal(-14001, reason, { cause: "TOO_MANY_LOCKS" });
     }
+    for (const lock of unused.sort((a, b) => a.removalRank - b.removalRank).slice(0, excess)) lock.removeUnused();
     for (const lock of locks) this.locks.set(lock.ref.lockName, lock);
   }
 
@@ -47,7 +55,7 @@ export class Channel {
     this.removedToken = Math.max(this.removedToken, lock.lastToken);
   }
 
-  /** A channel counts when it has locks or storage. */
+  /** Only channels with locks or storage count towards the limit. */
   checkRoomInShard() {
     const { channels, settings } = this.service;
     const isUsed = (/** @type {Channel} */ { locks, storage }) => locks.size > 0 || storage.items.size > 0;

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clocks and timers that move only when a test says so, in the place of the global ones. */
+/** Replaces the global clocks and timers with ones that move only when a test advances them. */
 
 const TIMERS = ["setTimeout", "setInterval", "clearTimeout", "clearInterval"];
 /** What the SDK uses where zone.js has replaced `setTimeout`. */
 const ZONE_TIMER = "__zone_symbol__setTimeout";
-/** A frame that arrives may settle promises that wait for one another. */
+/** The longest chain of promises that an arriving frame is expected to settle. */
 const STEPS_MAX = 100;
+
+/** The clocks that have replaced the global one, the oldest first. @type {FakeTimers[]} */
+const installed = [];
 
 /** Lets every promise that can settle do so; no timer needs to run. */
 export const settle = async () => {
@@ -31,18 +34,19 @@ class Timer {
 export class FakeTimers {
   wallMs = Date.now();
   monotonicMs = Math.ceil(performance.now());
-  /** Milliseconds that have passed since those two. */
+  /** Milliseconds that have passed since `wallMs` and `monotonicMs`. */
   elapsed = 0;
   /** In the order of their start. @type {Set<Timer>} */
   timers = new Set();
   /** The replaced globals, by name. @type {Record<string, any>} */
   real = {};
-  /** Of `performance.now`, where it is not inherited. @type {PropertyDescriptor | undefined} */
+  /** The original `performance.now`, if it is an own property. @type {PropertyDescriptor | undefined} */
   realNow = undefined;
   settle = settle;
 
   install() {
     const global = /** @type {any} */ (globalThis);
+    installed.push(this);
     for (const name of [...TIMERS, ZONE_TIMER, "Date"]) this.real[name] = global[name];
     this.realNow = Object.getOwnPropertyDescriptor(performance, "now");
     const { clearTimeout: clearReal } = this.real;
@@ -55,7 +59,7 @@ export class FakeTimers {
     return this;
   }
 
-  /** `setTimeout`, or `setInterval`. A part of a millisecond counts as a whole one, so that time goes on. @param {boolean} isRepeated */
+  /** Creates `setTimeout` or `setInterval`. A delay below 1 ms counts as 1 ms, so that time advances. @param {boolean} isRepeated */
   starter(isRepeated) {
     return (/** @type {(...args: any[]) => void} */ run, /** @type {unknown} */ ms, /** @type {any[]} */ ...args) => {
       const delayMs = Number(ms) > 0 || isRepeated ? Math.max(Number(ms) || 0, 1) : 0;
@@ -65,9 +69,14 @@ export class FakeTimers {
     };
   }
 
+  /** `Date.now()`, which is a whole number even if a timer's delay is not. */
+  wallNow() {
+    return Math.floor(this.wallMs + this.elapsed);
+  }
+
   date() {
     const { Date: RealDate } = this.real;
-    const now = () => this.wallMs + this.elapsed;
+    const now = () => this.wallNow();
     return new Proxy(RealDate, {
       construct: (target, args, newTarget) => Reflect.construct(target, args.length ? args : [now()], newTarget),
       apply: () => new RealDate(now()).toString(),
@@ -75,7 +84,12 @@ export class FakeTimers {
     });
   }
 
+  /** Restores the replaced globals. If a later clock is still installed, that clock restores them when its turn comes. */
   restore() {
+    const index = installed.indexOf(this);
+    if (index < 0) return;
+    installed.splice(index, 1);
+    if (installed[index]) return void Object.assign(installed[index], { real: this.real, realNow: this.realNow });
     for (const [name, value] of Object.entries(this.real)) if (value) /** @type {any} */ (globalThis)[name] = value;
     delete (/** @type {any} */ (performance).now);
     if (this.realNow) Object.defineProperty(performance, "now", this.realNow);

@@ -17,8 +17,10 @@ export class Lock {
   takeOver = undefined;
   /** The end of the hold time that a user gets back after an early release. @type {{ userId: string, endsAt: number } | undefined} */
   remainder = undefined;
+  /** Orders the temporary locks of a channel by the time at which their removal was scheduled. */
+  removalRank = 0;
 
-  /** Not in its channel yet. @param {import("./channel.js").Channel} channel @param {string} lockName @param {any} request */
+  /** Does not add the lock to its channel. @param {import("./channel.js").Channel} channel @param {string} lockName @param {any} request */
   constructor(channel, lockName, { op, ttl, maxHoldSeconds, maxHolders, renewable, temporary }) {
     this.service = channel.service;
     this.channel = channel;
@@ -41,11 +43,15 @@ export class Lock {
     return this.channel.locks.get(this.ref.lockName) === this;
   }
 
+  get isUnused() {
+    return this.isTemporary && !this.owners.length && !this.waiters.length;
+  }
+
   ownerOf(/** @type {Session} */ session) {
     return this.owners.find((owner) => owner.session === session && !owner.isLeft);
   }
 
-  /** The grant that waits for the next session of this user. */
+  /** The grant that is kept for the next session of this user. */
   keptFor(/** @type {Session} */ { userId }) {
     return this.owners.find(({ isLeft, keep, session }) => isLeft && keep?.isForUser && session.userId === userId);
   }
@@ -130,11 +136,15 @@ export class Lock {
   removeWhenUnused() {
     if (!this.isTemporary || this.owners.length) return;
     this.removal?.cancel();
-    this.removal = this.service.after(this.service.settings["session.rememberedMs"], () => {
-      if (this.waiters.length) return this.removeWhenUnused();
-      this.channel.remove(this);
-      this.publish("REMOVED", { publisher: "", previousOwner: "" });
-    });
+    this.removalRank = ++this.channel.removals;
+    const { "session.rememberedMs": rememberedMs } = this.service.settings;
+    this.removal = this.service.after(rememberedMs, () => (this.isUnused ? this.removeUnused() : this.removeWhenUnused()));
+  }
+
+  removeUnused() {
+    this.removal?.cancel();
+    this.channel.remove(this);
+    this.publish("REMOVED", { publisher: "", previousOwner: "" });
   }
 
   // Owners

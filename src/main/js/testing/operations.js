@@ -91,7 +91,7 @@ export const OPERATIONS = {
     if (busy && !takesOverAtOnce) checkMayWait(waiter, busy);
     for (const lock of lasting) lock.makeLasting();
     const added = locks.filter((lock) => !lock.exists);
-    channel.add(added);
+    channel.add(added, locks);
     for (const lock of added) lock.publish("SET", { publisher: session.userId });
     if (busy) waiter.enqueue();
     else waiter.grant();
@@ -211,7 +211,7 @@ const checkMayOwn = (/** @type {Waiter} */ { service, session: caller, request, 
   throw new Refusal(-14001, reason, { cause: "TOO_MANY_HELD" });
 };
 
-/** Whether the user has as many of these places as one may have once half of all are taken.
+/** Whether half of all places are taken, and the user already has `limits.placesPerUser` of them.
  * @param {Waiter} waiter @param {{session: {userId: string}}[]} places @param {number} placesMax */
 const crowds = ({ service, session: { userId } }, places, placesMax) => {
   const { "limits.placesPerUser": ownMax } = service.settings;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An owner of a lock, with the times that end its grant: the ttl, the longest time to hold, and the keep (`lock/Keep.java`). */
+/** An owner of a lock, with the times that end its grant: the ttl, the maximum hold time, and the keep (`lock/Keep.java`). */
 
 const WARNING_MS_MIN = 10_000;
 
@@ -9,7 +9,7 @@ export class Owner {
   /** The session has left the lock, which stays taken until the keep ends. */
   isLeft = false;
   expiresAt = 0;
-  /** The end of the longest time to hold. */
+  /** The end of the maximum hold time. */
   endsAt = Infinity;
 
   /** @param {import("./lock.js").Lock} lock @param {import("./waiter.js").Waiter} waiter */
@@ -19,7 +19,7 @@ export class Owner {
     this.lock = lock;
     this.token = service.nextToken(lock.channel);
     this.previousToken = lock.lastToken;
-    /** Of the latest acquire that made or renewed the grant. @type {number} */
+    /** The id of the latest acquire that made or renewed the grant. @type {number} */
     this.acquireId = id;
     this.since = service.now;
     this.ttl = lock.ttl;
@@ -53,7 +53,7 @@ export class Owner {
     if (!this.isLeft) this.session.sendLoss(this.event("LOCK_LOST", { cause, ...revocation, timestamp: this.service.now }));
   }
 
-  /** One of the times is over. @param {string} cause */
+  /** Ends the grant because its ttl, its keep or its maximum hold time has run out. @param {string} cause */
   expire(cause) {
     this.sendLoss(cause);
     this.lock.endOwnership(this, "EXPIRED", cause);
@@ -87,9 +87,9 @@ export class Owner {
     return Math.max(1, Math.max(this.isLeft ? 0 : this.expiresAt, keptUntil) - this.service.now);
   }
 
-  // The longest time to hold
+  // The maximum hold time
 
-  /** @param {number} [latestEnd] of a time that goes on */
+  /** @param {number} [latestEnd] the end of an earlier hold time that this grant continues */
   restartHold(latestEnd = Infinity) {
     const { service, lock } = this;
     const ms = 1000 * Math.min(lock.maxHoldSeconds || Infinity, this.terms.maxHoldSeconds || Infinity);
@@ -110,7 +110,7 @@ export class Owner {
     });
   }
 
-  /** The lock has another longest time to hold: the time starts anew, and a client that counts on an end is told. */
+  /** The lock's maximum hold time has changed. Restarts the time, and tells the owner if the grant had or has an end. */
   holdLimitChanged() {
     const hadEnd = this.endsAt < Infinity;
     this.restartHold();
@@ -137,14 +137,14 @@ export class Owner {
 
   // The keep
 
-  /** Starts both times of a grant anew. @param {any} request @param {number} [latestEnd] */
+  /** Restarts the maximum hold time and the keep. @param {any} request @param {number} [latestEnd] */
   restartTimes({ keepSeconds, minHoldSeconds }, latestEnd) {
     const ms = Math.min(keepSeconds ?? minHoldSeconds ?? 0, this.service.settings["lock.keepMaxSeconds"]) * 1000;
     this.restartHold(latestEnd);
     if (ms) this.startKeep({ endsAt: this.service.now + ms, isForUser: !!keepSeconds });
   }
 
-  /** Goes on with the grant that was kept for this user or has moved here, until the same times. @param {Owner} kept */
+  /** Inherits the times and the note of a grant that was kept for this user or has moved here. @param {Owner} kept */
   continueGrant({ terms, keep, endsAt }) {
     this.terms.note ??= terms.note;
     this.terms.maxHoldSeconds = terms.maxHoldSeconds;

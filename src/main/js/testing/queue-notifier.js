@@ -10,7 +10,7 @@ const HOLDS_MAX = 10;
 const SPREAD_MAX = 4;
 
 /**
- * The times of the present owner and of a typical one; nothing while that would be a guess.
+ * How long the current owner has held the lock, and how long owners typically do. Undefined if there is no reliable estimate.
  * @param {number[]} holds @param {{ since: number, isShared: boolean } | undefined} owner @param {number} now
  */
 export const estimateOf = (holds, owner, now) => {
@@ -18,7 +18,7 @@ export const estimateOf = (holds, owner, now) => {
   const sorted = [...holds].sort((a, b) => a - b);
   const at = (/** @type {number} */ part) => sorted[Math.floor(sorted.length * part)];
   const heldMs = now - owner.since;
-  // Until the owner has had the lock longer than any before. A timer for less than a millisecond may never get there.
+  // Valid until the owner has held the lock longer than any recent one. Rounded up, or the timer could fire too early again and again.
   const validMs = Math.ceil(sorted[sorted.length - 1] - heldMs + 1);
   return at(0.75) > SPREAD_MAX * at(0.25) || validMs <= 0 ? undefined : { typicalMs: at(0.5), heldMs, validMs };
 };

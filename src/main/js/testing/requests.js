@@ -8,10 +8,10 @@ export { Refusal };
 const RETRYABLE = [...UNDECIDED, BUSY];
 /** Storage has codes of its own for three errors. */
 const STORAGE_CODES = /** @type {Record<number, number>} */ ({ [-14002]: -12018, [-14009]: -12019, [-14010]: -12020 });
-/** They take a list of locks, whose first name then stands for the request. */
+/** These operations accept `lockNames`, in which case the first name serves as `lockName`. */
 const LIST_OPERATIONS = ["acquireLock", "releaseLock", "commitLock"];
 
-/** A refusal without a shard: its reply does not repeat the channel and the lock. */
+/** A refusal by the gateway. Its reply does not repeat the channel and the lock. */
 export class GatewayRefusal extends Refusal {}
 
 const isOperation = (/** @type {unknown} */ op) => typeof op === "string" && Object.hasOwn(CHECKS, op);

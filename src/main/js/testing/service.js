@@ -28,13 +28,13 @@ const CLOSE_REASONS = {
 
 /** The longest time for which locks wait for a page that reloads. */
 export const RETURN_MS = 30_000;
-/** For how long pongs keep a session online whose page the user sees. */
+/** How long pongs alone keep the session of a visible page online. */
 const DIALOG_MS_MAX = 300_000;
 /** The locks of a page that left are released before they could expire. */
 const RELEASE_MARGIN_MS = 1000;
-/** At which shares of each period a session with a lock gets a heartbeat. */
+/** When an owner gets a heartbeat, as fractions of the heartbeat interval. */
 const BEATS_OF_OWNER = [0, 0.4, 0.8, 1];
-/** So many fencing tokens of a channel fit into a millisecond. */
+/** The number of fencing tokens that a channel can issue per millisecond without running ahead of the clock. */
 const TOKENS_PER_MS = 1024;
 /** A timer with a longer delay would fire at once. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
@@ -72,7 +72,7 @@ export class Service {
   /** @type {Map<string, Channel>} */
   channels = new Map();
   settlement = new Settlement(this);
-  /** Planned by a test, by operation. @type {Map<string, Refusal[]>} */
+  /** The failures that a test has planned with `refuseNext`, by operation. @type {Map<string, Refusal[]>} */
   refusals = new Map();
   /** By user. @type {Map<string, { name?: string, picture?: string }>} */
   profiles = new Map();
@@ -90,16 +90,19 @@ export class Service {
     return Date.now();
   }
 
-  /** Runs on the clock that is the global one now. @param {number} ms @param {() => void} run @returns {Timer} */
+  /** Starts a timer with whichever `setTimeout` is currently global. @param {number} ms @param {() => void} run @returns {Timer} */
   after(ms, run) {
     const fire = () => this.timers.delete(timer) && run();
-    const id = ms <= TIMER_MS_MAX ? setTimeout(fire, ms) : undefined;
+    /** @type {(leftMs: number) => ReturnType<typeof setTimeout>} */
+    const start = (leftMs) =>
+      leftMs <= TIMER_MS_MAX ? setTimeout(fire, leftMs) : setTimeout(() => (id = start(leftMs - TIMER_MS_MAX)), TIMER_MS_MAX);
+    let id = start(ms);
     const timer = { cancel: () => this.timers.delete(timer) && clearTimeout(id) };
     this.timers.add(timer);
     return timer;
   }
 
-  /** Runs a command of its own when a time is over. @param {number} ms @param {() => void} command @returns {Timer} */
+  /** Runs a command and its settlement after a delay. @param {number} ms @param {() => void} command @returns {Timer} */
   schedule(ms, command) {
     return this.after(ms, () => {
       command();
@@ -180,7 +183,7 @@ export class Service {
     if (session && !session.isOnline) session.setOnline(true);
   }
 
-  /** An owner gets further heartbeats until the next tick. @param {Connection} connection */
+  /** Schedules the next tick, and the extra heartbeats that an owner gets before it. @param {Connection} connection */
   awaitTick(connection, part = 1) {
     const endOf = (/** @type {number} */ parts) => Math.round(this.settings["session.heartbeatMs"] * BEATS_OF_OWNER[parts]);
     connection.timer = this.after(endOf(part) - endOf(part - 1), () => {
@@ -258,6 +261,7 @@ export class Service {
     const { id, userId, resumeToken: used, attempt = 0, reloadMs = 0, announcesLeave, withHeld } = request;
     const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
     const found = this.sessions.get(used);
+    if (found?.isStopped) return this.close(connection, TAKEN_OVER);
     const resumed = found?.userId === userId;
     const session = resumed && found ? found : this.newSession(userId);
     if (attempt && used === session.resumedBy.token && attempt < session.resumedBy.attempt) {

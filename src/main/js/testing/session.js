@@ -11,7 +11,9 @@ export class Session {
   /** @type {import("./service.js").Connection} */
   connection = undefined;
   isOnline = false;
-  /** Until then its locks and waits stay, also beyond their ttl. */
+  /** The test stopped the service while the client was unreachable, so the client must not resume this session. */
+  isStopped = false;
+  /** The session keeps its locks and waits until this time, even if their ttl is shorter. */
   keptUntil = 0;
   /** The resume token that the latest login used, and its `attempt`. */
   resumedBy = { token: "", attempt: 0 };
@@ -23,7 +25,7 @@ export class Session {
   losses = [];
   /** @type {object[]} */
   outbox = [];
-  /** They run from the end of a connection until the next login. @type {import("./service.js").Timer[]} */
+  /** The timers that run from the end of a connection until the next login. @type {import("./service.js").Timer[]} */
   timers = [];
 
   /** @param {import("./service.js").Service} service @param {string} id @param {string} userId */
@@ -53,7 +55,7 @@ export class Session {
     return { held, waiting: this.waiters().flatMap((waiter) => waiter.waitViews()) };
   }
 
-  /** For a heartbeat; nothing when there are too many grants. */
+  /** The `held` list of a heartbeat, which is omitted if there are too many grants. */
   held() {
     const grants = this.grants();
     return grants.length > HELD_LISTED_MAX ? undefined : grants.map(({ lock, token }) => ({ ...lock.ref, fencingToken: token }));
@@ -71,7 +73,7 @@ export class Session {
       known.withPosition ||= request.withPosition;
       return waiter.locks.forEach((lock) => lock.notifier.sendPosition(waiter));
     }
-    if (this.waiters().length >= service.settings["limits.inFlightPerSession"]) {
+    if (this.waiters().length >= service.settings["limits.inFlightPerSession"] && !this.keepsOrFrees(request)) {
       const reason = "too many requests in flight (limits.inFlightPerSession): wait for some replies first";
       throw new Refusal(-10021, reason, { cause: "TOO_MANY_IN_FLIGHT" });
     }
@@ -83,6 +85,16 @@ export class Session {
       this.refuse(request, refusal);
     }
     service.settlement.run();
+  }
+
+  /** Whether the request renews, confirms or ends a grant or a wait of the session (`lock/model/Demand.java`). @param {any} request */
+  keepsOrFrees(request) {
+    const { op, lockName, lockNames = [lockName], only } = request;
+    const { locks } = this.service.channel(request);
+    if (op === "acquireLock" || op === "getLock") return !!locks.get(op === "getLock" ? only : lockName)?.ownerOf(this);
+    if (op === "subscribe") return [...locks.values()].some((lock) => lock.ownerOf(this));
+    const isInvolved = (/** @type {string} */ name) => locks.get(name)?.ownerOf(this) ?? locks.get(name)?.waiterOf(this);
+    return op === "unsubscribe" || (["releaseLock", "commitLock", "cancelAcquire"].includes(op) && lockNames.some(isInvolved));
   }
 
   reply(/** @type {any} */ request, fields = {}) {
@@ -129,7 +141,7 @@ export class Session {
       Object.assign(loss, { at: connection, beat: connection.beat });
     }
     for (const frame of this.outbox.splice(0)) connection.deliver(frame);
-    // The client repeats its requests now, however long it was away, so the age of cached replies starts anew.
+    // The client repeats its requests now, however long it was away, so the age of cached replies is reset.
     for (const request of this.requests.values()) request.repliedAt = this.service.now;
     for (const owner of this.grants()) {
       owner.warnIfEnding();
@@ -148,7 +160,7 @@ export class Session {
     this.service.settlement.run();
   }
 
-  /** For how long a grant or a wait stays that goes offline now. @param {{ ttl: number }} lease */
+  /** How long a grant or a wait lasts if the session goes offline now. @param {{ ttl: number }} lease */
   expiryMs({ ttl }) {
     return Math.max(ttl * 1000, this.keptUntil - this.service.now);
   }

@@ -38,7 +38,7 @@ export class Settlement {
     this.reportDeadlocks(graphs);
   }
 
-  /** The grant that a new owner goes on with. @param {import("./owner.js").Owner} owner */
+  /** The grant that a new owner inherits through a move, if any. @param {import("./owner.js").Owner} owner */
   takeMovedGrant({ lock, session, isShared }) {
     const moved = this.movedGrants.get(lock);
     this.movedGrants.delete(lock);

@@ -44,6 +44,27 @@ export const createTestService = (RTM, options) => {
     return lock;
   };
 
+  /** Logs in those of these clients that are waiting to reconnect. @param {any[]} some */
+  const wake = (some) =>
+    some.filter(({ linkState }) => linkState === "DISCONNECTED" || linkState === "SUSPENDED").map((rtm) => rtm.login());
+
+  const thaw = (/** @type {unknown} */ userId) => {
+    const tasks = frozen.get(userId) ?? [];
+    frozen.delete(userId);
+    for (const task of tasks) task();
+  };
+
+  /** The client of a disconnected or frozen user would try to reconnect forever, and keep the process running. */
+  const endUnreachableClients = async () => {
+    const users = new Set([...cut, ...frozen.keys()]);
+    if (!users.size) return;
+    for (const session of service.sessions.values()) session.isStopped ||= users.has(session.userId);
+    cut.clear();
+    for (const userId of users) thaw(userId);
+    await settle();
+    for (const userId of users) for (const login of wake(clients.get(userId) ?? [])) login.catch(() => {});
+  };
+
   return {
     WebSocket,
     client,
@@ -82,8 +103,7 @@ export const createTestService = (RTM, options) => {
     async reconnect(/** @type {unknown} */ user) {
       const userId = asName(user);
       cut.delete(userId);
-      const isAway = (/** @type {any} */ { linkState }) => linkState === "DISCONNECTED" || linkState === "SUSPENDED";
-      await Promise.all((clients.get(userId) ?? []).filter(isAway).map((rtm) => rtm.login()));
+      await Promise.all(wake(clients.get(userId) ?? []));
       await settle();
     },
 
@@ -94,20 +114,20 @@ export const createTestService = (RTM, options) => {
     },
 
     async thaw(/** @type {unknown} */ user) {
-      const userId = asName(user);
-      const tasks = frozen.get(userId) ?? [];
-      frozen.delete(userId);
-      for (const task of tasks) task();
+      thaw(asName(user));
       await settle();
     },
 
     async advance(/** @type {number} */ ms) {
       if (!clock) throw new Error("this service has no clock: pass { fakeTimers: true }, or advance your test framework's fake timers");
-      await clock.advance(ms);
+      if (!Number.isFinite(Number(ms))) throw new TypeError(`advance needs a number of milliseconds, but got ${ms}`);
+      await clock.advance(Number(ms));
     },
 
     async stop() {
       for (const connection of [...service.connections]) service.close(connection, TAKEN_OVER);
+      // With the service's own clock, the clients' timers are discarded together with it.
+      if (!clock) await endUnreachableClients();
       await settle();
       for (const timer of service.timers) timer.cancel();
       clock?.restore();

@@ -47,7 +47,7 @@ export const readTicket = (request, { service, ref }) => {
   return { sub, lockName, fencingToken };
 };
 
-/** The user of a ticket whose grant goes on. @param {Claims} claims @param {Channel} channel */
+/** Returns the ticket's user, and throws if the ticket's grant has ended. @param {Claims} claims @param {Channel} channel */
 export const userOfTicket = ({ sub, lockName, fencingToken }, { locks }) => {
   const [owner] = locks.get(lockName)?.owners ?? [];
   if (owner?.token !== fencingToken || owner.session.userId !== sub)

@@ -11,10 +11,10 @@ export const queuesChanged = (locks) => {
 };
 
 export class Waiter {
-  /** Of its latest `askForLock`. */
+  /** The message of its latest `askForLock`. */
   message = "";
   isDeadlockReported = false;
-  /** It is ahead in the queue because of a take-over, also of one that another has replaced. */
+  /** It is ahead in the queue because of a take-over, even if a later take-over has replaced that one. */
   isAhead = false;
 
   /** @param {import("./session.js").Session} session @param {any} request @param {Lock[]} locks */
@@ -50,7 +50,7 @@ export class Waiter {
     return !this.isShared && !!lock.keptFor(this.session);
   }
 
-  /** A lock is available if it has room and nobody online waits before, or only for a lock that this session owns. */
+  /** A lock is available if it has room, and its first online waiter, if any, is this session or needs a lock that it owns. */
   firstUnavailable() {
     const { session } = this;
     return this.locks.find((lock) => {
@@ -186,7 +186,7 @@ export class Waiter {
     throw lock.refusal(-14007, reason, "BUSY");
   }
 
-  /** Replaces the present take-over of the lock, if any. Its own notice never gets longer. @param {TakeOverTerms} terms */
+  /** Replaces the lock's current take-over, if any. A repeated take-over never extends its notice. @param {TakeOverTerms} terms */
   beginTakeOver({ noticeSeconds = 0, reason, own = false }) {
     const [lock] = this.locks;
     const { now } = this.service;
