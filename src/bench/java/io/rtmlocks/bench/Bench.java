@@ -11,27 +11,21 @@ import java.util.Map;
  * The yardstick: runs the workloads, keeps the readings in {@code target/bench/readings.tsv}, and prints the table that follows
  * from all of them. See src/bench/README.md.
  *
- * <pre>Bench [fast|full|table] [only=WORKLOAD,…] [targets=TARGET,…] [rounds=N] [seconds=S] [out=DIRECTORY] [NAME=JAR …]</pre>
+ * <pre>Bench [fast|full|table] [only=WORKLOAD,…] [targets=TARGET,…] [rounds=N] [seconds=S] [out=DIRECTORY] [NAME=BUILD …]</pre>
  *
- * {@code own=JAR} says which jar the service is (target/rtm-locks.jar if not said). Any other NAME adds one to compare with, as
- * NAME (one node), NAME-disk, NAME-3-disk and so on. A class path will do for a jar.
+ * {@code own=BUILD} selects the build to measure, by default target/rtm-locks.jar. Any other NAME adds a build to compare with, as the
+ * targets NAME (one node), NAME-disk, NAME-3-disk and so on. A build is a jar, a class path, or the folder of an unpacked archive.
  */
 public final class Bench {
 
-    /** How long and how often. Windows that warm up are thrown away; there are so many at most, until a target gets no faster. */
-    record RunSettings(
-            int rounds,
-            double seconds,
-            int warmUpWindowsMax,
-            double warmUpSeconds,
-            double firstWarmUpSeconds,
-            int firstWarmUpWindowsMax) {
-        static final RunSettings FAST = new RunSettings(3, 2, 1, 2, 10, 1);
-        static final RunSettings FULL = new RunSettings(5, 4, 5, 4, 10, 10);
+    /** How long and how often. A warm-up ends when the JVMs' compilers are quiet, or after {@code warmUpWindowsMax} windows. */
+    record RunSettings(int rounds, double seconds, int warmUpWindowsMax) {
+        static final RunSettings FAST = new RunSettings(3, 2, 6);
+        static final RunSettings FULL = new RunSettings(5, 4, 60);
     }
 
     private final Map<String, String> options = new LinkedHashMap<>();
-    private final Map<String, String> jars = new LinkedHashMap<>(Map.of("own", "target/rtm-locks.jar"));
+    private final Map<String, String> builds = new LinkedHashMap<>(Map.of("own", "target/rtm-locks.jar"));
     private RunSettings runSettings = RunSettings.FAST;
     private boolean tableOnly;
 
@@ -43,16 +37,13 @@ public final class Bench {
             } else if (List.of("only", "targets", "rounds", "seconds", "out").contains(argument.substring(0, equals))) {
                 options.put(argument.substring(0, equals), argument.substring(equals + 1));
             } else {
-                jars.put(argument.substring(0, equals), argument.substring(equals + 1));
+                builds.put(argument.substring(0, equals), argument.substring(equals + 1));
             }
         }
         runSettings = new RunSettings(
                 Integer.parseInt(options.getOrDefault("rounds", String.valueOf(runSettings.rounds()))),
                 Double.parseDouble(options.getOrDefault("seconds", String.valueOf(runSettings.seconds()))),
-                runSettings.warmUpWindowsMax(),
-                runSettings.warmUpSeconds(),
-                runSettings.firstWarmUpSeconds(),
-                runSettings.firstWarmUpWindowsMax());
+                runSettings.warmUpWindowsMax());
     }
 
     private void selectMode(String argument) {
@@ -80,7 +71,7 @@ public final class Bench {
 
     private void measure(Samples readings, Path directory) throws Exception {
         List<String> only = selectedNames("only");
-        WorkloadPlan catalogue = new WorkloadPlan(jars, only);
+        WorkloadPlan catalogue = new WorkloadPlan(builds, only);
         catalogue.checkNames(only, selectedNames("targets"));
         try (BenchmarkEnvironment stage = new BenchmarkEnvironment()) {
             RoundRunner rounds = new RoundRunner(stage, runSettings, readings);

@@ -9,8 +9,8 @@ interface FreshServersWorkload extends Workload {
     Map<Measure, Double> measure(BenchmarkEnvironment stage, Servers servers) throws Exception;
 
     @Override
-    default boolean startsOwnServers() {
-        return true;
+    default WarmUp warmUp() {
+        return WarmUp.NOTHING;
     }
 
     @Override

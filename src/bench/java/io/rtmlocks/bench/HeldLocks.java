@@ -23,8 +23,8 @@ record HeldLocks(String name, int channels, int locksPerChannel) implements Work
     private static final Pairs PAIRS = new Pairs("pairs", 64, 16);
 
     @Override
-    public boolean startsOwnServers() {
-        return true;
+    public WarmUp warmUp() {
+        return WarmUp.NOTHING;
     }
 
     @Override

@@ -18,6 +18,8 @@ record IdlePages(String name, int pages, Page.Owners owners) implements FreshSer
     @Override
     public Map<Measure, Double> measure(BenchmarkEnvironment stage, Servers servers) throws Exception {
         Usage.awaitBalance(stage, servers);
+        Map<Measure, Double> values = new EnumMap<>(Measure.class);
+        values.put(Measure.NEW_NODE_RSS_MIB, servers.residentMibPerNode());
         Page.Counts counts = new Page.Counts();
         FirstFailure failure = new FirstFailure();
         show(stage, servers, counts, failure, pages, pages + WARM_UP_PAGES);
@@ -31,8 +33,8 @@ record IdlePages(String name, int pages, Page.Owners owners) implements FreshSer
         Usage used = Usage.of(servers).since(before);
         failure.rethrow();
 
+        values.put(Measure.NODE_RSS_MIB, servers.residentMibPerNode());
         // Only now, because a full collection shrinks the heap, which changes how often the JVM collects.
-        Map<Measure, Double> values = new EnumMap<>(Measure.class);
         values.put(Measure.HEAP_KIB_PER_PAGE, (servers.liveHeapKib() - heapBefore) / (double) pages);
         values.put(
                 Measure.KIB_PER_CONNECTION,

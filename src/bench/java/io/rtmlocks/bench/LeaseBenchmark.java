@@ -65,7 +65,7 @@ public final class LeaseBenchmark {
                 new HttpClientOptions().setTcpNoDelay(true), new PoolOptions().setHttp1MaxSize(CLIENTS_MAX));
     }
 
-    /** @param arguments the jar of the service, or its class path */
+    /** @param arguments the unpacked archive of the service, its jar, or its class path */
     public static void main(String[] arguments) throws IOException {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
         Map<String, String> settings = Map.of("RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET);
@@ -163,15 +163,11 @@ public final class LeaseBenchmark {
     private void warmUp(Pair own) throws IOException {
         long percent = 100;
         for (int i = 0; i < WARM_UPS_MAX && percent > IDLE_PERCENT; i++) {
-            long before = compilerMillis();
+            long before = ProcessStatistics.compilerMillis(servers.pids());
             window(own, i % 2 == 0 ? CLIENTS_MAX : 1, WARM_UP_SECONDS);
-            percent = (compilerMillis() - before) / (10L * WARM_UP_SECONDS);
+            percent = (ProcessStatistics.compilerMillis(servers.pids()) - before) / (10L * WARM_UP_SECONDS);
             System.out.printf("warming up: the compilers used %d%% of a core%n", percent);
         }
-    }
-
-    private long compilerMillis() throws IOException {
-        return ProcessStatistics.cpuMillisWithCompiler(servers.pids()) - ProcessStatistics.cpuMillis(servers.pids());
     }
 
     private void awaitIdleNodes() {

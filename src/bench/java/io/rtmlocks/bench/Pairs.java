@@ -17,7 +17,11 @@ record Pairs(String name, int clients, int locksPerClient) implements Workload {
     }
 
     Work open(BenchmarkEnvironment stage, Servers servers) throws Exception {
-        return SocketWork.ofStayingClients(stage, servers, clients, (sessions, window) -> new Loops(window, sessions));
+        return SocketWork.ofStayingClients(stage, servers, clients, script());
+    }
+
+    SocketWork.ClientScript script() {
+        return (sessions, window) -> new Loops(window, sessions);
     }
 
     @Override

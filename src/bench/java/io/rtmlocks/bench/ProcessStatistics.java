@@ -27,10 +27,15 @@ final class ProcessStatistics {
 
     /** Without the threads of the JVM's compilers, which are busy for longer than a workload runs. */
     static long cpuMillis(Collection<Long> pids) throws IOException {
-        long millis = cpuMillisWithCompiler(pids);
+        return cpuMillisWithCompiler(pids) - compilerMillis(pids);
+    }
+
+    /** Of the threads of the JVM's compilers alone. */
+    static long compilerMillis(Collection<Long> pids) throws IOException {
+        long millis = 0;
         for (long pid : pids) {
             try (Stream<Path> threads = Files.list(Path.of("/proc", String.valueOf(pid), "task"))) {
-                millis -= threads.mapToLong(ProcessStatistics::compilerMillis).sum();
+                millis += threads.mapToLong(ProcessStatistics::millisIfCompiler).sum();
             } catch (NoSuchFileException ended) {
                 // It has used nothing.
             }
@@ -38,7 +43,7 @@ final class ProcessStatistics {
         return millis;
     }
 
-    private static long compilerMillis(Path thread) {
+    private static long millisIfCompiler(Path thread) {
         try {
             String stat = Files.readString(thread.resolve("stat"));
             return stat.contains(" CompilerThre") ? cpuMillis(stat, 11, 12) : 0;

@@ -5,6 +5,7 @@ import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,10 +32,6 @@ interface Program {
     /** @return one for each process of a new start */
     List<Command> commands() throws IOException;
 
-    default int processes() {
-        return 1;
-    }
-
     default Servers launch() throws IOException {
         return Servers.start(commands());
     }
@@ -51,13 +48,13 @@ interface Program {
     /**
      * The service as a single node.
      *
-     * @param classPath a jar, or whatever {@code java -cp} takes
+     * @param build the folder of an unpacked archive, a jar, or whatever {@code java -cp} takes
      * @param isDurable whether it keeps its state on disk
      */
-    record Node(String name, String classPath, boolean isDurable) implements Program {
+    record Node(String name, String build, boolean isDurable) implements Program {
         @Override
         public List<Command> commands() throws IOException {
-            return List.of(serviceCommand(classPath, dataSettings(isDurable)));
+            return List.of(serviceCommand(build, dataSettings(isDurable)));
         }
     }
 
@@ -76,12 +73,7 @@ interface Program {
      *
      * @param ownSettings variables RTM_… of this program alone
      */
-    record Cluster(String name, String classPath, int size, Map<String, String> ownSettings) implements Program {
-        @Override
-        public int processes() {
-            return size;
-        }
-
+    record Cluster(String name, String build, int size, Map<String, String> ownSettings) implements Program {
         @Override
         public List<Command> commands() throws IOException {
             List<Integer> ports = FreePorts.some(size);
@@ -102,22 +94,28 @@ interface Program {
                 settings.put("RTM_MANAGEMENT_PORT", String.valueOf(managementPorts.get(i)));
                 settings.put("RTM_CLUSTER_MEMBERS", members);
                 settings.put("RTM_CLUSTER_SIZE", String.valueOf(size));
-                commands.add(serviceCommand(classPath, settings));
+                commands.add(serviceCommand(build, settings));
             }
             return commands;
         }
     }
 
-    private static Command serviceCommand(String classPath, Map<String, String> environment) {
-        List<String> arguments = new ArrayList<>(
-                classPath.endsWith(".jar") && !classPath.contains(":")
-                        ? List.of("-jar", classPath)
-                        : List.of("-cp", classPath, "io.rtmlocks.Main"));
-        // An earlier release would refuse the new settings in this checkout's conf/rtm-locks.yaml.
-        arguments.addAll(List.of("serve", "--config", "/dev/null"));
+    private static Command serviceCommand(String build, Map<String, String> environment) {
         Map<String, String> settings = new HashMap<>(UNLIMITED_SETTINGS);
         settings.putAll(environment);
-        return new Command(javaCommand(arguments), settings);
+        List<String> arguments = new ArrayList<>();
+        Path launcher = Path.of(build, "bin", "rtm-locks");
+        if (Files.isExecutable(launcher)) {
+            arguments.add(launcher.toString());
+            settings.put("JAVA_OPTS", String.join(" ", JAVA_OPTIONS));
+        } else if (build.endsWith(".jar") && !build.contains(":")) {
+            arguments.addAll(javaCommand(List.of("-jar", build)));
+        } else {
+            arguments.addAll(javaCommand(List.of("-cp", build, "io.rtmlocks.Main")));
+        }
+        // An earlier release would refuse the new settings in this checkout's conf/rtm-locks.yaml.
+        arguments.addAll(List.of("serve", "--config", "/dev/null"));
+        return new Command(arguments, settings);
     }
 
     /** A command of Java with the memory that all have. */

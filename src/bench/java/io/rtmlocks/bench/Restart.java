@@ -8,8 +8,8 @@ import java.util.Map;
 record Restart(String name, int channels, int locksPerChannel) implements Workload {
 
     @Override
-    public boolean startsOwnServers() {
-        return true;
+    public WarmUp warmUp() {
+        return WarmUp.NOTHING;
     }
 
     @Override

@@ -15,13 +15,12 @@ import java.util.stream.Collectors;
  * disturbs all alike. Windows that warm up are thrown away; beside each other one stands how many cores foreign processes took.
  */
 final class RoundRunner {
-    private static final Workload WARM_UP_WORKLOAD = new Pairs("warm-up", 64, 16);
+    private static final Workload WARM_UP_WORKLOAD = new Pairs("warm-up", 64, 1);
     private static final int WARM_UP_ATTEMPTS_MAX = 4;
+    private static final int WARM_UP_WINDOW_SECONDS = 5;
 
-    /** A target is warm when it does no more than this of its best window before, {@value #WINDOWS_WITHOUT_GAIN} times in a row. */
-    private static final double WARM_UP_GAIN_MIN = 1.05;
-
-    private static final int WINDOWS_WITHOUT_GAIN = 2;
+    /** A target is warm when the compilers of its servers and clients together use less than this share of a core. */
+    private static final double QUIET_COMPILERS_CORES = 0.1;
 
     private final BenchmarkEnvironment stage;
     private final Bench.RunSettings runSettings;
@@ -55,13 +54,13 @@ final class RoundRunner {
 
     private void open(Workload workload, Target target, Map<Target, Workload.Work> open) {
         try {
-            if (!workload.startsOwnServers() && warmedUpTargets.add(target.name())) {
+            if (workload.warmUp() != Workload.WarmUp.NOTHING && warmedUpTargets.add(target.name())) {
                 warmUpTarget(target);
             }
             Workload.Work work = target.open(stage, workload);
             open.put(target, work);
-            if (!workload.startsOwnServers()) {
-                warmUp(work, runSettings.warmUpSeconds() * target.processes(), runSettings.warmUpWindowsMax());
+            if (workload.warmUp() == Workload.WarmUp.SERVERS_AND_WORKLOAD) {
+                warmUp(target, work);
             }
         } catch (Exception e) {
             recordFailure(workload, target, e, open);
@@ -75,10 +74,7 @@ final class RoundRunner {
     private void warmUpTarget(Target target) throws Exception {
         for (int attempt = 1; ; attempt++) {
             try (Workload.Work work = target.open(stage, WARM_UP_WORKLOAD)) {
-                warmUp(
-                        work,
-                        runSettings.firstWarmUpSeconds() * target.processes(),
-                        runSettings.firstWarmUpWindowsMax() * target.processes());
+                warmUp(target, work);
                 return;
             } catch (IllegalStateException e) {
                 if (attempt == WARM_UP_ATTEMPTS_MAX) {
@@ -88,14 +84,18 @@ final class RoundRunner {
         }
     }
 
-    private static void warmUp(Workload.Work work, double seconds, int windowsMax) throws Exception {
-        double best = 0;
-        int windowsWithoutGain = 0;
-        for (int i = 0; i < windowsMax && windowsWithoutGain < WINDOWS_WITHOUT_GAIN; i++) {
-            double now = work.measureWindow(seconds).getOrDefault(Measure.OPS_PER_SECOND, 0.0);
-            windowsWithoutGain = now > best * WARM_UP_GAIN_MIN ? 0 : windowsWithoutGain + 1;
-            best = Math.max(best, now);
+    private void warmUp(Target target, Workload.Work work) throws Exception {
+        double cores = Double.MAX_VALUE;
+        int windows = 0;
+        for (; windows < runSettings.warmUpWindowsMax() && cores >= QUIET_COMPILERS_CORES; windows++) {
+            Set<Long> processes = ourProcesses();
+            long compilerMillis = ProcessStatistics.compilerMillis(processes);
+            work.measureWindow(WARM_UP_WINDOW_SECONDS);
+            cores = (ProcessStatistics.compilerMillis(processes) - compilerMillis) / 1e3 / WARM_UP_WINDOW_SECONDS;
         }
+        System.out.printf(
+                "%s: after a warm-up of %d s, the compilers use %.2f cores%n",
+                target.name(), windows * WARM_UP_WINDOW_SECONDS, cores);
     }
 
     private void measure(

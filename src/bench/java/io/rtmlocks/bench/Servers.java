@@ -52,8 +52,9 @@ final class Servers implements AutoCloseable {
 
     private void start() throws IOException {
         long startNanos = System.nanoTime();
-        for (Program.Command command : commands) {
-            start(command);
+        for (int i = 0; i < commands.size(); i++) {
+            logs.add(Files.createTempFile("bench", ".log"));
+            processes.add(startProcess(i));
         }
         for (int i = 0; i < commands.size(); i++) {
             endpoints.add(awaitReady(i));
@@ -67,13 +68,20 @@ final class Servers implements AutoCloseable {
         start();
     }
 
-    private void start(Program.Command command) throws IOException {
-        Path log = Files.createTempFile("bench", ".log");
-        ProcessBuilder builder = new ProcessBuilder(command.arguments()).redirectError(log.toFile());
+    /** Stops one process as a rolling restart does, and starts it again with the same settings and data. */
+    void restart(int number) throws IOException {
+        processes.get(number).toHandle().destroy();
+        processes.get(number).onExit().orTimeout(READY_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+        processes.set(number, startProcess(number));
+        endpoints.set(number, awaitReady(number));
+    }
+
+    private Process startProcess(int number) throws IOException {
+        Program.Command command = commands.get(number);
+        ProcessBuilder builder = new ProcessBuilder(command.arguments()).redirectError(logs.get(number).toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
         builder.environment().putAll(command.environment());
-        logs.add(log);
-        processes.add(builder.start());
+        return builder.start();
     }
 
     private Endpoint awaitReady(int number) throws IOException {
@@ -169,6 +177,10 @@ final class Servers implements AutoCloseable {
     /** From the start of the first process until the last was ready. */
     double readyMillis() {
         return readyNanos / 1e6;
+    }
+
+    double residentMibPerNode() throws IOException {
+        return ProcessStatistics.residentKib(pids()) / 1024.0 / processes.size();
     }
 
     /** A full collection in each, so that memory is what is in use. */

@@ -9,19 +9,11 @@ interface Target {
 
     Workload.Work open(BenchmarkEnvironment stage, Workload workload) throws Exception;
 
-    /** The more processes share the work, the longer the warm-up takes. */
-    int processes();
-
     /** Servers that our clients talk to. */
     record ServiceTarget(Program program) implements Target {
         @Override
         public String name() {
             return program.name();
-        }
-
-        @Override
-        public int processes() {
-            return program.processes();
         }
 
         @Override
@@ -32,19 +24,16 @@ interface Target {
 
     /** Three nodes of another lock service, behind their driver. */
     record PeerTarget(String service) implements Target {
-        @Override
-        public String name() {
-            return service + "-" + processes();
-        }
+        private static final int NODES = 3;
 
         @Override
-        public int processes() {
-            return 3;
+        public String name() {
+            return service + "-" + NODES;
         }
 
         @Override
         public Workload.Work open(BenchmarkEnvironment stage, Workload workload) throws IOException {
-            PeerDriver process = stage.driver(name(), PeerDriver.command(service, processes()));
+            PeerDriver process = stage.driver(name(), PeerDriver.command(service, NODES));
             return seconds -> process.window(workload.driverCommand(), seconds);
         }
     }

@@ -11,9 +11,16 @@ interface Workload {
     /** Makes all ready that is not to be measured. The caller closes what it gets. */
     Work open(BenchmarkEnvironment stage, Program program) throws Exception;
 
-    /** Whether each window brings servers of its own, fresh, so that there is nothing to warm up. */
-    default boolean startsOwnServers() {
-        return false;
+    /** What is warmed up before the first window. */
+    enum WarmUp {
+        /** Each window starts servers of its own. */
+        NOTHING,
+        SERVERS,
+        SERVERS_AND_WORKLOAD
+    }
+
+    default WarmUp warmUp() {
+        return WarmUp.SERVERS_AND_WORKLOAD;
     }
 
     /** The same for the driver of a foreign peer, in the words of its contract; empty when it has none. */

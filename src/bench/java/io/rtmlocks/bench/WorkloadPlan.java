@@ -28,14 +28,16 @@ final class WorkloadPlan {
     private final Map<Workload, List<Target>> plan = new LinkedHashMap<>();
 
     /**
-     * @param jars by name; each is measured as one node and as a cluster
+     * @param builds by name; each is measured as one node and as a cluster
      * @param selected names of workloads; those with pages may have any size
      */
-    WorkloadPlan(Map<String, String> jars, List<String> selected) {
-        jars.forEach(this::addTargets);
+    WorkloadPlan(Map<String, String> builds, List<String> selected) {
+        builds.forEach(this::addTargets);
         add(new Pairs("pairs-1", 1, 1), List.of(floor, inMemory, threeNodes, peers));
         add(new Pairs("pairs-64", 64, 1), List.of(floor, inMemory, threeNodes, peers));
         add(new Pairs("pairs-64x16", 64, 16), List.of(floor, inMemory, threeNodes));
+        add(new FirstMinute.OfNewCluster("first-minute"), List.of(threeNodes));
+        add(new FirstMinute.OfRestartedNode("restarted-minute"), List.of(threeNodes));
         add(new HandOff("handoff-8", 8), List.of(floor, inMemory));
         add(new FanOut("fanout-1000", 1000), List.of(floor, inMemory));
         add(new HeldLocks("held-50000", 5_000, 10), List.of(inMemory));
@@ -45,11 +47,11 @@ final class WorkloadPlan {
         Stream.concat(PAGE_WORKLOADS.stream(), selected.stream()).distinct().forEach(this::addPageWorkload);
     }
 
-    private void addTargets(String name, String classPath) {
-        inMemory.add(new Target.ServiceTarget(new Program.Node(name, classPath, false)));
-        onDisk.add(new Target.ServiceTarget(new Program.Node(name + "-disk", classPath, true)));
+    private void addTargets(String name, String build) {
+        inMemory.add(new Target.ServiceTarget(new Program.Node(name, build, false)));
+        onDisk.add(new Target.ServiceTarget(new Program.Node(name + "-disk", build, true)));
         for (int size : List.of(3, 6, 9)) {
-            Program cluster = new Program.Cluster(name + "-" + size + "-disk", classPath, size, Map.of());
+            Program cluster = new Program.Cluster(name + "-" + size + "-disk", build, size, Map.of());
             (size == 3 ? threeNodes : largerClusters).add(new Target.ServiceTarget(cluster));
         }
     }
