@@ -86,6 +86,20 @@ class ArchiveIT {
     }
 
     @Test
+    void node_limitsInlining_andUsesHugePagesWhereTheSystemHasThem() throws Exception {
+        Path setting = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+        boolean hasHugePages =
+                Files.exists(setting) && !Files.readString(setting).contains("[never]");
+
+        String flags = outputOf("-XX:+PrintCommandLineFlags", "serve", "--help");
+
+        assertThat(flags).contains("-XX:FreqInlineSize=60", "-XX:MaxInlineLevel=9");
+        assertThat(flags.contains("-XX:+UseTransparentHugePages")).isEqualTo(hasHugePages);
+        assertThat(outputOf("-XX:+PrintCommandLineFlags -XX:-UseTransparentHugePages", "serve", "--help"))
+                .doesNotContain("-XX:+UseTransparentHugePages");
+    }
+
+    @Test
     void classArchiveThatDoesNotFit_isIgnoredInSilence() throws Exception {
         Path archive = home.resolve("rtm-locks.jsa");
         Path original = Files.move(archive, directory.resolve("original.jsa"));
