@@ -151,8 +151,24 @@ public class ProcessFamily {
 
     /** @return an empty list if the environment cannot be read */
     private static List<byte[]> environmentOf(ProcessHandle other) {
+        Path folder = Path.of("/proc", String.valueOf(other.pid()));
+        List<byte[]> environment = environmentIn(folder);
+        if (!environment.isEmpty()
+                || !ProcessStatus.of(other.pid()).map(ProcessStatus::isZombie).orElse(false)) {
+            return environment;
+        }
+        // Once the main thread has ended, only the other threads show the environment.
+        return Stream.ofNullable(folder.resolve("task").toFile().listFiles())
+                .flatMap(Arrays::stream)
+                .map(thread -> environmentIn(thread.toPath()))
+                .filter(variables -> !variables.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private static List<byte[]> environmentIn(Path folder) {
         try {
-            return NativeText.split(Files.readAllBytes(Path.of("/proc", String.valueOf(other.pid()), "environ")));
+            return NativeText.split(Files.readAllBytes(folder.resolve("environ")));
         } catch (IOException e) {
             return List.of();
         }

@@ -42,7 +42,11 @@ public record ProcessStatus(
 
     /** A process whose main thread has ended keeps running while it has other threads. */
     public boolean hasEnded() {
-        return state.equals("Z") && threads <= 1;
+        return isZombie() && threads <= 1;
+    }
+
+    boolean isZombie() {
+        return state.equals("Z");
     }
 
     public boolean isSuspended() {

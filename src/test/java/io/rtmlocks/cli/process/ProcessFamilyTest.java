@@ -82,23 +82,25 @@ class ProcessFamilyTest {
         }
     }
 
-    /** Linux shows such a process as a zombie. */
+    /** Linux shows such a process as a zombie without an environment, by which an orphan would be recognized. */
     @Test
     @Tag(Tags.EXTERNAL)
     void processWhoseMainThreadHasExited_isStillTerminated() throws Exception {
         String program = "import ctypes, threading, time; threading.Thread(target=time.sleep, args=[600]).start();"
                 + " ctypes.CDLL(None).pthread_exit(None)";
-        Process command = new ProcessBuilder("/usr/bin/python3", "-c", program).start();
+        ProcessBuilder builder = new ProcessBuilder("/usr/bin/python3", "-c", program);
+        String mark = UUID.randomUUID().toString();
+        builder.environment().put("MARK", mark);
+        Process command = builder.start();
+        ProcessFamily byEnvironment = new ProcessFamily(List.of(("MARK=" + mark).getBytes(UTF_8)));
         ProcessFamily family = new ProcessFamily(List.of("NO_SUCH_MARK=1".getBytes(UTF_8)));
         family.onStarted(command.pid());
         try {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
-                    .until(() -> ProcessStatus.of(command.pid())
-                            .orElseThrow()
-                            .state()
-                            .equals("Z"));
+                    .until(() -> ProcessStatus.of(command.pid()).orElseThrow().isZombie());
 
+            assertThat(byEnvironment.running()).containsExactly(command.toHandle());
             assertThat(family.running()).containsExactly(command.toHandle());
             assertThat(family.terminate(Duration.ofSeconds(60))).isEmpty();
             assertThat(command.waitFor()).isEqualTo(128 + 15);
