@@ -28,8 +28,8 @@
  * with a name such as {@code segment-0000000001.bak} is ignored with a warning. If the folder has no other data, the node refuses to start
  * instead of starting empty.
  *
- * <p>The layout of the files has the version 1, which {@code data check} prints as {@code format}. The commands and snapshots inside them
- * have the format of a release ({@code FormatVersion}).
+ * <p>The layout of the files has the version 1. The commands and snapshots inside them have the format of a release
+ * ({@code FormatVersion}).
  *
  * <p><b>File header.</b> Segments and snapshots begin with a header of 1,024 bytes ({@link LogFile}). All numbers are big-endian.
  *
