@@ -283,6 +283,15 @@ test("stop_endsAClientOfTheApp_atItsNextAttemptToReconnect", withClock(async (cl
   assert.equal(alice.linkState, "FAILED");
 }));
 
+test("stop_endsADisconnectedClient_whoseSessionIsForgotten", withClock(async (clock) => {
+  const service = new LockService({ settings: { "session.rememberedMs": 30_000 } });
+  const alice = await service.login("alice");
+  await service.disconnect("alice");
+  await clock.advance(60_000);
+  await service.stop();
+  assert.equal(alice.linkState, "FAILED");
+}));
+
 test("stop_calledAgain_leavesTheClockOfALaterServiceAlone", async () => {
   const first = new LockService({ fakeTimers: true });
   await first.stop();

@@ -69,6 +69,8 @@ export class Service {
   connections = new Set();
   /** By resume token. @type {Map<string, Session>} */
   sessions = new Map();
+  /** The users who were unreachable when the test stopped the service. Their clients end when they try to resume. @type {Set<unknown>} */
+  stoppedUsers = new Set();
   /** @type {Map<string, Channel>} */
   channels = new Map();
   settlement = new Settlement(this);
@@ -261,7 +263,7 @@ export class Service {
     const { id, userId, resumeToken: used, attempt = 0, reloadMs = 0, announcesLeave, withHeld } = request;
     const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
     const found = this.sessions.get(used);
-    if (found?.isStopped) return this.close(connection, TAKEN_OVER);
+    if (used && !found && this.stoppedUsers.has(userId)) return this.close(connection, TAKEN_OVER);
     const resumed = found?.userId === userId;
     const session = resumed && found ? found : this.newSession(userId);
     if (attempt && used === session.resumedBy.token && attempt < session.resumedBy.attempt) {

@@ -11,8 +11,6 @@ export class Session {
   /** @type {import("./service.js").Connection} */
   connection = undefined;
   isOnline = false;
-  /** The test stopped the service while the client was unreachable, so the client must not resume this session. */
-  isStopped = false;
   /** The session keeps its locks and waits until this time, even if their ttl is shorter. */
   keptUntil = 0;
   /** The resume token that the latest login used, and its `attempt`. */

@@ -58,7 +58,8 @@ export const createTestService = (RTM, options) => {
   const endUnreachableClients = async () => {
     const users = new Set([...cut, ...frozen.keys()]);
     if (!users.size) return;
-    for (const session of service.sessions.values()) session.isStopped ||= users.has(session.userId);
+    for (const userId of users) service.stoppedUsers.add(userId);
+    for (const session of service.sessions.values()) if (users.has(session.userId)) service.forget(session);
     cut.clear();
     for (const userId of users) thaw(userId);
     await settle();
