@@ -143,6 +143,17 @@ for (const [to, endsInMs] of [["alice", 40_000], ["bob", 100_000]]) {
   }));
 }
 
+test("handOver_ofALockWithoutALimit_givesTheSameUserTheTimeThatItAskedFor", withClock(async (service) => {
+  const [first, second] = await Promise.all([service.login("alice"), service.login("alice")]);
+  const grant = await first.lock.acquireLock({ ...SEAT, maxHoldSeconds: 100 });
+  const waiting = second.lock.acquireLock({ ...SEAT, retry: true, maxHoldSeconds: 200 });
+  await service.advance(60_000);
+
+  await grant.handOver("alice");
+
+  assert.equal((await waiting).endsInMs, 200_000);
+}));
+
 test("takeOver_givesTheOwnerTime_andTheLockToTheCaller", withClock(async (service) => {
   const [alice, bob, carol] = await Promise.all(["alice", "bob", "carol"].map((userId) => service.login(userId)));
   const told = [];

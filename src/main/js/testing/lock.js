@@ -198,7 +198,7 @@ export class Lock {
     }
     this.removeOwner(owner);
     this.publish(eventType, { publisher, ...former, ...revocation }, owner.isLeft ? undefined : owner);
-    const mayRestart = this.renewable && heir?.session.userId !== userId;
+    const mayRestart = this.renewable && (!this.maxHoldSeconds || heir?.session.userId !== userId);
     if (cause === "DEADLINE") this.endWaitsOf(userId);
     else if (!mayRestart && owner.endsAt < Infinity) this.remainder = { userId, endsAt: owner.endsAt };
     if (isMoved) this.service.settlement.movedGrants.set(this, owner);

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lock that is not renewable always records the remainder, so that neither a release nor a new session gains time. A renewable lock
  * records it only when the owner releases the lock {@code to} their own user, who could otherwise overtake the other waiters forever.
+ * If the lock itself has no limit, the user may hold it forever anyway, and each grant gets the time that it asks for.
  */
 final class HoldRemainder {
 
@@ -30,6 +31,7 @@ final class HoldRemainder {
         Lock lock = owner.lock;
         boolean staysWithUser = heir != null
                 && heir.session.userId.equals(owner.session.userId)
+                && lock.limits.maxHoldSeconds() != 0
                 && context.knows(FormatVersion.RELEASE_TO_OWN_USER);
         if ((lock.limits.isFixed() || staysWithUser) && owner.holdEnd != null) {
             cancel(lock, context);

@@ -1016,7 +1016,8 @@ final class Oracle implements Command.Visitor {
             return;
         }
         boolean staysWithUser = heir != null && heir.session.userId.equals(holder.session.userId);
-        boolean hasTimeLeft = (lock.isFixed || staysWithUser) && holdLeftMillis(holder) > 0;
+        boolean keepsTime = lock.isFixed || (staysWithUser && lock.maxHoldSeconds > 0);
+        boolean hasTimeLeft = keepsTime && holdLeftMillis(holder) > 0;
         long leftMillis = hasTimer("warn", holder)
                 ? leftMillis("warn", holder) + warningMillis(holder)
                 : leftMillis("end", holder);

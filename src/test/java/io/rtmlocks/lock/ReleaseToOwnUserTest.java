@@ -58,6 +58,17 @@ class ReleaseToOwnUserTest {
         assertThat(timeOfBobsGrantMillis()).isEqualTo(160_000);
     }
 
+    /** Workers often share a user id, and each chooses a limit for its own job. */
+    @Test
+    void lockWithoutALimit_givesTheNextSessionTheTimeThatItAskedFor() {
+        begin(FormatVersion.CURRENT, "setLock L", "acquireLock L hold=100");
+        apply("alice/2", "online");
+        apply("alice/2", "acquireLock L retry hold=200");
+        apply("alice/1", "releaseLock L to=alice");
+
+        assertThat(timeOfBobsGrantMillis()).isEqualTo(260_000);
+    }
+
     /** Replicas of two releases must agree until the last node is upgraded. */
     @Test
     void inFormat17_theTimeRestarts() {
@@ -70,9 +81,13 @@ class ReleaseToOwnUserTest {
     }
 
     private void begin(int version, String acquire) {
+        begin(version, "setLock L hold=100", acquire);
+    }
+
+    private void begin(int version, String setLock, String acquire) {
         apply(new Command.VersionRaised(version));
         List.of("alice/1", "bob").forEach(session -> apply(session, "online"));
-        apply("bob", "setLock L hold=100");
+        apply("bob", setLock);
         apply("alice/1", acquire);
         apply("bob", "acquireLock L retry");
         nowMillis = 60_000;
