@@ -86,17 +86,20 @@ class ArchiveIT {
     }
 
     @Test
-    void node_limitsInlining_andUsesHugePagesWhereTheSystemHasThem() throws Exception {
+    void onlyNodeOfACluster_limitsInlining_andUsesHugePagesWhereTheSystemHasThem() throws Exception {
         Path setting = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
         boolean hasHugePages =
                 Files.exists(setting) && !Files.readString(setting).contains("[never]");
 
-        String flags = outputOf("-XX:+PrintCommandLineFlags", "serve", "--help");
+        String single = outputOf("-XX:+PrintCommandLineFlags", "serve", "--help");
+        variables.put("RTM_CLUSTER_MEMBERS", "127.0.0.1:5701");
+        String member = outputOf("-XX:+PrintCommandLineFlags", "serve", "--help");
+        String overridden = outputOf("-XX:+PrintCommandLineFlags -XX:FreqInlineSize=325", "serve", "--help");
 
-        assertThat(flags).contains("-XX:FreqInlineSize=60", "-XX:MaxInlineLevel=9");
-        assertThat(flags.contains("-XX:+UseTransparentHugePages")).isEqualTo(hasHugePages);
-        assertThat(outputOf("-XX:+PrintCommandLineFlags -XX:-UseTransparentHugePages", "serve", "--help"))
-                .doesNotContain("-XX:+UseTransparentHugePages");
+        assertThat(single).doesNotContain("FreqInlineSize", "HugePages");
+        assertThat(member).contains("-XX:FreqInlineSize=60");
+        assertThat(member.contains("-XX:+UseTransparentHugePages")).isEqualTo(hasHugePages);
+        assertThat(overridden).contains("-XX:FreqInlineSize=325");
     }
 
     @Test
