@@ -71,14 +71,19 @@ final class Servers implements AutoCloseable {
     /** Stops one process as a rolling restart does, and starts it again with the same settings and data. */
     void restart(int number) throws IOException {
         processes.get(number).toHandle().destroy();
-        processes.get(number).onExit().orTimeout(READY_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+        processes
+                .get(number)
+                .onExit()
+                .orTimeout(READY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .join();
         processes.set(number, startProcess(number));
         endpoints.set(number, awaitReady(number));
     }
 
     private Process startProcess(int number) throws IOException {
         Program.Command command = commands.get(number);
-        ProcessBuilder builder = new ProcessBuilder(command.arguments()).redirectError(logs.get(number).toFile());
+        ProcessBuilder builder = new ProcessBuilder(command.arguments())
+                .redirectError(logs.get(number).toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
         builder.environment().putAll(command.environment());
         return builder.start();

@@ -335,7 +335,8 @@ public final class SimulatedCluster {
             String to = node.process().name();
             if (node.platform().hasConsumer(address) && !network.stalls(from, to, address, message.length)) {
                 network.connect(sender, node.process());
-                Runnable arrival = () -> node.process().run(() -> node.platform().receive(address, message));
+                Runnable arrival =
+                        () -> node.process().run(() -> node.platform().receive(address, message));
                 network.transmit(from, to, address, message.length, () -> network.sendInOrder(from, to, arrival));
             }
         }

@@ -70,8 +70,9 @@ public class ProcessFamily {
         List<ProcessHandle> all = ProcessHandle.allProcesses().toList();
         Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
         for (ProcessHandle each : all) {
-            each.parent().ifPresent(parent -> children.computeIfAbsent(parent, key -> new ArrayList<>())
-                    .add(each));
+            each.parent()
+                    .ifPresent(parent -> children.computeIfAbsent(parent, key -> new ArrayList<>())
+                            .add(each));
         }
         addWithDescendants(List.copyOf(started), children);
         for (ProcessHandle each : all) {

@@ -16,8 +16,9 @@ public record ChannelKey(ChannelType type, String name) implements Comparable<Ch
         return byName != 0 ? byName : type.compareTo(other.type);
     }
 
-    // Written by hand, because every request looks up channels several times, and a record's generated methods are slow until the JIT
-    // has compiled them. The hash code is the same in every process, so that a simulation's seed always gives the same run.
+    // Written by hand, because every request looks up channels several times, and a record's generated methods are slow
+    // until the JIT has compiled them. The hash code is the same in every process, so that a simulation's seed always
+    // gives the same run.
 
     @Override
     public boolean equals(Object other) {

@@ -60,7 +60,8 @@ public enum Demand {
             // By reading its own lock, a client proves that it still has it.
             case GET_LOCK ->
                 request instanceof Request.GetLock read && sender.owns(channel, read.only()) ? KEEPS : OTHER;
-            // If it were refused, its retry could undo a later subscribe. Without a subscription it is as cheap as a refusal.
+            // If it were refused, its retry could undo a later subscribe. Without a subscription it is as cheap as a
+            // refusal.
             case UNSUBSCRIBE -> KEEPS;
             // It stops the ttl that an unsubscribe has started.
             case SUBSCRIBE -> sender.ownsAnyIn(channel) ? KEEPS : OTHER;
