@@ -86,7 +86,7 @@ class ProcessFamilyTest {
     @Test
     @Tag(Tags.EXTERNAL)
     void processWhoseMainThreadHasExited_isStillTerminated() throws Exception {
-        String program = "import ctypes, threading, time; threading.Thread(target=time.sleep, args=[600]).start();"
+        String program = "import ctypes, threading; threading.Thread(target=threading.Event().wait).start();"
                 + " ctypes.CDLL(None).pthread_exit(None)";
         ProcessBuilder builder = new ProcessBuilder("/usr/bin/python3", "-c", program);
         String mark = UUID.randomUUID().toString();
