@@ -1207,7 +1207,10 @@ type OnlyVersion = { version?: any; value?: undefined } & { [key: `${CharactersO
 /** The same type, in a place from which TypeScript does not infer it. */
 export type NotInferred<Value> = [Value][Value extends unknown ? 0 : never];
 
-/** What `load` and `preview` return: the value with its version, only the version, or nothing. */
+/**
+ * What `load` and `preview` return: the value with its version, only the version, or nothing. The version always goes in the field
+ * `version`, because an app that keeps the text itself may return anything from `load`, which the handle must not mistake for a version.
+ */
 export type Loaded<Value = any> = { value: Value; version?: any } | OnlyVersion | null | void;
 
 /** A value that the user has edited and that could not be saved. It stays until it is discarded, passed to `edit`, or found stored. */
