@@ -150,7 +150,7 @@ export interface GrantSignal {
    *
    * After the machine has slept, its clock has been changed or a dialog has blocked the page, the client first checks with the service.
    * While it waits for the answer, for at most two seconds, `aborted` is true and `validForMs()` is 0. After that, the signal either aborts
-   * for good or the grant is valid again.
+   * for good or the grant is valid again. The signal's listeners can therefore run up to two seconds after `aborted` has become true.
    */
   readonly signal: AbortSignal;
   /**
@@ -436,7 +436,10 @@ export interface AcquireOptions {
   takeOver?: TakeOver;
 }
 
-/** Options for taking a lock over from its owner. */
+/**
+ * Options for taking a lock over from its owner. When a user moves their own lock to another session, its maximum hold time and its
+ * `keepSeconds` do not start again.
+ */
 export interface TakeOver {
   // generated from RequestFields: acquireLock.takeOver
   /**
@@ -1584,8 +1587,9 @@ export interface WebLockInfo {
  *
  * A page that the browser prerenders does not connect until the user opens it.
  *
- * If a page imports the SDK from a node, the browser may use its cached copy of a file for up to a day after an upgrade of the service.
- * Entry points from different releases work together, but the old ones lack new features.
+ * A page that loads the SDK from a node must import only the entry points, such as `/sdk/handle.js`, and not the SDK's internal files.
+ * Browsers cache the entry points for up to a day. Entry points from different releases work together, but the old ones lack new features,
+ * so wait a day after an upgrade of the service before you use a new feature.
  *
  * With Vite, Next.js and webpack, a client created by a hot reload takes over the session of its predecessor. With other bundlers, log the
  * old client out when its module is disposed of, as in `module.hot.dispose(() => rtm.logout())`.
