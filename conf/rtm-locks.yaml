@@ -35,17 +35,22 @@ data:
   # or a snapshot of ZFS or btrfs retains it, all changes can wait until there is space. Its subfolder `set-aside` gets a backup before a
   # shard continues from another state; you can restore or delete that. Without room for this backup, the node logs shards-not-hosted and
   # those replicas wait. Without a data folder, the node records the longest ttl in a file in java.io.tmpdir.
+  # The time during which all nodes are down does not count towards maximum hold times or the timeouts of waiters.
   dir: ""
   # When the service may have forgotten grants, it grants no lock until their ttl has passed: after a restart without a data folder, and
   # after a cluster has lost most of its disks. A lease or a kept lock lasts longer than a ttl, so it can then get a second owner. To rule
   # that out, set this to the longest lease, keepSeconds or minHoldSeconds that your apps use. No lock at all is granted for that long.
-  # It does not apply to data restore, after which you choose when to start the nodes.
+  # If a lock does get a second owner, that owner has a higher fencing token, and the first owner gets HTTP 410 (gone) when it tries to
+  # extend or commit its lease.
+  # The setting does not apply to data restore, after which you choose when to start the nodes.
   # Use the same value on all nodes.
   waitAfterLossSeconds: 0
 
 # The log, which is written to standard error.
 # Java 24 and later print plain-text warnings about native code and sun.misc.Unsafe. rtm-locks turns them off, so that the log stays valid
 # JSON. To see the warnings about Unsafe, pass Java the option --sun-misc-unsafe-memory-access=debug.
+# The warning that a thread "has been blocked for" some time is harmless while a node starts on a busy machine.
+# The events request-limited, client-delayed and connection-limited name the affected user or address, and are logged at most once in 30 s.
 log:
   # text for people, or json (one object per line) for programs. auto selects text if standard input and output are a terminal, and json
   # otherwise.

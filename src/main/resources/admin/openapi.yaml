@@ -662,7 +662,11 @@ components:
         online: { type: boolean }
         since: { type: integer }
         message: { type: string, description: The waiter's message to the owner. }
-        takenBy: { type: string, description: "The user who has asked for the lease, which may be for another user. Only for a lease." }
+        takenBy:
+          type: string
+          description: >-
+            Only for a lease: the user who has asked for it. If that user took the lease in another user's name, the history and the events
+            of the lock name only the other user.
     Lock:
       type: object
       additionalProperties: false
