@@ -319,7 +319,7 @@ journal:
 
 # The URLs to which the events of the journal are posted. Each has a name of lower-case letters and digits, which is also part of its
 # variables: RTM_WEBHOOKS_SHOP_URL, RTM_WEBHOOKS_SHOP_SECRET_FILE, and so on. Configure the same webhooks on all nodes. A node can have 16
-# webhooks, each with up to four secrets.
+# webhooks, each with up to four secrets. To send them through a proxy, see the `outbound` settings.
 webhooks:
   # shop:
   #   # Redirects are not followed.

@@ -48,7 +48,10 @@ export type DocumentUrl = string | URL | ((lock: LockRef) => string | URL);
 
 /** How `documentAt` talks to your backend. */
 export interface DocumentOptions {
-  /** Send and receive the value as JSON; in Express, use `express.json()`. By default, it is a string and travels as plain text. */
+  /**
+   * Send and receive the value as JSON; in Express, use `express.json()`. Pass the whole changed record to the handle's `edit`. By default,
+   * the value is a string and travels as plain text.
+   */
   json?: boolean;
   /** Further headers, such as `Authorization` or a CSRF token. A function is called for each request. */
   headers?: Record<string, string> | (() => Record<string, string> | Promise<Record<string, string>>);

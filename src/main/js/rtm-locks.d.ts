@@ -164,7 +164,7 @@ export interface GrantSignal {
   /**
    * Requests a ticket, which proves to your backend that this user currently owns the lock. The ticket is a JSON Web Token (ES256) with the
    * claims `sub` (the user ID), `channel`, `lockName` and `fencingToken`. Every node publishes the keys that verify it at
-   * `/.well-known/jwks.json`.
+   * `/.well-known/jwks.json`. An owner in shared mode cannot get a ticket.
    *
    * A ticket expires within a minute, and before the lock can expire, so get a new one for each request to your backend. Releasing or
    * revoking the lock does not invalidate the ticket, so the backend must also check the fencing token.
@@ -1333,7 +1333,10 @@ export interface HandleState<Value = any> {
   endsAt?: number;
   /** Why the hold ends at `endsAt`. `touch` withdraws the warning for `IDLE`. */
   endCause?: "IDLE" | "REVOKED" | "MAX_HOLD" | "DEADLINE";
-  /** Why the latest hold ended without `release`. It is cleared by the next grant. */
+  /**
+   * Why the latest hold ended without `release`. It is cleared by the next grant. When the deadline of a lock with `renewable: false`
+   * passes, the status becomes `idle`, and `lost.detail` has the cause `DEADLINE`.
+   */
   lost?: LockLostError;
   /** A refusal of the lock, of a take-over or of the login, or what `load` or `save` threw. `status` says whether the handle goes on. */
   error?: RtmError | Error;

@@ -220,7 +220,8 @@ paths:
       tags: [leases]
       summary: Releases the locks that the lease still has.
       description: |
-        Needs the right `release`, and `delegate` if another user has taken the lease.
+        Needs the right `release`, and `delegate` if another user has taken the lease. The status 410 means that nothing was left to
+        release.
 
         With `keepSeconds`, the locks go back to the lease's user, and a page of that user that waits for one gets it at once. They are
         never free in between, and their holds and deadlines continue.
