@@ -22,6 +22,7 @@ info:
     - An integer below 2^53 may have a fraction of zero or an exponent: `7`, `7.0` and `7E0` are the same.
     - A name or a storage key may be an integer, which replies and events return as a string.
     - A `fencingToken` may be a string of digits.
+    - A `channelType` may be `1` for `"MESSAGE"` or `2` for `"STREAM"`. Replies and events always use the string.
     - An empty list stands for an empty object, and a leading byte order mark is ignored.
 
     A duplicate field name makes the JSON invalid. Nesting is limited to 8 levels, a field name to 128 characters and a number to 32
@@ -352,6 +353,7 @@ components:
         connectionId: {type: string, maxLength: 256, description: The id of the connection. Keep it secret.}
     HttpCloseLine:
       type: object
+      description: Ends a connection. A client that missed this line gets it again if it sends a request within 2 s of the close.
       required: [close]
       properties:
         close: {type: integer, description: "The close code, or 1006 if the service no longer has the connection."}
@@ -364,7 +366,9 @@ components:
       maxLength: 256
       pattern: '^[^\x00-\x1F\x7F-\x9F]+$'
       not: {const: _admin}
-      description: "1 to 256 bytes of UTF-8, without control characters and other than the reserved `_admin`."
+      description: >-
+        1 to 256 bytes of UTF-8, without control characters and other than the reserved `_admin`. If a name has a character that is not
+        allowed, the error reply gives that character and its position.
     UserIdOrNobody:
       type: string
       maxLength: 256
@@ -733,7 +737,10 @@ components:
           userId: {$ref: "#/components/schemas/Name"}
           sessionId: {type: string}
           resumeToken: {type: string, description: Resumes this session. The previous token stays valid until this one is used.}
-          partial: {const: true, description: A shard is down. `held` and `waiting` lack what the session has there.}
+          partial: {const: true,
+            description: "A shard that the session has used is down, so `held` and `waiting` lack what the session has there. If the
+              session's former node is gone, the service cannot tell which shards the session has used, and sets the flag whichever shard is
+              down."}
           resumed:
             type: boolean
             description: |
@@ -836,6 +843,10 @@ components:
           payload: {id: 5, errorCode: 0, timestamp: 1764100000000}
     heartbeatAnswer:
       summary: The answer to a heartbeat, which the client must send immediately. It has no id and gets no reply.
+      description: >-
+        A WebSocket pong can stand in for this answer in two cases: the client has never answered a heartbeat on this connection, or its
+        last answer had `visible: true` and its last frame is less than about 5 minutes old. In these cases, a pong keeps the session
+        online, or brings it back online.
       payload:
         type: object
         # generated from RequestFields: heartbeat
@@ -1005,6 +1016,9 @@ components:
         reply, because the shard cannot say whether the grant has ended since. Resend the request as usual. When the shard returns, the
         reply arrives after any `LOCK_LOST`.
 
+        Suppose that Bob is first in the queue of a free lock, but is also waiting for a lock that Alice owns. If Alice asks for the free
+        lock with `retry`, she goes ahead of him. She also does if he waits for her through a chain of other sessions.
+
         Going ahead in a queue to avoid a deadlock never takes a lock from an owner. The lock must be free, or have room for one more shared
         owner. In the second case, a shared request goes ahead of exclusive waiters. If several requests qualify at once, all go ahead, in
         order of arrival.
@@ -1089,6 +1103,9 @@ components:
       description: |
         While a shard has no leader, as during a restart or a failover, it stops counting waiting time (`waitedMs`) and a grant's remaining
         time (`endsInMs`). A grant can therefore end later than the client calculated, but never earlier.
+
+        A client counts only 98 % of `waitedMs`, to allow for clock drift. After an hour in the queue, it would therefore stop using a lock
+        72 s earlier than `endsInMs` requires. After a long wait, send `getLock` to get a more exact end.
       payload:
         type: object
         required: [id, errorCode, timestamp, channel, channelType, lockName, owner, ttl, fencingToken, waitedMs]
@@ -1320,6 +1337,9 @@ components:
 
         The ids of different sessions cannot be compared. `acquireId` is therefore ignored when you release a kept lock that another session
         of your user left behind.
+
+        With `to`, the recipient needs an online session that waits for this lock alone, not for several at once. If you hold the lock in
+        shared mode, that session must have asked for the shared mode too. Otherwise the release fails with -14007 `NOT_WAITING`.
       payload:
         type: object
         # generated from RequestFields: releaseLock single
@@ -1602,6 +1622,8 @@ components:
 
         While a lock is kept for a user, a backend may still write with the ticket of that user's last grant, because nobody else can have
         the lock.
+
+        Only one lock can guard a storage write, so a write with `lockNames` is refused as malformed (-10014).
       payload:
         type: object
         # generated from RequestFields: setChannelMetadata
@@ -1848,6 +1870,8 @@ components:
 
         Some invalid requests are refused without counting as malformed: those with a missing or invalid name, without `data`, or with an
         integer out of range. Only in `id` and `revision` does such an integer make the frame malformed.
+
+        A shard caches at most `answersPerSession` replies per session. A storage write counts as one reply, plus one for each key.
 
         A shard that is short of memory evicts the oldest cached replies of the busiest sessions early. Suppose that it has evicted a
         session's replies up to `id` 40, and request 38 arrives. The shard cannot tell whether it has already executed that request. Until
@@ -2422,6 +2446,8 @@ components:
         full (`maxHolders`) and neither can ever release it.
 
         No deadlock is reported while one of the owners that wait for each other is offline, because that owner's lock will expire.
+
+        In a `getLock` reply with `withQueue`, the requests in the cycle have `"deadlock":true`, as do the requests queued behind them.
       payload:
         type: object
         required: [event, type, channel, channelType, lockName, requestId, owner, timestamp]
@@ -2520,9 +2546,16 @@ components:
           payload: {event: session, type: TOKEN_WILL_EXPIRE, expiresAt: 1764100025000, timestamp: 1764100000000}
     heartbeat:
       summary: Sent every `heartbeatMs`. The client must answer immediately.
-      description: >-
+      description: |
         `n` starts at 1 on each connection. While `quorum` is true, a session that owns a lock gets two to four more events in each period.
         There is also an extra one as soon as `quorum` becomes true again.
+
+        The final heartbeat of a node that shuts down can have `returnMs`. Count that time from when you answered the heartbeat in `acked`,
+        or from when you sent `login` if you have answered none. For a lock that you first requested later than that, count from the
+        request. A lock whose ttl is longer than `returnMs` is safe for its whole ttl.
+
+        The service waits `returnMs` for the client even if the node is killed right after its final heartbeat, or if all nodes stop. Time
+        during which the service is down does not count.
       payload:
         type: object
         required: [event, n, acked, quorum]
@@ -2543,7 +2576,7 @@ components:
               default. The session's locks wait at least this long for the client."}
           held: {type: array, maxItems: 500, items: {$ref: "#/components/schemas/Grant"},
             description: All grants of a session that logged in with `withHeld`. A grant that the client received earlier and that is
-              missing here has ended.}
+              missing here has ended. The list is omitted if the session has more than 500 grants.}
       examples:
         - name: heartbeatWithHeld
           payload: {event: heartbeat, n: 1, acked: 0, quorum: true,
