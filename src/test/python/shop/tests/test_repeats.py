@@ -61,7 +61,7 @@ class RepeatTest(ShopTest):
 
 class FileRepeatTest(ShopTest):
     def upload(self, url, form, field, content):
-        return self.client.post(url, {**form, field: SimpleUploadedFile("leaflet.txt", content)}, follow=True)
+        return self.client.post(url, {**form, field: SimpleUploadedFile("repeat.txt", content)}, follow=True)
 
     def assert_leaflets(self, *contents):
         stored = []
