@@ -12,6 +12,7 @@ import io.rtmlocks.gateway.RawClient;
 import io.rtmlocks.gateway.TestClient;
 import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.tls.TestCertificate;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,25 +117,32 @@ class ConnectionMemoryIT {
                 "RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET, "RTM_LIMITS_STATE_BYTES", "4194304"));
         String[] rules = IntStream.range(0, 500).mapToObj(i -> i + "/a=*").toArray(String[]::new);
         long shareBytes = (long) new HeapShares(256L << 20).connections() * HeapShares.CONNECTION_BYTES;
-        List<TestClient> pages = new ArrayList<>();
 
-        while (acceptsConnection() && pages.size() < 1_200) {
-            String user = "page-" + pages.size();
-            TestClient page = node.connect(0);
-            page.callSuccessfully("login", "userId", user, "token", ApiClient.token(user, rules));
-            pages.add(page);
+        boolean hasRoom = true;
+        while (hasRoom && clients.size() < 1_200) {
+            hasRoom = logsIn(rules);
         }
 
+        assertThat(hasRoom).isFalse();
         assertThat(node.liveHeapBytes(0)).isBetween(shareBytes / 2, HeapShares.PROCESS_BYTES + shareBytes);
-        pages.get(0).callSuccessfully("logout");
-        Awaitility.await().until(this::acceptsConnection);
+        clients.get(0).write(RawClient.text("{\"id\":2,\"op\":\"logout\"}"));
+        Awaitility.await().until(() -> logsIn(rules));
     }
 
-    private boolean acceptsConnection() {
-        try (RawClient client = RawClient.upgraded(node.webPort(0))) {
-            client.write(RawClient.text("{\"id\":1,\"op\":\"ping\"}"));
-            return !client.nextFrame().outcome().equals("close 1013");
+    /** @return false if the node is full */
+    private boolean logsIn(String[] rules) {
+        String user = "page-" + clients.size();
+        RawClient page = RawClient.upgraded(node.webPort(0));
+        clients.add(page);
+        page.write(RawClient.text(JsonObject.of("id", 1, "op", "login", "userId", user)
+                .put("token", ApiClient.token(user, rules))
+                .encode()));
+        RawClient.Received answer = page.nextFrame();
+        if (answer.outcome().equals("close 1013")) {
+            return false;
         }
+        assertThat(answer.payload()).asString(US_ASCII).contains("\"errorCode\":0");
+        return true;
     }
 
     private static String upgrade(String headers) {
