@@ -188,30 +188,13 @@ final class Servers implements AutoCloseable {
         return ProcessStatistics.residentKib(pids()) / 1024.0 / processes.size();
     }
 
-    /** A full collection in each, so that memory is what is in use. */
-    void collectGarbage() throws IOException, InterruptedException {
-        for (long pid : pids()) {
-            jcmd(pid, "GC.run");
-        }
-    }
-
-    /** Bytes in use on the heaps, in KiB; after a full collection. */
+    /** The live objects on the heaps. A histogram collects and counts in one pause, so it includes no new garbage. */
     long liveHeapKib() throws IOException, InterruptedException {
-        collectGarbage();
-        long kib = 0;
+        long bytes = 0;
         for (long pid : pids()) {
-            kib += usedKib(jcmd(pid, "GC.heap_info"));
+            bytes += Long.parseLong(jcmd(pid, "GC.class_histogram").replaceAll("(?s).*\\sTotal +\\d+ +(\\d+).*", "$1"));
         }
-        return kib;
-    }
-
-    /** @param heapInfo what {@code jcmd PID GC.heap_info} prints, of the collector G1 */
-    static long usedKib(String heapInfo) {
-        return heapInfo.lines()
-                .filter(line -> line.contains("garbage-first heap"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll(".*used (\\d+)K.*", "$1")))
-                .findFirst()
-                .orElseThrow();
+        return bytes / 1024;
     }
 
     private static String jcmd(long pid, String command) throws IOException, InterruptedException {
