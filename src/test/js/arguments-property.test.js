@@ -10,9 +10,9 @@ import { OWNERS, lockStore } from "../../main/js/hooks/lock-stores.js";
 import { withLocks } from "../../main/js/several.js";
 import { LockService } from "../../main/js/testing/index.js";
 import { holdLock } from "../../main/js/using.js";
-import { sleep } from "./in-memory.js";
-import { LooseValues } from "./loose-values.js";
-import { forEachSeed } from "./seeds.js";
+import { sleep } from "./support/in-memory.js";
+import { LooseValues } from "./support/loose-values.js";
+import { forEachSeed } from "./support/seeds.js";
 
 const SEEDS = { quick: 8, full: 60, deep: 500 };
 const STEPS = 40;

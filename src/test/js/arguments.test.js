@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
 import { LOCK } from "../../main/js/hooks/lock-stores.js";
-import { DOC, inMemory } from "./in-memory.js";
+import { DOC, inMemory } from "./support/in-memory.js";
 
 const { channel, lockName } = DOC;
 const NEW = { ...DOC, create: true };

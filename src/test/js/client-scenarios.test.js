@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 import { LockService } from "../../main/js/testing/index.js";
-import { sleep } from "./in-memory.js";
-import { testSize } from "./test-size.js";
+import { sleep } from "./support/in-memory.js";
+import { testSize } from "./support/test-size.js";
 
 const FOLDER = new URL("../resources/client-scenarios/", import.meta.url);
 const channel = "room";

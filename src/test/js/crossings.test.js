@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld } from "./page.js";
-import { LOCK, granted, turn } from "./scripted-server.js";
+import { inWorld } from "./support/page.js";
+import { LOCK, granted, turn } from "./support/scripted-server.js";
 
 /** What crosses on the wire: a call of this client, and the answer to an earlier one. */
 

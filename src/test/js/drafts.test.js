@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { clearDrafts, lockHandle } from "../../main/js/handle.js";
-import { DOC, inMemory, sleep } from "./in-memory.js";
-import { TabStorage, inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { DOC, inMemory, sleep } from "./support/in-memory.js";
+import { TabStorage, inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 const never = () => new Promise(() => {});
 const timeOut = () => Promise.reject(new Error("504"));

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
-import { DOC, inMemory } from "./in-memory.js";
-import { inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { DOC, inMemory } from "./support/in-memory.js";
+import { inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 test("handle_isNotHeld_whenItsSignalAborts", inMemory(async ({ alice, service }) => {
   const handle = lockHandle(alice, DOC);

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
-import { FAILOVER_SEEDS, forEachSeed } from "./seeds.js";
-import { FailoverSimulation } from "./simulated-failover.js";
-import { sdkOfPage } from "./simulated-tab.js";
+import { FailoverSimulation } from "./simulation/simulated-failover.js";
+import { sdkOfPage } from "./simulation/simulated-tab.js";
+import { inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
+import { FAILOVER_SEEDS, forEachSeed } from "./support/seeds.js";
 
 /** When a client tries another node. FailoverTest has the same cases for the Java client. RTM_TRACE=1 prints a simulation's events. */
 

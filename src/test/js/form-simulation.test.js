@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { arrive } from "../../main/js/elements/arrival.js";
 import { createLedger } from "../../main/js/elements/ledger.js";
-import { SEEDS_REACH_RARE_CASES, fixedSeeds, forEachSeed } from "./seeds.js";
-import { ALL_MODES, simulateForms } from "./simulated-forms.js";
+import { ALL_MODES, simulateForms } from "./simulation/simulated-forms.js";
+import { SEEDS_REACH_RARE_CASES, fixedSeeds, forEachSeed } from "./support/seeds.js";
 
 const SEEDS = { quick: 2, full: 10, deep: 200 };
 

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { now } from "../../main/js/base/clock.js";
 import { createGrants } from "../../main/js/locks/grants.js";
-import { inWorld, standing } from "./page.js";
-import { LOCK, granted, turn } from "./scripted-server.js";
+import { inWorld, standing } from "./support/page.js";
+import { LOCK, granted, turn } from "./support/scripted-server.js";
 
 const HELD = { ...LOCK, fencingToken: 7 };
 const STATED = { mode: "exclusive", ttl: 300 };

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld, standing } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { inWorld, standing } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 /** What is left of a second of ttl after the allowance for clocks. */
 const TRUST_MS = 980;

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
 import { lockHandle } from "../../main/js/handle.js";
-import { DOC, inMemory, sleep } from "./in-memory.js";
+import { DOC, inMemory, sleep } from "./support/in-memory.js";
 
 const BUSY = { ...DOC, create: true };
 const WAIT = { ...BUSY, retry: true };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { documentAt } from "../../main/js/handle.js";
-import { DOC } from "./in-memory.js";
+import { DOC } from "./support/in-memory.js";
 
 const GRANT = { ...DOC, ticket: async () => "signed", signal: new AbortController().signal };
 const VERSION = { "Document-Version": "4" };

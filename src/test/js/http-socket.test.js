@@ -2,9 +2,9 @@
 /** Where no WebSocket gets through, the client goes on over HTTP: which way it takes when, and what the requests say. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld } from "./page.js";
-import { turn } from "./scripted-server.js";
-import { linesOf } from "./simulated-proxy.js";
+import { linesOf } from "./simulation/simulated-proxy.js";
+import { inWorld } from "./support/page.js";
+import { turn } from "./support/scripted-server.js";
 
 const NOBODY_WAITS = 400;
 

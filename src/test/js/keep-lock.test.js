@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 /** What becomes of a lock that a page keeps, and of its list of owners: the rows of the table in lock-machine.js. */
 

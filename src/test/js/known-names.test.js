@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Names that apps bring from Agora's SDK (migrate-from-agora.md). */
 import { test } from "node:test";
-import { inWorld } from "./page.js";
-import { turn } from "./scripted-server.js";
+import { inWorld } from "./support/page.js";
+import { turn } from "./support/scripted-server.js";
 
 test("subscribe_withMetadata_isWithStorage_alsoAfterAReconnect", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();

@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { arrive } from "../../main/js/elements/arrival.js";
 import { createLedger } from "../../main/js/elements/ledger.js";
 import { isSecretName, looksLikePaymentData } from "../../main/js/elements/secrets.js";
-import { TabStorage } from "./page.js";
-import { sdkModules } from "./sdk-modules.js";
+import { TabStorage } from "./support/page.js";
+import { sdkModules } from "./support/sdk-modules.js";
 
 const HOUR_MS = 3_600_000;
 const newModules = sdkModules(["sessionStorage", "Date"]);

@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 /** What becomes of a session and its locks when pages come and go: the rows of the table in lifecycle.js. */
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { getEventListeners } from "node:events";
 import { test } from "node:test";
-import { inWorld, standing } from "./page.js";
-import { LOCK, granted, turn } from "./scripted-server.js";
+import { inWorld, standing } from "./support/page.js";
+import { LOCK, granted, turn } from "./support/scripted-server.js";
 
 const { channel, channelType, lockName } = LOCK;
 

@@ -6,8 +6,8 @@ import { test } from "node:test";
 import { getHeapSnapshot } from "node:v8";
 import { lockHandle } from "../../main/js/handle.js";
 import { lockStore, viewersStore } from "../../main/js/hooks/lock-stores.js";
-import { inMemory } from "./in-memory.js";
-import { testSize } from "./test-size.js";
+import { inMemory } from "./support/in-memory.js";
+import { testSize } from "./support/test-size.js";
 
 const ROUNDS = testSize(20, 200);
 /** For `changedHands`, a client remembers the fencing tokens of so many recent locks. */

@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
-import { TabStorage } from "./page.js";
 import {
   dropping, inBrowser, inClient, inFrames, inHandles, inOptions, receiving, scaledTimeouts, sending, without,
-} from "./planted-defects.js";
-import { FAILOVER_SEEDS, RETURN_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds } from "./seeds.js";
-import { FailoverSimulation } from "./simulated-failover.js";
-import { ReturnSimulation } from "./simulated-returns.js";
-import { sdkOfPage } from "./simulated-tab.js";
-import { Simulation } from "./simulation.js";
+} from "./simulation/planted-defects.js";
+import { FailoverSimulation } from "./simulation/simulated-failover.js";
+import { ReturnSimulation } from "./simulation/simulated-returns.js";
+import { sdkOfPage } from "./simulation/simulated-tab.js";
+import { Simulation } from "./simulation/simulation.js";
+import { TabStorage } from "./support/page.js";
+import { FAILOVER_SEEDS, RETURN_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds } from "./support/seeds.js";
 
 /** With the seeds of the full run, the simulations detect an SDK that breaks a promise. These tests belong to that run. */
 

@@ -2,9 +2,9 @@
 /** How a page says that it leaves, and on which terms the next one goes on with its logins and waits. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
-import { linesOf } from "./simulated-proxy.js";
+import { linesOf } from "./simulation/simulated-proxy.js";
+import { inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 const WAIT = { id: 5, ...LOCK };
 

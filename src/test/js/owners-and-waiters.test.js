@@ -2,8 +2,8 @@
 /** What owners and waiters of a lock tell each other (protocol/waiting.md). */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld, standing } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { inWorld, standing } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 const NOT_WAITING = { detail: { cause: "NOT_WAITING" } };
 

@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
 import { ownerView } from "../../main/js/elements/view.js";
 import { lockStore, onlineStore } from "../../main/js/hooks/lock-stores.js";
-import { DOC, inMemory } from "./in-memory.js";
-import { inWorld } from "./page.js";
+import { DOC, inMemory } from "./support/in-memory.js";
+import { inWorld } from "./support/page.js";
 
 const LOCK = { ...DOC, create: true };
 const nothing = () => {};

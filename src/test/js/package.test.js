@@ -10,8 +10,8 @@ import { gzipSync } from "node:zlib";
 import { startTimer } from "../../main/js/base/clock.js";
 import { LockLostError } from "../../main/js/rtm-locks.js";
 import { LockService } from "../../main/js/testing/index.js";
-import { inWorld } from "./page.js";
-import { SDK } from "./sdk-modules.js";
+import { inWorld } from "./support/page.js";
+import { SDK } from "./support/sdk-modules.js";
 
 const read = (name) => readFileSync(join(SDK, name), "utf8");
 

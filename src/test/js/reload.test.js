@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createInheritedLocks } from "../../main/js/locks/inherited-locks.js";
-import { Page, TabStorage, inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { Page, TabStorage, inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 test("reload_saysThatThePageLeft_andResumesTheSession", inWorld(async (world) => {
   const page = await world.page();

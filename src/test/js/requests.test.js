@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld, standing } from "./page.js";
-import { LOCK, granted, turn } from "./scripted-server.js";
+import { inWorld, standing } from "./support/page.js";
+import { LOCK, granted, turn } from "./support/scripted-server.js";
 
 /** A logged-in client and the server's end, after the connection broke and came back with `welcome`. */
 async function broken(world, rtm, welcome = {}) {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import { test } from "node:test";
-import { RETURN_SEEDS, forEachSeed } from "./seeds.js";
-import { ReturnSimulation } from "./simulated-returns.js";
-import { sdkOfPage } from "./simulated-tab.js";
+import { ReturnSimulation } from "./simulation/simulated-returns.js";
+import { sdkOfPage } from "./simulation/simulated-tab.js";
+import { RETURN_SEEDS, forEachSeed } from "./support/seeds.js";
 
 /**
  * Owners keep their locks over slow reloads, visits to other pages, restarts of the service and failing tokens, though others wait for

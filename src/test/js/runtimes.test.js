@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
-import { inWorld, standing } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { inWorld, standing } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 const HELD = { ...LOCK, fencingToken: 7 };
 const URLS = ["one", "two", "three", "four"].map((host) => `ws://${host}/rtm`);

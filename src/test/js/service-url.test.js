@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld } from "./page.js";
+import { inWorld } from "./support/page.js";
 
 /** The URL to which a client connects that was given `url`. */
 const connectsTo = async (world, url) => {

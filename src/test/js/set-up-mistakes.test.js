@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { lockHandle } from "../../main/js/handle.js";
-import { DOC, inMemory } from "./in-memory.js";
-import { inWorld } from "./page.js";
-import { SDK } from "./sdk-modules.js";
+import { DOC, inMemory } from "./support/in-memory.js";
+import { inWorld } from "./support/page.js";
+import { SDK } from "./support/sdk-modules.js";
 
 /** Returns a function that gives the warnings so far. */
 function watchConsole(context) {

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withLocks } from "../../main/js/several.js";
-import { inWorld } from "./page.js";
-import { turn } from "./scripted-server.js";
+import { inWorld } from "./support/page.js";
+import { turn } from "./support/scripted-server.js";
 
 const WISH = { channel: "c", lockNames: ["a", "b"], create: true };
 

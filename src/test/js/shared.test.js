@@ -2,8 +2,8 @@
 /** Calls of one client that share a lock run together, as `navigator.locks` has it, and do not shut out other clients. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld, standing } from "./page.js";
-import { turn } from "./scripted-server.js";
+import { inWorld, standing } from "./support/page.js";
+import { turn } from "./support/scripted-server.js";
 
 const SHARED = { mode: "shared" };
 

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, forEachSeed } from "./seeds.js";
-import { sdkOfPage } from "./simulated-tab.js";
-import { Simulation } from "./simulation.js";
+import { sdkOfPage } from "./simulation/simulated-tab.js";
+import { Simulation } from "./simulation/simulation.js";
+import { SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, forEachSeed } from "./support/seeds.js";
 
 /** Whatever the network, the machines, the service and the users do, the SDK keeps its promises. RTM_TRACE=1 prints the events. */
 

@@ -2,8 +2,8 @@
 /** `takeOver` of a `keepLock`. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 const TERMS = { noticeSeconds: 5, reason: "print" };
 const busy = (cause) => ({ retryable: true, detail: { cause } });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
 import { holdLock } from "../../main/js/using.js";
-import { DOC, inMemory, sleep } from "./in-memory.js";
+import { DOC, inMemory, sleep } from "./support/in-memory.js";
 
 const LOCK = { ...DOC, create: true };
 const READ = { ...LOCK, mode: "shared" };

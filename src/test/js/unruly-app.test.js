@@ -4,9 +4,9 @@ import { test } from "node:test";
 import { lockHandle } from "../../main/js/handle.js";
 import { FakeTimers } from "../../main/js/testing/fake-timers.js";
 import { LockService } from "../../main/js/testing/index.js";
-import { DOC, inMemory, sleep } from "./in-memory.js";
-import { mulberry32 } from "./random.js";
-import { forEachSeed } from "./seeds.js";
+import { DOC, inMemory, sleep } from "./support/in-memory.js";
+import { mulberry32 } from "./support/random.js";
+import { forEachSeed } from "./support/seeds.js";
 
 /** Code of the app may throw anything, or call the client, and its tokens expire. Every promise settles, and nothing is left running. */
 

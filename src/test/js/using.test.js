@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { holdLock } from "../../main/js/using.js";
-import { inWorld } from "./page.js";
-import { LOCK, turn } from "./scripted-server.js";
+import { inWorld } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
 
 test("holdLock_endOfTheBlock_releasesTheLock_alsoWhenItWasLost", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { inWorld, standing } from "./page.js";
-import { turn } from "./scripted-server.js";
+import { inWorld, standing } from "./support/page.js";
+import { turn } from "./support/scripted-server.js";
 
 async function locksOf(world) {
   const rtm = await (await world.page()).loggedIn();

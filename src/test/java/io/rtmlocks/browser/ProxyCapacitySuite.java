@@ -50,7 +50,7 @@ class ProxyCapacitySuite {
                         directory)) {
             ProcessBuilder pages = new ProcessBuilder(
                             NodeRuntime.executable().toString(),
-                            "src/test/js/open-pages.js",
+                            "src/test/js/programs/open-pages.js",
                             proxy.url().replace("https:", "wss:") + "/rtm",
                             String.valueOf(PAGES))
                     .redirectErrorStream(true);

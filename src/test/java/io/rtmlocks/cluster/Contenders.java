@@ -37,7 +37,8 @@ final class Contenders implements AutoCloseable {
     /** @param tls trusts the certificate */
     Contenders(Path certificate, SSLContext tls) throws IOException {
         this.tls = tls;
-        ProcessBuilder builder = new ProcessBuilder(NodeRuntime.executable().toString(), "src/test/js/contenders.mjs")
+        ProcessBuilder builder = new ProcessBuilder(
+                        NodeRuntime.executable().toString(), "src/test/js/programs/contenders.mjs")
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().put("NODE_EXTRA_CA_CERTS", certificate.toString());
         Process script = builder.start();

@@ -20,7 +20,7 @@ final class OwnerCrowd implements AutoCloseable {
     static final int SIZE = 200;
 
     private static final String CHANNEL = "owners";
-    private static final Path PROGRAM = Path.of("src/test/js/owners.mjs");
+    private static final Path PROGRAM = Path.of("src/test/js/programs/owners.mjs");
     private static final long POLL_MS = 250;
 
     private final Process process;

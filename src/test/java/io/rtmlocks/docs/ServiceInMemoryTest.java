@@ -67,7 +67,8 @@ class ServiceInMemoryTest {
         JsonObject play = new JsonObject().put("examples", examples).put("scenarios", scenarios);
         Path file = Files.writeString(directory.resolve("scenarios.json"), play.encode());
 
-        NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("src/test/js/scenario-player.mjs", file.toString()));
+        NodeRuntime.Outcome outcome =
+                NodeRuntime.run(List.of("src/test/js/programs/scenario-player.mjs", file.toString()));
 
         assertThat(scenarios).hasSizeGreaterThan(8);
         assertThat(outcome.output()).isEmpty();
@@ -89,7 +90,8 @@ class ServiceInMemoryTest {
                     .put("checksCoverage", Seeds.REACH_RARE_CASES);
             Path file = Files.writeString(directory.resolve("comparison.json"), comparison.encode());
 
-            NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("src/test/js/comparison.mjs", file.toString()));
+            NodeRuntime.Outcome outcome =
+                    NodeRuntime.run(List.of("src/test/js/programs/comparison.mjs", file.toString()));
 
             assertThat(outcome.output()).isEmpty();
             assertThat(outcome.exitCode()).isZero();

@@ -40,7 +40,7 @@
  *
  * <p><b>Adding an invariant.</b> Show that it can fail: add a defect to the matching mutation test, by overriding one method of
  * {@code Defect}. A defect can tamper with frames, commands, effects, the shard's clock, the disk and the placement plan. Defects for the
- * lock table are in {@code lock.FaultInjectionTest}, and those for the SDK in {@code planted-defects.js}.
+ * lock table are in {@code lock.FaultInjectionTest}, and those for the SDK in {@code simulation/planted-defects.js}.
  *
  * <p>A mutation test tries only the fixed seeds of its simulation, so it proves that {@code .ci/run} would detect the defect. If it fails
  * after a change to a generator, make the situation that reveals the defect more frequent, or raise the number of fixed seeds.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { UNDECIDED } from "../../main/js/base/errors.js";
+import { UNDECIDED } from "../../../main/js/base/errors.js";
 
 /** What one page was granted, has sent and has heard: the oracles judge its grants by that. */
 export class Witness {

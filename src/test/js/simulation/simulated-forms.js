@@ -4,13 +4,13 @@
  * and the backend are models. Each typed word is unique and nobody deletes one, so the oracles only have to look for words.
  */
 import assert from "node:assert/strict";
-import { arrive, returnTo } from "../../main/js/elements/arrival.js";
-import { afterCheck, afterHandleChange, afterOtherData, rendered, withOldValues } from "../../main/js/elements/freshness.js";
-import { createLedger } from "../../main/js/elements/ledger.js";
-import { formView } from "../../main/js/elements/view.js";
-import { TabStorage } from "./page.js";
-import { mulberry32 } from "./random.js";
-import { sdkModules } from "./sdk-modules.js";
+import { arrive, returnTo } from "../../../main/js/elements/arrival.js";
+import { afterCheck, afterHandleChange, afterOtherData, rendered, withOldValues } from "../../../main/js/elements/freshness.js";
+import { createLedger } from "../../../main/js/elements/ledger.js";
+import { formView } from "../../../main/js/elements/view.js";
+import { TabStorage } from "../support/page.js";
+import { mulberry32 } from "../support/random.js";
+import { sdkModules } from "../support/sdk-modules.js";
 
 const STEPS = 150;
 const NAMES = ["title", "body", "notes"];

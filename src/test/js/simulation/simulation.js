@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { TabStorage } from "./page.js";
-import { LooseValues } from "./loose-values.js";
+import { TabStorage } from "../support/page.js";
+import { LooseValues } from "../support/loose-values.js";
 import { ModelServer } from "./model-server.js";
-import { mulberry32 } from "./random.js";
+import { mulberry32 } from "../support/random.js";
 import { App } from "./simulated-app.js";
 import { Backend } from "./simulated-backend.js";
 import { USERS } from "./simulated-options.js";

@@ -9,7 +9,7 @@ import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { compileFunction } from "node:vm";
 
-export const SDK = fileURLToPath(new URL("../../main/js/", import.meta.url));
+export const SDK = fileURLToPath(new URL("../../../main/js/", import.meta.url));
 
 const IMPORT = /^import (\{[^}]*\}) from "(\..*)";$/gm;
 const DYNAMIC_IMPORT = /\bawait import\("(\..*?)"\)/g;

@@ -4,8 +4,8 @@
  * keeps it, or ends the one of that user. Each line of standard output is a user and what has happened to them.
  */
 import { createInterface } from "node:readline";
-import { HttpSocket } from "../../main/js/http.js";
-import RTM from "../../main/js/rtm-locks.js";
+import { HttpSocket } from "../../../main/js/http.js";
+import RTM from "../../../main/js/rtm-locks.js";
 
 const clients = new Map();
 

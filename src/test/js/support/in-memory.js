@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { LockService } from "../../main/js/testing/index.js";
+import { LockService } from "../../../main/js/testing/index.js";
 
 export const DOC = { channel: "documents", lockName: "7" };
 

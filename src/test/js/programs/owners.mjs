@@ -3,7 +3,7 @@
  * Many owners in one process: `node owners.mjs COUNT TOKEN_URL NODE_URL…`. Each has a client of its own, and keeps the lock of its name in
  * the channel `owners` until the process ends, or its standard input.
  */
-import RTM from "../../main/js/rtm-locks.js";
+import RTM from "../../../main/js/rtm-locks.js";
 
 const [count, tokenUrl, ...nodes] = process.argv.slice(2);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { RETURN_MS } from "../../main/js/testing/service.js";
+import { RETURN_MS } from "../../../main/js/testing/service.js";
 import { newNode } from "./model-server.js";
 import { SimulatedPage } from "./simulated-tab.js";
 import { Simulation } from "./simulation.js";

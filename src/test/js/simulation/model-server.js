@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import { GatewayRefusal } from "../../main/js/testing/requests.js";
-import { BROKEN, RETURN_MS, Service } from "../../main/js/testing/service.js";
-import { Session } from "../../main/js/testing/session.js";
+import { GatewayRefusal } from "../../../main/js/testing/requests.js";
+import { BROKEN, RETURN_MS, Service } from "../../../main/js/testing/service.js";
+import { Session } from "../../../main/js/testing/session.js";
 
 /** `ttl` is a lower bound. */
 const LATER_MS = 2000;

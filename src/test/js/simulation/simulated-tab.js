@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { setMaxListeners } from "node:events";
-import { TabStorage } from "./page.js";
-import { sdkModules } from "./sdk-modules.js";
+import { TabStorage } from "../support/page.js";
+import { sdkModules } from "../support/sdk-modules.js";
 import { QUICK_TEXT, SimulatedProxy } from "./simulated-proxy.js";
 
 /**

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import { RETURN_MS } from "../../main/js/testing/service.js";
-import { GatewayRefusal } from "../../main/js/testing/requests.js";
+import { RETURN_MS } from "../../../main/js/testing/service.js";
+import { GatewayRefusal } from "../../../main/js/testing/requests.js";
 import { ModelServer } from "./model-server.js";
-import { TabStorage } from "./page.js";
+import { TabStorage } from "../support/page.js";
 import { Simulation } from "./simulation.js";
 import { SimulatedPage } from "./simulated-tab.js";
 

@@ -8,7 +8,7 @@
  * With `checksCoverage`, the run also fails if a field was never sent or an event never seen.
  */
 import { readFileSync } from "node:fs";
-import { LockService } from "../../main/js/testing/index.js";
+import { LockService } from "../../../main/js/testing/index.js";
 import { RandomRequests, USERS } from "./random-requests.mjs";
 
 const { url, settings, seed, rounds, fields, checksCoverage } = JSON.parse(readFileSync(process.argv[2], "utf8"));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { TabStorage } from "./page.js";
+import { TabStorage } from "../support/page.js";
 import { Editor } from "./simulated-editor.js";
 import { Options, USERS } from "./simulated-options.js";
 import { SimulatedPage } from "./simulated-tab.js";

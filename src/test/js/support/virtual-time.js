@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import { FakeTimers } from "../../main/js/testing/fake-timers.js";
+import { FakeTimers } from "../../../main/js/testing/fake-timers.js";
 import { turn } from "./scripted-server.js";
 
 /** The clocks, timers and chance the SDK uses, replaced by ones that move only when a test says so. */

@@ -5,8 +5,8 @@
  */
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { LockService } from "../../main/js/testing/index.js";
-import { SETTINGS } from "../../main/js/testing/service.js";
+import { LockService } from "../../../main/js/testing/index.js";
+import { SETTINGS } from "../../../main/js/testing/service.js";
 
 const PATIENCE_MS = 30_000;
 /** Fields whose values a service makes up, and those that only have to be numbers. */
