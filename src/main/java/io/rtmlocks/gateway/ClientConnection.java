@@ -72,6 +72,10 @@ final class ClientConnection implements ClientSocket.Listener {
     private Timer tokenWarningTimer = Timer.NONE;
     private boolean isTokenDue;
     private @Nullable ClientSession session;
+
+    /** The account that counts this connection. Null before the login, also if it has failed halfway. */
+    private @Nullable Account account;
+
     private long rightsBytes;
     private long renewals;
     private long acceptedRenewal;
@@ -97,7 +101,7 @@ final class ClientConnection implements ClientSocket.Listener {
     void logIn(ClientSession newSession) {
         leaveAccount();
         session = newSession;
-        Account account = admission.onConnected(newSession.userId());
+        account = admission.onConnected(newSession.userId());
         newSession.onLoggedIn(
                 account, () -> new RequestRates(gateway.config().limits(), gateway.timers()::monotonicMillis));
         socket.onLoggedIn(account);
@@ -106,8 +110,9 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     private void leaveAccount() {
-        if (session != null) {
-            session.account().onDisconnected();
+        if (account != null) {
+            account.onDisconnected();
+            account = null;
         }
     }
 

@@ -119,6 +119,36 @@ class FailureScopesTest {
         assertGetsEvents(carol);
     }
 
+    /** Otherwise the request would never be answered, and later ones for its channel would wait behind it for ever. */
+    @Test
+    void replyToSubscribeFails_itsConnectionEnds() {
+        TestClient carol = cluster.login(leader, "carol");
+        FailurePoints points = cluster.process(leader).failurePoints();
+        points.arm(Site.RECEIVED_MESSAGE, () -> FailurePoints.isIn("gateway.fanout.Subscriptions.succeed"));
+
+        carol.send(JsonObject.of("id", 100, "op", "subscribe", "channel", "c"));
+
+        assertClosedAfterFailure(carol, points);
+    }
+
+    @Test
+    void loginFailsBeforeItHasAnAccount_itsConnectionEnds() {
+        TestClient carol = cluster.connect(leader);
+        FailurePoints points = cluster.process(leader).failurePoints();
+        points.arm(Site.FRAME, () -> FailurePoints.isIn("budget.Accounts.onConnected"));
+
+        carol.send(JsonObject.of("id", 1, "op", "login", "userId", "carol"));
+
+        assertClosedAfterFailure(carol, points);
+    }
+
+    private void assertClosedAfterFailure(TestClient client, FailurePoints points) {
+        assertThat(cluster.runUntil(() -> !points.isArmed(), 1, 10_000)).isTrue();
+        cluster.runFor(100);
+        assertThat(client.isClosed()).isTrue();
+        assertThat(client.closeCode()).isEqualTo(CLOSED_AFTER_FAILURE);
+    }
+
     private TestClient watcher(String userId) {
         TestClient client = cluster.login(leader, userId);
         client.subscribe();
@@ -140,10 +170,7 @@ class FailureScopesTest {
 
         carol.send(JsonObject.of("id", 100, "op", "subscribe", "channel", "c"));
 
-        assertThat(cluster.runUntil(() -> !points.isArmed(), 1, 10_000)).isTrue();
-        cluster.runFor(100);
-        assertThat(carol.isClosed()).isTrue();
-        assertThat(carol.closeCode()).isEqualTo(CLOSED_AFTER_FAILURE);
+        assertClosedAfterFailure(carol, points);
     }
 
     @Test

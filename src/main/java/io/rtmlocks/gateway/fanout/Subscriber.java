@@ -10,6 +10,7 @@ import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.telemetry.FailureScope;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -203,8 +204,12 @@ final class Subscriber {
     private void onSnapshot(SnapshotFrames frames) {
         if (!session.isOnline() || session.shards().isUnconfirmed(feed.shard())) {
             leaveState(State.STALE);
-            return;
+        } else {
+            FailureScope.CONNECTION.run(() -> becomeCurrent(frames), failure -> onWriteFailed());
         }
+    }
+
+    private void becomeCurrent(SnapshotFrames frames) {
         FirstSnapshot served = first;
         leaveState(State.CURRENT);
         TextFrame snapshot = frames.framesFor(options, isRenewing());
