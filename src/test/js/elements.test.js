@@ -9,16 +9,19 @@ import { isTokenName } from "../../main/js/elements/form-tokens.js";
 import {
   afterCheck, afterHandleChange, afterOtherData, afterOtherEditor, afterOutage, afterUnknownEditors, rendered, withOldValues,
 } from "../../main/js/elements/freshness.js";
-import { userIdIn } from "../../main/js/elements/page-client.js";
+import { userIdIn, watchClient } from "../../main/js/elements/page-client.js";
 import { changedValues, isCurrentVersion } from "../../main/js/elements/rendering.js";
 import { format } from "../../main/js/elements/texts.js";
 import { formView, ownerView } from "../../main/js/elements/view.js";
 import { lockHandle } from "../../main/js/handle.js";
 import { LockService } from "../../main/js/testing/index.js";
+import { TabStorage, inWorld } from "./support/page.js";
+import { sdkModules } from "./support/sdk-modules.js";
 
 const LOCK = { channel: "documents", lockName: "7" };
 const WAITING = { status: "waiting", grant: null };
 const granted = (fencingToken, previousToken) => ({ status: "held", grant: { fencingToken, previousToken } });
+const tokenOf = (claims) => `e30.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.c2ln`;
 const answer = (isSame) => (form) => afterCheck(form, form.checks, isSame);
 
 const play = (form, steps) => steps.reduce(
@@ -33,6 +36,7 @@ for (const [name, form, steps, expected] of [
   ["noAnswerAndNoKnownOwner", {}, [granted(5, 4), answer(undefined)], "current"],
   ["aWait", {}, [WAITING, granted(5, 4)], "stale"],
   ["aWaitInACopyOfTheOwnersTab", { token: 4 }, [WAITING, granted(5, 4)], "stale"],
+  ["readingInACopyOfTheOwnersTab_isChecked", { token: 4 }, [afterOtherEditor, granted(5, 4)], "checking"],
   ["aWaitWithTheSameVersion", { hasVersion: true }, [WAITING, granted(5, 4), answer(true)], "current"],
   ["aWaitAndNoAnswer", { hasVersion: true }, [WAITING, granted(5, 4), answer(undefined)], "stale"],
   ["anotherEditorWhileReadingAndNoAnswer", { hasVersion: true }, [afterOtherEditor, granted(5, 4), answer(undefined)], "stale"],
@@ -235,7 +239,6 @@ test("format_prefersTheAttribute_andNamesAnUnknownOwner", () => {
 });
 
 test("userIdIn_readsUtf8_refusesOtherTexts_andPrefersAUserThatTheTokenNames", () => {
-  const tokenOf = (claims) => `e30.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.c2ln`;
   assert.equal(userIdIn(tokenOf({ sub: "Zoë ???>>>" })), "Zoë ???>>>");
   for (const text of ["", "<html>a.b.c</html>", "a.b.c", tokenOf({ sub: 7 })]) assert.equal(userIdIn(text), undefined);
   const token = tokenOf({ sub: "in-this-app", oid: "ines", user_id: 7 });

@@ -31,7 +31,7 @@
  * @property {boolean} [showsSubmission] see arrival.js
  * @property {boolean} [hadOutage] since the rendering
  * @property {boolean} hadOtherOwner since the rendering, or since the latest check
- * @property {boolean} [sawOtherEditor] in that time, without waiting for the lock. It counts only if the server cannot be asked.
+ * @property {boolean} [sawOtherEditor] in that time, without waiting for the lock. The form is then stale if its check fails.
  * @property {boolean} comparesValues somebody else may have had the lock in that time, or a later page of the tab may have saved
  * @property {number} checks how many have begun
  */
@@ -52,7 +52,8 @@ export function afterHandleChange(form, { status, grant }) {
   const hadOtherOwner = form.hadOtherOwner || !isFirst;
   const mayHaveMissedOwner = !isUnbroken && (form.isFromCache || !!form.showsSubmission || !!form.hadOutage);
   const comparesValues = form.comparesValues || hadOtherOwner || mayHaveMissedOwner;
-  const isContinued = isUnbroken && !hadOtherOwner && !form.isFromCache;
+  // A tab that was opened from the owner's tab has a copy of its token, so the token alone does not rule out another editor.
+  const isContinued = isUnbroken && !hadOtherOwner && !form.sawOtherEditor && !form.isFromCache;
   const next = { ...form, token, hadOtherOwner, comparesValues };
   if (!form.hasVersion && hadOtherOwner) return { ...next, status: "stale" };
   if (isContinued && (form.isAsStored || !form.hasVersion)) return { ...next, status: "current" };

@@ -331,7 +331,9 @@ export class RtmLockElement extends BaseElement {
     const { warnOnly, failOpen } = this.#modes;
     const editors = otherEditors(this.#situation());
     if (warnOnly || !handle.state.grant) {
-      if (editors.length) this.#freshness = afterOtherEditor(this.#freshness);
+      // While the page's own request is unanswered, its new grant can look like that of another tab.
+      const isInOtherTab = owner.state.otherTab && handle.status !== "pending";
+      if (editors.length || isInOtherTab) this.#freshness = afterOtherEditor(this.#freshness);
       else if (owner.state.stale) this.#freshness = afterUnknownEditors(this.#freshness);
     }
     const before = this.#freshness;

@@ -4,6 +4,7 @@ package io.rtmlocks.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.WaitUntilState;
@@ -275,6 +276,25 @@ class FormDraftsTest extends FormTests {
         }
         assertThat(bob.locator(BODY)).hasValue("By Alice");
         assertThat(site.record.get("body")).isEqualTo("By Alice");
+    }
+
+    @Test
+    void valueThatTheVersionMisses_isComparedAfterTheUsersOtherTab() {
+        site.lockAttributes = "lock-on-edit";
+        site.record.isBodyInVersion = false;
+        Page first = openRecord("alice", "reading");
+        first.fill(BODY, "In the first tab");
+        expectState(first, "editing");
+        Page second = openRecord("alice", "reading");
+        assertThat(part(second, "message")).containsText("another tab");
+        first.click("#save");
+        first.waitForFunction("document.querySelector('[name=body]')?.defaultValue === 'In the first tab'");
+        expectState(first, "editing");
+        first.locator("rtm-lock").evaluate("(lock) => lock.remove()");
+
+        second.fill(TITLE, "In the second tab");
+
+        expectState(second, "stale");
     }
 
     @Test
