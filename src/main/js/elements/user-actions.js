@@ -72,8 +72,15 @@ export function watchUserActions(host, form, signal) {
 
   /** The page cannot see what is typed in a frame, so entering one counts as typing. */
   const noteOtherFrame = () => {
-    const focused = document.activeElement;
+    let focused = root.activeElement ?? document.activeElement;
+    while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
     hasTypedElsewhere ||= !!focused?.matches("iframe") && !isGuardedBy(host, focused);
+  };
+
+  /** @param {Event} event from outside the element's form */
+  const noteOtherTyping = ({ type, target, isTrusted }) => {
+    // A browser that restores a field fires `input` too, but does not focus it.
+    hasTypedElsewhere ||= isTrusted && TYPING_EVENTS.includes(type) && target instanceof Element && !!target.closest(":focus");
   };
 
   /** @param {Part} part @returns {Cause} */
@@ -135,8 +142,7 @@ export function watchUserActions(host, form, signal) {
     if (!(target instanceof Element) || target === host) return;
     const [part, isGuarded, hasChanged] = [partAt(target), isGuardedBy(host, target), type === "input" || type === "change"];
     if (!isTrusted) return hasChanged ? announce(part) : undefined;
-    // A browser that restores a field fires `input` too, but does not focus it.
-    hasTypedElsewhere ||= !isGuarded && TYPING_EVENTS.includes(type) && !!target.closest(":focus");
+    if (!isGuarded) noteOtherTyping(event);
     if (!form.isEditable()) return;
     // A checkbox has its new value as soon as the click begins.
     begin(part, { hasChanged: hasChanged || (type === "click" && target.matches("[type=checkbox], [type=radio]")) });
@@ -147,6 +153,9 @@ export function watchUserActions(host, form, signal) {
   };
 
   for (const type of [...TYPING_EVENTS, ...OTHER_EVENTS]) root.addEventListener(type, onEvent, { capture: true, signal });
+  // If the element is in a shadow root, the events of the rest of the page do not pass through that root.
+  for (const type of TYPING_EVENTS)
+    document.addEventListener(type, (event) => event.composedPath().includes(root) || noteOtherTyping(event), { capture: true, signal });
   for (const type of REPLACING_EVENTS) root.addEventListener(type, reset, { capture: true, signal });
   root.addEventListener("reset", () => setTimeout(readAround), { signal });
   for (const type of ["focus", "pagehide", "visibilitychange"]) addEventListener(type, flush, { signal });

@@ -110,6 +110,31 @@ class FormDraftsTest extends FormTests {
         assertThat(bob.frameLocator("iframe").locator("input")).hasValue("A comment");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waiterInAShadowRoot_isNotReloaded_afterTypingElsewhere(boolean isInFrame) {
+        site.head = """
+                <script>
+                  document.addEventListener("readystatechange", () => {
+                    const component = document.body.appendChild(document.createElement("div"));
+                    const root = component.attachShadow({ mode: "open" });
+                    root.innerHTML = "<iframe srcdoc='<input>'></iframe>";
+                    root.append(document.querySelector("rtm-lock"));
+                  }, { once: true });
+                </script>""";
+        Page alice = openRecord("alice", "editing");
+        Page bob = openRecord("bob", "waiting");
+        Locator comment = isInFrame ? bob.frameLocator("iframe").locator("input") : bob.locator("#search");
+        comment.click();
+        bob.keyboard().type("A comment");
+        site.record.set("body", "Newer");
+
+        part(alice, "hand-over").click();
+
+        expectState(bob, "stale");
+        assertThat(comment).hasValue("A comment");
+    }
+
     @Test
     void failedSave_isKept_andNeitherUseNorAMorphDestroysText() {
         site.head = "<script src='/turbo.js'></script><meta name='turbo-refresh-method' content='morph'>";
