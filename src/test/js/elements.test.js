@@ -233,6 +233,36 @@ test("view_withFailOpen_letsEverybodyEditDuringAnOutage_butNotAfterARefusal", as
   assert.deepEqual([view(alice).editable, view(bob).state], [false, "editing"]);
 });
 
+test("signInDuringAnOutage_isNoticed_unlessItIsAnotherUsers", inWorld(async (world) => {
+  let [user, link] = ["alice", {}];
+  globalThis.WebSocket = world.server.WebSocket;
+  globalThis.fetch = async () => ({ ok: !!user, status: 403, text: async () => tokenOf({ sub: user }) });
+  const attributes = { url: "ws://one/rtm", "token-url": "/lock-token" };
+  const element = { ownerDocument: { querySelector: () => null }, matches: () => true, getAttribute: (name) => attributes[name] ?? null };
+  const removal = new AbortController();
+  watchClient(element, (latest) => (link = latest), removal.signal);
+  await world.time.advance(1);
+  link.rtm.login();
+  const nextAttempt = async () => {
+    while (world.last?.readyState !== 0) await world.time.advance(100);
+    return world.last;
+  };
+  await (await nextAttempt()).welcome();
+
+  user = undefined;
+  await world.last.hangUp(4401);
+  await (await nextAttempt()).accept();
+  const outages = [link.outage.text];
+  for (user of [undefined, "bob", "alice"]) {
+    await (await nextAttempt()).hangUp();
+    outages.push(link.outage.text);
+  }
+  removal.abort();
+  await world.time.advance(2000);
+
+  assert.deepEqual(outages, ["tokenFailed", "tokenFailed", "tokenFailed", "unreachable"]);
+}));
+
 test("format_prefersTheAttribute_andNamesAnUnknownOwner", () => {
   const element = { getAttribute: (name) => ({ "text-waiting-for-yourself": "{name} {other}" })[name] ?? null };
   assert.equal(format(element, { text: "waitingForYourself", name: "" }), "Somebody else {other}");

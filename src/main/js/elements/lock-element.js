@@ -173,7 +173,8 @@ export class RtmLockElement extends BaseElement {
     });
     watchClient(this, ({ rtm, outage }) => {
       // A new sign-in usually comes with a new anti-forgery token.
-      if (this.#news.outage?.text === "tokenFailed" && !outage && this.#form) this.#fetchLatest(this.#form).catch(() => {});
+      const hasSignedIn = this.#news.outage?.text === "tokenFailed" && outage?.text !== "tokenFailed";
+      if (hasSignedIn && this.#form) this.#fetchLatest(this.#form).catch(() => {});
       this.#news.outage = outage;
       if (rtm && rtm !== this.#lock?.rtm) this.#join(rtm, lock);
       this.render();

@@ -14,6 +14,8 @@ const TOKEN_TIMEOUT_MS = 10_000;
 const TOKEN_RETRY_MS = 1000;
 const TOKEN_RETRY_MS_MAX = 15_000;
 const LOGOUT_AFTER_MS = 2000;
+/** How the client's `reason` begins when `getToken` has failed. */
+const NO_TOKEN = "could not get a login token";
 
 /** What precedes `/sdk/` in this script's URL, if a node serves it. The stack has that URL in modules and classic scripts alike. */
 const [, nodeUrl] = /(http[^\s()]*)\/sdk\/(dist\/)?elements[./]/.exec(`${new Error().stack}`) ?? [];
@@ -68,7 +70,7 @@ async function fetchToken(url, named, ended) {
 /** @param {LinkStateEvent} event @returns {Line} */
 function outageAfter({ reason, errorCode = 0 }) {
   if (TOKEN_REFUSED.includes(errorCode)) return { text: "refused", reason };
-  if (reason.startsWith("could not get a login token")) return { text: "tokenFailed", reason };
+  if (reason.startsWith(NO_TOKEN)) return { text: "tokenFailed", reason };
   return link.outage ?? { text: "unreachable", reason };
 }
 
@@ -81,6 +83,23 @@ function use(rtm) {
   publish({ rtm, outage: rtm.online ? undefined : { text: "unreachable" } });
 }
 
+/**
+ * The client asks for a login token only once it has reached the service, so during an outage it cannot notice that the user has signed in
+ * again. The token URL is therefore tried after each failed attempt to connect. Otherwise `fail-open` would stay blocked.
+ * @param {RTM} rtm @param {() => Promise<{ userId: string }>} fetchLogin
+ */
+function watchForSignIn(rtm, fetchLogin) {
+  const isSignedOut = () => link.rtm === rtm && link.outage?.text === "tokenFailed";
+  let isFetching = false;
+  rtm.addEventListener("linkState", async (/** @type {LinkStateEvent} */ { currentState, reason }) => {
+    if (isFetching || !isSignedOut() || currentState === "CONNECTING" || reason.startsWith(NO_TOKEN)) return;
+    isFetching = true;
+    const login = await fetchLogin().catch(() => undefined);
+    isFetching = false;
+    if (login?.userId === rtm.userId && isSignedOut()) publish({ rtm, outage: { text: "unreachable", reason } });
+  });
+}
+
 /** @param {Element} element @param {AbortSignal} ended */
 async function start(element, ended) {
   const url = element.getAttribute("url") ?? (nodeUrl && `${nodeUrl}/rtm`);
@@ -89,7 +108,11 @@ async function start(element, ended) {
   const fetchLogin = () => fetchToken(tokenUrl, named, ended);
   for (let failures = 0; !ended.aborted; failures++) {
     const login = await fetchLogin().catch(() => undefined);
-    if (login && !ended.aborted) return use(new RTM({ url, ...login, getToken: async () => (await fetchLogin()).token }));
+    if (login && !ended.aborted) {
+      const rtm = new RTM({ url, ...login, getToken: async () => (await fetchLogin()).token });
+      use(rtm);
+      return watchForSignIn(rtm, fetchLogin);
+    }
     await new Promise((resolve) => setTimeout(resolve, Math.min(TOKEN_RETRY_MS_MAX, TOKEN_RETRY_MS * 2 ** failures)));
   }
 }
