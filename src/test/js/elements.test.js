@@ -263,6 +263,25 @@ test("signInDuringAnOutage_isNoticed_unlessItIsAnotherUsers", inWorld(async (wor
   assert.deepEqual(outages, ["tokenFailed", "tokenFailed", "tokenFailed", "unreachable"]);
 }));
 
+test("memory_ofATabThatStaysOpen_keepsOnlyTheRecentLocks_andSparesOtherData", () => {
+  const others = { cart: "apples", "rtm-locks:drafts:[]": "[]" };
+  const storage = new TabStorage({ ...others, 'rtm-locks:trail:["documents","undated"]': '{"basis":1}' });
+  let now = 0;
+  const load = sdkModules(["sessionStorage", "Date"])({ sessionStorage: storage, Date: { now: () => ++now } });
+  const { grantMemory, trailMemory } = load("elements/memory.js");
+  const lockOf = (name) => ({ channel: "documents", lockName: `${name}` });
+  for (let i = 0; i < 1500; i++) {
+    for (const name of [i, "favourite"]) trailMemory(lockOf(name)).write({ basis: 1 });
+    grantMemory("alice", lockOf(i)).write({ token: 1 });
+    if (!i) trailMemory(lockOf("favourite")).write({ isMixed: true });
+  }
+
+  assert.deepEqual(["undated", 0, 1100, 1499].map((name) => trailMemory(lockOf(name)).read().basis), [undefined, undefined, 1, 1]);
+  assert.deepEqual([0, 1499].map((name) => grantMemory("alice", lockOf(name)).read().token), [undefined, 1]);
+  assert.equal(trailMemory(lockOf("favourite")).read().isMixed, true);
+  assert.deepEqual(Object.keys(others).map((key) => storage.getItem(key)), Object.values(others));
+});
+
 test("format_prefersTheAttribute_andNamesAnUnknownOwner", () => {
   const element = { getAttribute: (name) => ({ "text-waiting-for-yourself": "{name} {other}" })[name] ?? null };
   assert.equal(format(element, { text: "waitingForYourself", name: "" }), "Somebody else {other}");

@@ -1,15 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the elements leave in `sessionStorage` for the next page of the tab. None of it is the content of a field. */
-import { isInFrame, tryTo } from "../base/storage.js";
+import { isInFrame, keysIn, tryTo } from "../base/storage.js";
 /** @import { LockRef } from "../rtm-locks.js" */
 
 /** @template T @typedef {{ read: () => T, write: (change: T) => void }} Memory */
 
+/** A tab can stay open for months, and shares its storage with the drafts and the app. This covers far more pages than Back can reach. */
+const LOCK_ENTRIES_MAX = 2000;
+const LOCK_ENTRY = /^rtm-locks:(form|trail):/;
+
+/** @param {string} key */
+const readEntry = (key) => tryTo(() => JSON.parse(sessionStorage.getItem(key) ?? "")) ?? {};
+
+/** At the limit, deletes the half of the entries that were written longest ago. */
+function makeRoom() {
+  const keys = sessionStorage.length < LOCK_ENTRIES_MAX ? [] : keysIn(sessionStorage).filter((key) => LOCK_ENTRY.test(key));
+  if (keys.length < LOCK_ENTRIES_MAX) return;
+  const newestFirst = keys.map((key) => ({ key, at: readEntry(key).at ?? 0 })).sort((a, b) => b.at - a.at);
+  for (const { key } of newestFirst.slice(LOCK_ENTRIES_MAX / 2)) sessionStorage.removeItem(key);
+}
+
 /** @param {string} kind @param {string[]} names @returns {Memory<object>} */
 function createMemory(kind, ...names) {
   const key = `rtm-locks:${kind}:${JSON.stringify(names)}`;
-  const read = () => tryTo(() => JSON.parse(sessionStorage.getItem(key) ?? "")) ?? {};
-  return { read, write: (change) => tryTo(() => sessionStorage.setItem(key, JSON.stringify({ ...read(), ...change }))) };
+  return {
+    read: () => readEntry(key),
+    write: (change) => tryTo(() => {
+      if (sessionStorage.getItem(key) === null) makeRoom();
+      sessionStorage.setItem(key, JSON.stringify({ ...readEntry(key), ...change, at: Date.now() }));
+    }),
+  };
 }
 
 /** The fencing token of the user's latest grant. @param {string} userId @param {LockRef} lock @returns {Memory<{ token?: number }>} */
