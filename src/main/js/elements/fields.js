@@ -8,10 +8,13 @@ import { isSecretName } from "./secrets.js";
 export const TICKET_FIELD = "lock_ticket";
 export const VERSION_FIELD = "lock_version";
 
+/** A field named "matches" hides that method of its form, so call this first on whatever may be a form. @param {Element} element */
+export const isForm = (element) => element instanceof HTMLFormElement;
+
 /** @param {Element} element @returns {Element | null} */
 export function formOf(element) {
   // A field named "form" would appear as that property of its form.
-  if (element instanceof HTMLFormElement) return element;
+  if (isForm(element)) return element;
   const form = Reflect.get(element, "form");
   return form instanceof Element ? form : element.closest("form");
 }

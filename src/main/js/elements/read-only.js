@@ -10,7 +10,7 @@
  */
 import { safely } from "../base/events.js";
 import { adoptStyles } from "./base-element.js";
-import { controlsOf, fieldsOf, formOf, isChoice, isGuardedBy, isInside } from "./fields.js";
+import { controlsOf, fieldsOf, formOf, isChoice, isForm, isGuardedBy, isInside } from "./fields.js";
 /** @import { Widget } from "../elements.js" */
 /** @import { Field } from "./fields.js" */
 /** @import { Part } from "./parts.js" */
@@ -71,7 +71,7 @@ function undoOfWidget({ widget }) {
 function belongsToWidget(button) {
   const wrappers = [button.parentElement, button.parentElement?.parentElement];
   return !!button.closest(TOOLBAR)?.closest("form") || wrappers.some((wrapper) => wrapper && !wrapper.querySelector("form")
-    && !wrapper.matches("form") && wrapper.querySelector("[type=hidden], [contenteditable], iframe")
+    && !isForm(wrapper) && wrapper.querySelector("[type=hidden], [contenteditable], iframe")
     && !wrapper.querySelector(`${VISIBLE_FIELD}, ${SUBMIT_BUTTON}`));
 }
 

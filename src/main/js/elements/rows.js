@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The rows of a list in a form, such as the lines of an order: which record a row shows, and what its user would call it. */
-import { groupByName, hashOf, isVisible, textOf } from "./fields.js";
+import { groupByName, hashOf, isForm, isVisible, textOf } from "./fields.js";
 /** @import { Field } from "./fields.js" */
 
 /** @typedef {{ position: number, title?: string }} Row */
@@ -27,7 +27,7 @@ export function identitiesOfRows(fields) {
 
 /** The first cell of a row in a table, or the heading of another one. @param {Element} field @param {Field[]} others of other rows */
 function titleOf(field, others) {
-  const isOwn = (/** @type {Element | null} */ box) => !!box && !box.matches("form") && !others.some((other) => box.contains(other));
+  const isOwn = (/** @type {Element | null} */ box) => !!box && !isForm(box) && !others.some((other) => box.contains(other));
   let box = field;
   while (!box.matches("tr") && isOwn(box.parentElement)) box = box.parentElement ?? box;
   const title = box.querySelector(box.matches("tr") ? "th, td" : "legend, h2, h3, h4, h5, h6");

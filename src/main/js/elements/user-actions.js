@@ -12,7 +12,7 @@
  * | later with an announcement, and it is a native field of a form that the user has changed, as from an address lookup | answer |
  * | otherwise | script |
  */
-import { isGuardedBy } from "./fields.js";
+import { isForm, isGuardedBy } from "./fields.js";
 /** @import { Cause } from "./ledger.js" */
 /** @import { Part } from "./parts.js" */
 
@@ -37,6 +37,7 @@ const NO_TEXT = "a, button, summary, [type=submit], [type=button]";
 
 /** @param {Event} event @param {Element} target */
 function isTyping(event, target) {
+  if (isForm(target)) return TYPING_EVENTS.includes(event.type);
   if (!(event instanceof KeyboardEvent)) return TYPING_EVENTS.includes(event.type) || target.matches("canvas");
   return /^(\S|Backspace|Delete)$/u.test(event.key) && !event.ctrlKey && !event.metaKey && !target.matches(NO_TEXT);
 }
@@ -58,7 +59,7 @@ export function watchUserActions(host, form, signal) {
 
   /** @param {Element | null} opener */
   const noteOpener = (opener) => {
-    for (let box = opener?.parentElement; box && box !== host && !box.matches("form"); box = box.parentElement) {
+    for (let box = opener?.parentElement; box && box !== host && !isForm(box); box = box.parentElement) {
       const parts = form.parts().filter(({ element }) => box?.contains(element));
       if (parts.length === 1) opened.add(parts[0].element);
       if (parts.length) return;
@@ -145,7 +146,8 @@ export function watchUserActions(host, form, signal) {
     if (!isGuarded) noteOtherTyping(event);
     if (!form.isEditable()) return;
     // A checkbox has its new value as soon as the click begins.
-    begin(part, { hasChanged: hasChanged || (type === "click" && target.matches("[type=checkbox], [type=radio]")) });
+    const isToggle = type === "click" && !isForm(target) && target.matches("[type=checkbox], [type=radio]");
+    begin(part, { hasChanged: hasChanged || isToggle });
     if (hasChanged && part?.fields) form.read([part], causeOf);
     if (isGuarded && isTyping(event, target)) form.onTyping(part);
     if (isGuarded && type === "click" && !part) noteOpener(target.closest(OPENER));

@@ -323,6 +323,20 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
+    void fieldNamedMatches_doesNotPreventDrafts() {
+        // A field hides the method of its form that has the same name.
+        site.record.fields += """
+                <input name="matches"><input name="lines-0-count"><button type="button" id="help">Help</button>""";
+        Page alice = openRecord("alice", "editing");
+        alice.click("#help");
+        alice.fill("[name=lines-0-count]", "50");
+
+        alice.navigate(site.url("/record?again"));
+
+        assertThat(part(alice, "draft-text")).hasText("50");
+    }
+
+    @Test
     void severalDrafts_nameTheirRows_andAreRestoredTogether() throws IOException {
         String row = """
                 <tr><th>%s</th><td><input type="hidden" name="lines-N-id" value="N">
