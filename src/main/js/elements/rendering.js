@@ -60,6 +60,8 @@ export const comesWithPage = (host) => new URL(host.getAttribute("src") ?? locat
 /** @param {Element} host @param {string} url */
 async function fetchRendering(host, url) {
   const page = await fetchPage(url);
+  // Scripts are disabled in the fetched page, so its `<noscript>` elements contain fields that the user's page does not have.
+  page?.querySelectorAll("noscript").forEach((fallback) => fallback.remove());
   if (page) host.dispatchEvent(new CustomEvent("rtm-lock-fetch", { bubbles: true, detail: { page } }));
   /** @param {Element} other */
   const isTwin = (other) => ["channel", "name"].every((name) => other.getAttribute(name) === host.getAttribute(name));

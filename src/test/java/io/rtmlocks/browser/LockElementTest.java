@@ -385,6 +385,13 @@ class LockElementTest extends FormTests {
     }
 
     @Test
+    void fieldInANoscript_doesNotMakeTheFormStale() {
+        site.versionField = "<noscript><textarea name='captcha'></textarea></noscript>";
+
+        open("alice", "editing");
+    }
+
+    @Test
     void lockOnEdit_letsReadersIn_andKeepsTheLockWhileSaving() {
         site.lockAttributes = "lock-on-edit";
         site.versionField = VERSION.formatted(1);
