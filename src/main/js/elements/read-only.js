@@ -154,6 +154,8 @@ export function createReadOnly(host, signal) {
       isFormLocked = isLocked;
       widgets = parts.filter(({ fields }) => !fields);
       told = new Map(parts.filter(({ widget }) => widget.setReadOnly).map(({ widget, element }) => [widget, { element, isLocked }]));
+      // If such a widget came back still locked, its adapter would take that for the app's own choice, and never unlock it.
+      for (const [widget, was] of before) if (was.isLocked && !told.has(widget)) safely(() => widget.setReadOnly?.(false));
       const controls = new Set(controlsOf(host).filter((control) => !locksItself(control)));
       for (const control of undos.keys()) if (!controls.has(control)) unlock(control);
       for (const control of controls) {

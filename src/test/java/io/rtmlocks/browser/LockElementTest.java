@@ -392,6 +392,34 @@ class LockElementTest extends FormTests {
     }
 
     @Test
+    void editorThatLeavesALockedFormAndReturns_becomesEditable() {
+        site.hasPolicy = false;
+        site.versionField = VERSION.formatted(1) + """
+                <div class="CodeMirror" id="code"></div>
+                <script>
+                  const options = new Map();
+                  const [getOption, setOption] = [options.get.bind(options), options.set.bind(options)];
+                  code.CodeMirror = { getValue: () => "", getOption, setOption, on() {} };
+                </script>""";
+        Page alice = open("alice", "editing");
+        Page bob = open("bob", "waiting");
+        Locator editor = bob.locator("#code");
+        editor.evaluate("""
+                async (code) => {
+                  code.remove();
+                  await new Promise((resolve) => setTimeout(resolve));
+                  form.append(code);
+                }""");
+        String isReadOnly = "(code) => code.CodeMirror.getOption('readOnly')";
+        assertThat(editor.evaluate(isReadOnly)).isEqualTo(true);
+
+        part(alice, "hand-over").click();
+
+        expectState(bob, "editing");
+        assertThat(editor.evaluate(isReadOnly)).isEqualTo(false);
+    }
+
+    @Test
     void lockOnEdit_letsReadersIn_andKeepsTheLockWhileSaving() {
         site.lockAttributes = "lock-on-edit";
         site.versionField = VERSION.formatted(1);
