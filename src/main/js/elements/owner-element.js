@@ -11,6 +11,8 @@ import { ownerView } from "./view.js";
 export class RtmLockOwnerElement extends BaseElement {
   #text = document.createElement("span");
   #view = ownerView(undefined);
+  /** Removes the drafts of the latest submission. Absent until the user is known. @type {(() => void) | undefined} */
+  #confirmSave;
 
   constructor() {
     super();
@@ -28,7 +30,7 @@ export class RtmLockOwnerElement extends BaseElement {
         this.#view = ownerView(owner, outage);
         this.render();
       };
-      if (rtm && this.takeConfirmation()) removeSaved(createDrafts(rtm, "field", lock), trailMemory(lock).read().submission);
+      this.#confirmSave = rtm && (() => removeSaved(createDrafts(rtm, "field", lock), trailMemory(lock).read().submission));
       const previous = unsubscribe;
       unsubscribe = rtm?.lock.owner(lock).subscribe(show);
       previous?.();
@@ -37,6 +39,7 @@ export class RtmLockOwnerElement extends BaseElement {
   }
 
   render() {
+    if (this.#confirmSave && this.takeConfirmation()) this.#confirmSave();
     const { state, message } = this.#view;
     this.#text.textContent = message ? format(this, message) : "";
     this.reflect(state);

@@ -337,6 +337,20 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
+    void confirmationThatAMorphAddsToAnOwnerElement_removesTheDraft() {
+        Page alice = openRecord("alice", "editing");
+        alice.fill(TITLE, "Posted title");
+        alice.locator("rtm-lock").evaluate("(lock) => lock.ticket()");
+        alice.navigate(site.url("/list"));
+        assertThat(alice.locator("rtm-lock-owner[name='8']")).hasAttribute("state", "free");
+        assertThat(storageOf(alice)).contains("Posted title");
+
+        alice.locator("rtm-lock-owner[name='7']").evaluate("(owner) => owner.setAttribute('saved', '')");
+
+        assertThat(storageOf(alice)).doesNotContain("Posted title");
+    }
+
+    @Test
     void severalDrafts_nameTheirRows_andAreRestoredTogether() throws IOException {
         String row = """
                 <tr><th>%s</th><td><input type="hidden" name="lines-N-id" value="N">
