@@ -50,7 +50,7 @@ function ckEditor4(element) {
   const editor = Object.values(page.CKEDITOR?.instances ?? {}).find((each) => each.container?.$ === element);
   if (editor?.status !== "ready") return undefined;
   const field = fieldOf(editor.element.$);
-  // It starts read-only if its textarea is locked at that moment.
+  // The editor starts read-only if its textarea is locked at that moment.
   const hasInheritedLock = !!field && editor.readOnly && !editor.config.readOnly && ownAttributeOf(field, "readonly") === null;
   return {
     field,
@@ -111,7 +111,10 @@ const codeMirror5 = ({ CodeMirror: editor }) => editor && {
   onEdit: (listener) => editor.on("changes", listener),
 };
 
-/** Only the code that creates a view can reconfigure it, so the element locks its content. @type {Adapter["attach"]} */
+/**
+ * This adapter has no `setReadOnly`, because only the code that creates a view can reconfigure it. `<rtm-lock>` locks the content instead.
+ * @type {Adapter["attach"]}
+ */
 function codeMirror6(element) {
   const content = element.querySelector(".cm-content");
   const view = content?.cmTile?.root?.view ?? content?.cmView?.view;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the way in which a rendering has arrived says about its values. Pure. */
+/** Infers from how a rendering was reached, such as by a link, Back or a submission, whether it shows the stored data. Pure. */
 /** @import { Basis } from "./ledger.js" */
 
 /**
@@ -8,12 +8,12 @@
  *
  * What the earlier renderings of a lock's form in this tab have recorded.
  * @typedef {object} Trail
- * @property {Basis | null} [basis] of the latest one; null if its fields had the values of other data
- * @property {number} [values] the hash of the values in the latest one that showed stored data
- * @property {string} [entry] its place in the tab's history
- * @property {boolean} [isMixed] they were not all of the same data
- * @property {boolean} [showsSubmission] it may be the answer to a submission, which a reload repeats
- * @property {{ isKept: boolean }} [submitted] it has been submitted, with or without drafts of all its edits
+ * @property {Basis | null} [basis] the basis of the latest rendering; null if its fields may have had the values of other data
+ * @property {number} [values] the hash of the values in the latest rendering that showed stored data
+ * @property {string} [entry] the key of the latest rendering's entry in the tab's history
+ * @property {boolean} [isMixed] the renderings did not all show the same data
+ * @property {boolean} [showsSubmission] the latest rendering may be the answer to a submission, which a reload repeats
+ * @property {{ isKept: boolean }} [submitted] set if the latest rendering has been submitted; `isKept` if all its edits have drafts
  *
  * @typedef {ReturnType<typeof arrive>} Arrival
  */
@@ -24,7 +24,7 @@
  * @param {object} way
  * @param {Navigation} [way.navigation] absent if a script has inserted the form
  * @param {string} [way.entry] absent if the browser does not name the entries of its history
- * @param {boolean} [way.isCopy] of an earlier form, as in Turbo's cache
+ * @param {boolean} [way.isCopy] the form is a copy of an earlier one, as in Turbo's cache
  * @param {boolean} [way.isInPlace] the fields of the previous rendering are still there, as after morphing
  * @param {boolean} [way.mayFollowSubmission] the address and the referrer are those that a submission of the form would have
  */
@@ -58,15 +58,15 @@ export function arrive(trail, { basis, version, values }, { navigation, entry, i
     isForTurn: navigation?.type === "turn",
     /** The browser may restore the values of an older version, which cannot be told apart from those that scripts fill in. */
     mayHaveOldValues,
-    /** Undefined if only the server can say. */
+    /** Whether the server has just rendered the form from the stored data. Undefined if only the server can say. */
     isFresh,
-    /** It may be the answer to a submission from a page on which the element did not run. */
+    /** The form may be the answer to a submission from a page on which the element did not run. */
     isUnrecorded,
-    /** It may be the answer to a submission, and then has the values of a rendering that was made before. */
+    /** The form may be the answer to a submission. It then shows the submitted values, which are based on an earlier rendering. */
     showsSubmission,
-    /** It shows what was stored when it was rendered, so a second rendering can only tell of later writes. */
+    /** The form shows what was stored when it was rendered, so fetching it again can only reveal later writes. */
     isAsStored: !!isFresh && !isUnrecorded && !showsSubmission,
-    /** It may show submitted values of which there is no draft. */
+    /** The form may show submitted values of which there is no draft. */
     hasUnreadEdits: submitted?.isKept === false && !navigation?.isRedirected && !isOtherData,
   };
 }

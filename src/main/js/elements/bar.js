@@ -96,7 +96,7 @@ export function createBar(host, onAction, onDraftSettled) {
   let offers = [];
   let [isUrgent, mustBeSeen] = [false, false];
 
-  /** The top layer is above everything, and ignores the transforms and the clipping of the page. */
+  /** A floating bar is a popover, because the top layer is above everything and ignores the page's transforms and clipping. */
   const position = () => {
     const floats = mustBeSeen && isOutOfSight(host, place);
     if (floats !== bar.hasAttribute("popover")) place.style.height = floats ? `${place.offsetHeight}px` : "";

@@ -38,7 +38,7 @@ export class BaseElement extends Base {
     if (this.getAttribute("state") !== state) this.setAttribute("state", state);
   }
 
-  /** Whether the server confirms the latest submission. It counts once. */
+  /** Whether the attribute `saved` confirms the latest submission. Removes the attribute, so that it counts only once. */
   takeConfirmation() {
     const isSaved = this.hasAttribute("saved");
     this.removeAttribute("saved");

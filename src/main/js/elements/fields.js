@@ -28,7 +28,7 @@ export function isGuardedBy(host, element) {
   return owner === host && !element.closest("[data-rtm-ignore]");
 }
 
-/** Includes fields that stand elsewhere and name their form. @param {Element} host */
+/** Includes fields outside the element whose attribute `form` names one of its forms. @param {Element} host */
 export function controlsOf(host) {
   // A field named "elements" hides that property of its form.
   const listed = [...host.querySelectorAll("form")].flatMap((form) => [...Reflect.get(HTMLFormElement.prototype, "elements", form)]);
@@ -36,7 +36,7 @@ export function controlsOf(host) {
   return [...all].filter((control) => isGuardedBy(host, control));
 }
 
-/** The controls that have a value of the app's. @param {Element} host */
+/** The controls that hold the app's data: all but buttons, the ticket and the version. @param {Element} host */
 export const fieldsOf = (host) => /** @type {Field[]} */ (controlsOf(host)).filter((field) => field.matches("input, textarea, select")
   && !/^(submit|image|reset|button)$/.test(field.type) && field.name !== TICKET_FIELD && field.name !== VERSION_FIELD);
 
@@ -44,7 +44,10 @@ export const fieldsOf = (host) => /** @type {Field[]} */ (controlsOf(host)).filt
 export const isSecret = (field) => field.matches("[type=password], [type=file], [autocomplete*=cc- i]")
   || ["autocomplete", "name", "id"].some((attribute) => isSecretName(field.getAttribute(attribute) ?? ""));
 
-/** For edits before this script ran. The browser marks a field only when the user leaves it, so focus counts too. @param {Field} field */
+/**
+ * Detects edits from before this script ran. The browser marks a field as changed only when the user leaves it, so focus counts too.
+ * @param {Field} field
+ */
 export const wasChangedByUser = (field) =>
   field.matches(":is(:user-valid, :user-invalid)") || (field.matches(":focus") && !!navigator.userActivation?.hasBeenActive);
 
@@ -53,7 +56,7 @@ export const isVisible = (/** @type {Field} */ field) => field.type !== "hidden"
 /** @param {Field} field @returns {field is HTMLInputElement} */
 export const isChoice = (field) => field.type === "checkbox" || field.type === "radio";
 
-/** Without the hidden field that some frameworks add to a checkbox. @param {Field[]} fields @returns {Map<string, Field[]>} */
+/** Leaves out the hidden field that some frameworks add to a checkbox. @param {Field[]} fields @returns {Map<string, Field[]>} */
 export function groupByName(fields) {
   /** @type {Map<string, Field[]>} */
   const groups = new Map();
@@ -123,7 +126,7 @@ export function announceChange(field) {
 export const isCovered = (field) => field.matches("[aria-hidden=true], [tabindex='-1']") || getComputedStyle(field).display === "none";
 
 /**
- * It has neither `setReadOnly` nor `onEdit`: the element does both for all native controls.
+ * The adapter for native fields. It has neither `setReadOnly` nor `onEdit`: the element does both for all native controls.
  * @param {Field[]} fields of one name
  * @returns {Widget}
  */

@@ -31,7 +31,10 @@ function canTake({ widget }, value) {
   return !canWrite || !!safely(() => widget.canWrite?.(value));
 }
 
-/** @param {Ledger} ledger @param {{ isFirst: boolean, isFromHistory: boolean }} origin `isFirst`: the user saw it before the script ran */
+/**
+ * @param {Ledger} ledger
+ * @param {{ isFirst: boolean, isFromHistory: boolean }} origin with `isFirst`, the user may have typed before this script ran
+ */
 export function createFormEdits(ledger, { isFirst, isFromHistory }) {
   /** @type {Map<string, Part>} */
   let parts = new Map();
@@ -101,7 +104,7 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       });
     },
 
-    /** @param {number} id @param {Element} [source] of the request; without it, the request may contain any field */
+    /** @param {number} id @param {Element} [source] the element that sends the request; without it, any field may be included */
     submit: (id, source) => ledger.submit(id, (field) => {
       const part = parts.get(idOf(field));
       return !source || !part || formOf(part.widget.field ?? part.element) === formOf(source);

@@ -4,7 +4,7 @@
 const TOKEN_NAME = /csrf|xsrf|forgery|authenticity_token|verificationtoken|(^|\[)_token/i;
 /** These count only as whole words, because names of data contain them too: `annonce`, `platform_key`. */
 const TOKEN_WORD = /(^|[^a-z])((wp)?nonce|form_?(token|key))($|[^a-z])/i;
-/** Such a field is new in each rendering too, but the page depends on its present value. */
+/** Such a field changes with each rendering like a token, but must not be renewed, because the page depends on its present value. */
 const IDENTIFIER_NAME = /[Cc]aptcha|[Uu]pload|(^|[^a-z]|uu|gu)id\]?$|I[Dd]$/;
 const CARRIERS = "input[type=hidden][name], meta[name*=csrf i], meta[name*=xsrf i]";
 
@@ -28,10 +28,13 @@ function tokensIn(page, moreNames) {
   return found;
 }
 
-/** Also renews those of other forms. @param {Document} latest @param {string[]} moreNames of fields that are new in each rendering */
+/**
+ * Copies the tokens of a fetched page into all forms of the document, including those outside the element.
+ * @param {Document} latest @param {string[]} moreNames the names of further fields whose value changes with each rendering
+ */
 export function renewTokens(latest, moreNames) {
   const [own, fresh] = [tokensIn(document, moreNames), tokensIn(latest, moreNames)];
-  /** For the copies of a token that a fragment does not contain. */
+  /** The new carrier by the old value. If the response is only a fragment, this renews the copies of a token in the rest of the page. */
   const successors = new Map([...own].filter(([key]) => fresh.has(key)).map(([key, carrier]) => [valueOf(carrier), fresh.get(key)]));
   for (const [key, carrier] of own) {
     const value = valueOf(fresh.get(key) ?? successors.get(valueOf(carrier)));

@@ -10,7 +10,7 @@
  * | checking | the server renders the same, or something else | current, or stale |
  * | checking | the server cannot be asked | stale if somebody else is known to have had the lock; otherwise current |
  * | checking, current | a grant that does not continue the previous one | checking; without a version, stale |
- * | any | the page has no turn of its own, and the server renders something else | stale |
+ * | any | the page neither owns the lock exclusively nor waits for it, and the server renders something else | stale |
  * | any | its fields may have the values of other data, see arrival.js | stale |
  *
  * The service cannot say whether an owner saved and left between the rendering and the start of the script. Only the server that rendered
@@ -26,14 +26,15 @@
  * @property {"unknown" | "checking" | "current" | "stale"} status
  * @property {number | undefined} token the fencing token of the latest grant; at first that of the tab's previous form
  * @property {boolean} hasVersion the form has a field that changes with every save
- * @property {boolean} isFromCache it may be older than the tab's own latest save
+ * @property {boolean} isFromCache the form may be older than the tab's own latest save
  * @property {boolean} [isAsStored] see arrival.js
  * @property {boolean} [showsSubmission] see arrival.js
- * @property {boolean} [hadOutage] since the rendering
- * @property {boolean} hadOtherOwner since the rendering, or since the latest check
- * @property {boolean} [sawOtherEditor] in that time, without waiting for the lock. The form is then stale if its check fails.
+ * @property {boolean} [hadOutage] the page has been without a connection since the rendering
+ * @property {boolean} hadOtherOwner somebody else has had the lock since the rendering, or since the latest check
+ * @property {boolean} [sawOtherEditor] in that time, the page has seen another editor while it was not waiting for the lock. The form is
+ *   then stale if the server cannot be asked.
  * @property {boolean} comparesValues somebody else may have had the lock in that time, or a later page of the tab may have saved
- * @property {number} checks how many have begun
+ * @property {number} checks how many checks have begun
  */
 
 /** @param {Pick<Freshness, "token" | "hasVersion" | "isFromCache"> & Partial<Freshness>} form @returns {Freshness} */
@@ -71,7 +72,7 @@ export const afterOutage = (form) => ({ ...form, hadOutage: true });
 
 /**
  * @param {Freshness} form
- * @param {number} check the value of `checks` when it began
+ * @param {number} check the value of `checks` when this check began
  * @param {boolean | undefined} isSame undefined if the server could not be asked
  * @returns {Freshness}
  */

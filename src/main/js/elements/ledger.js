@@ -21,7 +21,7 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
 /** @import { Row } from "./rows.js" */
 
 /**
- * @typedef {string | number} Basis equal for renderings of the same data
+ * @typedef {string | number} Basis identifies the stored data: two renderings of the same data have the same basis
  *
  * @typedef {object} FieldId
  * @property {string} key
@@ -40,7 +40,7 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  * @property {boolean} [isRemoved] the user has taken its field off the page
  * @property {unknown} value
  * @property {string} text
- * @property {Basis} basis of the rendering in which it began
+ * @property {Basis} basis the basis of the rendering in which the change began
  * @property {unknown} [before] absent if it is unknown
  * @property {{ id: number, value: unknown, isReplaced?: boolean }} [sent] the latest submission of its field, and whether something like
  * "Use" has replaced that text since
@@ -51,9 +51,9 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  * @property {Edit} draft
  * @property {boolean} canUse
  * @property {boolean} hasChanged the stored value of its field is not the one that the user began with
- * @property {boolean} isUnsaved for certain
+ * @property {boolean} isUnsaved the draft has certainly not been saved
  * @property {boolean} mayBeSaved it was submitted, and the data has changed since
- * @property {boolean} isOfThisData
+ * @property {boolean} isOfThisData the draft has the same basis as this rendering
  */
 
 export const idOf = (/** @type {FieldId} */ { key, kind }) => `${kind} ${key}`;
@@ -77,7 +77,7 @@ const survivesIn = ({ text, before }, reading) =>
 const revealsSecret = ({ label, text, value, before }) =>
   isSecretName(label) || [text, JSON.stringify([value, before])].some(looksLikePaymentData);
 
-/** A row can be named after its account or card. @param {Row | undefined} row */
+/** The title of a row can be an account or card number, which must not be stored. @param {Row | undefined} row */
 const withoutSecretTitle = (row) => (row?.title && looksLikePaymentData(row.title) ? { position: row.position } : row);
 
 /** The user has to enter a password or a file again, because it can be neither restored nor copied. */
@@ -110,14 +110,14 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
   const edits = new Map();
   /** @type {Set<string>} */
   const privateKeys = new Set();
-  /** The edits that a later page of the tab has dealt with. @type {WeakSet<Edit>} */
+  /** The edits whose drafts a later page of the tab has removed or taken over. They are not stored again. @type {WeakSet<Edit>} */
   const settled = new WeakSet();
   /** New drafts that are not in the store yet. @type {Edit[]} */
   const replaced = [];
   /** Absent until the user is known. @type {Drafts | undefined} */
   let drafts;
 
-  /** Scripts keep tokens in hidden fields. @param {Edit} edit */
+  /** Whether an edit may be stored. Edits of hidden fields may not, because scripts keep tokens there. @param {Edit} edit */
   const isPublic = ({ key, kind }) => !privateKeys.has(key) && kind !== "hidden";
   const openEdits = () => [...edits.values()].filter((edit) => !settled.has(edit));
   const discard = (/** @type {Edit} */ draft) => drafts?.remove(JSON.stringify(draft));
@@ -146,10 +146,17 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     if (!settled.has(edit)) replaced.push(edit);
   };
 
-  /** Such a draft can come from an earlier release, or from a page on which its field was not private. @param {Edit} draft */
+  /**
+   * A stored draft can contain a secret if it comes from an earlier release, or from a page on which its field was not private.
+   * @param {Edit} draft
+   */
   const isSecret = (draft) => revealsSecret(draft) || [...fields.values()].some(({ key, isPrivate }) => isPrivate && key === draft.key);
 
-  /** After a validation error, what the user has removed still belongs to the next submission. @param {Edit} draft */
+  /**
+   * After a validation error, a field that the user had removed is missing from the form. Its draft becomes an edit again, so that it
+   * counts as part of the next submission.
+   * @param {Edit} draft @returns whether the draft has become an edit
+   */
   const carryOn = (draft) => {
     const showsItsSubmission = wasSent(draft) && [...edits.values()].some(({ sent }) => sent?.id === draft.sent?.id);
     if (!draft.isRemoved || !showsItsSubmission || edits.has(idOf(draft))) return false;
@@ -236,7 +243,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       return cause;
     },
 
-    /** A field has left the page. If the user did that, as with the steps of a wizard, its edit goes on. @param {FieldId} field */
+    /** A field has left the page. If the user removed it, as with the steps of a wizard, its edit is kept. @param {FieldId} field */
     remove(field, isByUser = false) {
       const edit = edits.get(idOf(field));
       if (edit && isByUser) edit.isRemoved = true;
@@ -272,7 +279,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     /**
      * The stored value of a field has changed, and the field has not been rendered anew.
      * @param {FieldId} id @param {unknown} stored
-     * @returns whether what it shows is based on that value
+     * @returns whether the field's present value is based on the new stored value
      */
     reconcile(id, stored) {
       const edit = edits.get(idOf(id));
@@ -296,7 +303,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       return listOf(drafts).reverse().filter((draft) => !absorb(draft)).reverse().map(judge);
     },
 
-    /** The rendering is gone. */
+    /** Turns the edits into drafts, because the rendering is gone. */
     end: () => drafts?.giveUp(),
   };
 }

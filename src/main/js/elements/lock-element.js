@@ -40,13 +40,14 @@ import { formView, nextWaiter, otherEditors } from "./view.js";
  * @property {import("./ledger.js").Ledger} ledger
  * @property {import("./form-edits.js").FormEdits} edits
  * @property {LockRef} ref
- * @property {string} [userId] once it is known
+ * @property {string} [userId] absent until the user is known
  * @property {{ rendering: Rendering, wasSubmitted: boolean }} [former] the previous rendering, if its fields are still in place
  * @property {Rendering} [stored] what the server rendered for the same data, without submitted values and the changes of scripts
  * @property {Promise<unknown>} [fetched] the first request for the stored data
- * @property {boolean} mayReload it may reload by itself, but not twice in a row, or two slow pages would pass the lock back and forth
+ * @property {boolean} mayReload whether the element may reload the page by itself. It never does so twice in a row, because two slow
+ *   pages would pass the lock back and forth.
  * @property {number} [submission] the ID of the latest submission
- * @property {boolean} [isLoading] it has just begun to reload by itself
+ * @property {boolean} [isLoading] the element has just begun to reload the page by itself
  * @property {boolean} [hasWaited]
  * @property {boolean} [wasReadOnly]
  * @property {boolean} [knowsOwner] the service has said who has the lock
@@ -131,7 +132,7 @@ export class RtmLockElement extends BaseElement {
     return inTime(grant.ticket(), TICKET_MS, unconfirmed);
   }
 
-  /** Asks for the lock, and resolves when the service has answered or cannot. */
+  /** Asks for the lock. Resolves when the service has answered, when it cannot be reached, or when the form has become read-only. */
   async #answer() {
     const mayAsk = () => this.editable && !this.#news.outage;
     const nextRender = () => new Promise((resolve) => this.#renderListeners.push(resolve));
@@ -142,7 +143,7 @@ export class RtmLockElement extends BaseElement {
 
   /** @type {BaseElement["run"]} */
   run(lock, signal) {
-    // Only the copy of a running element, such as one in Turbo's cache, starts with a state.
+    // A new element has the attribute `state` only if it is a copy of a running one, as in Turbo's cache.
     this.#isCopy = !this.#form && this.hasAttribute("state");
     this.#ref = lock;
     this.#readOnly = createReadOnly(this, signal);
@@ -303,7 +304,7 @@ export class RtmLockElement extends BaseElement {
     };
   }
 
-  /** Notices a new rendering, another lock and another user. */
+  /** Returns the current rendering of the form. A new one begins when the form, its version, the lock or the user has changed. */
   #currentForm() {
     const { form: element, version } = identityOf(this);
     const known = this.#form;
@@ -317,7 +318,10 @@ export class RtmLockElement extends BaseElement {
     return known;
   }
 
-  /** Notices a new grant, and asks the server where that is necessary. @param {Form} form @param {Lock} lock */
+  /**
+   * Updates the form's freshness from the state of the lock, and fetches the form again if only the server can say whether it is stale.
+   * @param {Form} form @param {Lock} lock
+   */
   #judge(form, { rtm, handle, owner, memory }) {
     if (form.userId === undefined) {
       form.userId = rtm.userId;
@@ -325,7 +329,7 @@ export class RtmLockElement extends BaseElement {
       this.#freshness = { ...this.#freshness, token: memory.read().token };
     }
     if (this.takeConfirmation()) this.confirmSave();
-    // This can turn drafts back into edits, on which the view depends.
+    // The review can turn drafts back into edits, so it must happen before the view is computed.
     if (!form.arrival.mayHaveOldValues) form.ledger.review();
     form.hasWaited ||= handle.status === "waiting";
     form.mayReload ||= form.arrival.isForTurn && this.#freshness.status === "current";
@@ -450,7 +454,7 @@ export class RtmLockElement extends BaseElement {
     this.render();
   }
 
-  /** @param {Element} [source] of the request */
+  /** @param {Element} [source] the form or other element that sends the request */
   #noteSubmission(source) {
     if (!this.#form) return;
     const { edits, ledger, ref } = this.#form;

@@ -36,7 +36,7 @@ function createMemory(kind, ...names) {
 export const grantMemory = (userId, { channel, lockName }) => createMemory("form", userId, channel, lockName);
 
 /**
- * Not by user: a browser restores fields before the user is known.
+ * All users of the tab share this entry, because a browser restores fields before the user is known.
  * @param {LockRef} lock @returns {Memory<import("./arrival.js").Trail & { submission?: number }>}
  */
 export const trailMemory = ({ channel, lockName }) => createMemory("trail", channel, lockName);

@@ -24,7 +24,7 @@ const [, nodeUrl] = /(http[^\s()]*)\/sdk\/(dist\/)?elements[./]/.exec(`${new Err
 const listeners = new Set();
 /** @type {Link} */
 let link = {};
-/** Ends the client that this module has made or is making. @type {AbortController | undefined} */
+/** Set while this module has created, or is creating, its own client. Aborted when that client ends. @type {AbortController | undefined} */
 let own;
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let logoutTimer;

@@ -18,7 +18,7 @@ import { controlsOf, fieldsOf, formOf, isChoice, isForm, isGuardedBy, isInside }
 export const MARKER = "data-rtm-locked";
 const LOCKED = { readonly: "", contenteditable: "false", "aria-disabled": "true", inert: "" };
 const WITHOUT_READONLY = /^(checkbox|radio|file|range|color|submit|image|reset)$/;
-/** The browser's own reaction to these changes a value. */
+/** The default action of these events changes a value. */
 const EDITING_EVENTS = ["click", "beforeinput", "drop", "paste", "cut", "dragstart"];
 const USER_EVENTS = [
   ...EDITING_EVENTS, "dblclick", "mousedown", "mouseup", "pointerdown", "pointerup", "touchstart", "touchend", "keydown", "keypress",
@@ -34,7 +34,10 @@ const CSS = `:where([${MARKER}][readonly]) { opacity: 0.75 }
 
 export const LOCKED_ATTRIBUTES = Object.keys(LOCKED);
 
-/** The value that the app has given an attribute with which the element locks. @param {Element} control @param {keyof LOCKED} name */
+/**
+ * The app's own value of an attribute such as `readonly`, which the element overwrites while the form is locked.
+ * @param {Element} control @param {keyof LOCKED} name
+ */
 export const ownAttributeOf = (control, name) => {
   const marker = control.getAttribute(MARKER);
   return marker && attributeOf(control) === name ? JSON.parse(marker) : control.getAttribute(name);
@@ -82,7 +85,11 @@ const isShortcut = (event) =>
 /** @param {HTMLElement} host @param {AbortSignal} signal */
 export function createReadOnly(host, signal) {
   const root = /** @type {Document | ShadowRoot} */ (host.getRootNode());
-  /** For pickers that open in spite of the stopped events, as they do for assistive technology. @type {Map<Element, () => void>} */
+  /**
+   * For each locked control, a function that puts its value back. A picker can open although its events are stopped, as it does for
+   * assistive technology.
+   * @type {Map<Element, () => void>}
+   */
   const undos = new Map();
   /** The widgets that lock themselves, with what each has been told. @type {Map<Widget, { element: Element, isLocked: boolean }>} */
   let told = new Map();

@@ -18,7 +18,7 @@ let requests = Promise.resolve();
 /** Resolves when no request for a rendering can outdate the page's tokens any more. */
 export const pendingRenderings = () => requests;
 
-/** What tells one rendering from the next. @param {Element} host */
+/** The form element and its version. A new rendering begins when either changes. @param {Element} host */
 export const identityOf = (host) => ({
   form: [...host.querySelectorAll("form")].find((form) => isGuardedBy(host, form)),
   version: [...host.querySelectorAll(`input[name=${VERSION_FIELD}]`)].find((field) => isInside(host, field))
@@ -72,7 +72,7 @@ async function fetchRendering(host, url) {
   return twin;
 }
 
-/** The hidden fields that differ as a token would. @param {Rendering} earlier @param {Rendering} later */
+/** The names of the hidden fields that have changed and look like tokens. @param {Rendering} earlier @param {Rendering} later */
 const possibleTokens = (earlier, later) => [...earlier.hidden].flatMap(([name, from]) => {
   const to = later.hidden.get(name) ?? "";
   return from !== to && TOKEN_VALUE.test(from) && TOKEN_VALUE.test(to) && !rowIn(name) ? name : [];
@@ -105,7 +105,7 @@ export function isCurrentVersion(version, latest) {
   return record === latestRecord && (!rows || rows.split(".").every((row) => stored.has(row)));
 }
 
-/** By its version, if it has one. @param {Rendering} rendering @param {Rendering} latest */
+/** Compares the versions, or the visible values if the form has no version. @param {Rendering} rendering @param {Rendering} latest */
 export function showsSameData(rendering, latest) {
   if (rendering.version !== undefined) return isCurrentVersion(rendering.version, latest.version);
   return [...latest.visible].every(([name, json]) => json === (rendering.visible.get(name) ?? "[]"));

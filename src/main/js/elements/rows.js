@@ -25,7 +25,10 @@ export function identitiesOfRows(fields) {
   return rows;
 }
 
-/** The first cell of a row in a table, or the heading of another one. @param {Element} field @param {Field[]} others of other rows */
+/**
+ * The title of a field's row: the first cell if the row is in a table, and otherwise the row's heading.
+ * @param {Element} field @param {Field[]} others the fields outside that row
+ */
 function titleOf(field, others) {
   const isOwn = (/** @type {Element | null} */ box) => !!box && !isForm(box) && !others.some((other) => box.contains(other));
   let box = field;

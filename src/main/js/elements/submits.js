@@ -7,14 +7,14 @@
  */
 import { TICKET_FIELD, isGuardedBy } from "./fields.js";
 
-/** No event says that the answer was a download or had no content, so the same submission is possible again after this time. */
+/** If the answer is a download or has no content, the page stays and no event says so. The form can be sent again after this time. */
 const ANSWER_MS_MAX = 20_000;
 
 /** @param {string} url @param {RequestInit} request @param {string} ticket @returns {[string, RequestInit]} */
 function addTicket(url, request, ticket) {
   const { body } = request;
   const address = new URL(url, document.baseURI);
-  // An extension has encoded it.
+  // An htmx extension has encoded the body as JSON.
   if (typeof body === "string" && body.startsWith("{")) request.body = JSON.stringify({ ...JSON.parse(body), [TICKET_FIELD]: ticket });
   else (body instanceof FormData || body instanceof URLSearchParams ? body : address.searchParams).set(TICKET_FIELD, ticket);
   return [address.href, request];
@@ -23,7 +23,7 @@ function addTicket(url, request, ticket) {
 /** @param {SubmitEvent | undefined} event */
 const needsNoLock = (event) => !!event?.submitter?.closest("[data-rtm-ignore]");
 
-/** Whether the browser sends it, and replaces the page with the answer. @param {SubmitEvent} event @param {Element} form */
+/** Whether the browser posts the form and replaces the page with the answer. @param {SubmitEvent} event @param {Element} form */
 function replacesPage({ defaultPrevented, submitter }, form) {
   const [method, target] = ["method", "target"].map((name) => submitter?.getAttribute(`form${name}`) ?? form.getAttribute(name) ?? "");
   return !defaultPrevented && /^post$/i.test(method) && /^(_self|_parent|_top)?$/.test(target);
@@ -52,7 +52,7 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
   /** The submission whose answer the browser is waiting for. @type {{ form: Element, submitter: unknown, at: number } | undefined} */
   let sent;
   const forgetSent = () => void (sent = undefined);
-  /** So that a double click submits once. @type {Set<Element>} */
+  /** The sources of the requests that are waiting for a ticket, so that a double click submits only once. @type {Set<Element>} */
   const waiting = new Set();
 
   /** @param {Element} source @param {(ticket: string) => void} repeat @param {HTMLElement | null} [submitter] */

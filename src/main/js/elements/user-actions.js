@@ -30,7 +30,7 @@ import { isForm, isGuardedBy } from "./fields.js";
 const WIDGET_ACTION_MS = 250;
 const TYPING_EVENTS = ["beforeinput", "input", "paste", "cut", "drop"];
 const OTHER_EVENTS = ["change", "keydown", "keypress", "keyup", "pointerdown", "pointerup", "mousedown", "click", "dblclick", "touchend"];
-/** What follows one of these is not the user's change, even in the middle of an action. */
+/** A change that follows one of these events is not attributed to the user, even in the middle of an action. */
 const REPLACING_EVENTS = ["reset", "turbo:before-morph-element", "htmx:beforeSwap", "htmx:before:swap"];
 const OPENER = "a, [type=button], [role=button]";
 const NO_TEXT = "a, button, summary, [type=submit], [type=button]";
@@ -45,7 +45,7 @@ function isTyping(event, target) {
 /** @param {HTMLElement} host @param {Watched} form @param {AbortSignal} signal */
 export function watchUserActions(host, form, signal) {
   const root = /** @type {Document | ShadowRoot} */ (host.getRootNode());
-  /** The latest action. One on a button or outside the form has no part. @type {{ part?: Part, cause: Cause } | undefined} */
+  /** The latest action, with no part if it was on a button or outside the form. @type {{ part?: Part, cause: Cause } | undefined} */
   let latest;
   /** Set while the latest action lasts. @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
@@ -117,7 +117,10 @@ export function watchUserActions(host, form, signal) {
     opened.clear();
   };
 
-  /** @param {Part | undefined} part @param {{ cause?: Cause, hasChanged?: boolean }} how with `hasChanged`, it is too late to read first */
+  /**
+   * Begins an action. The form is read first, unless `hasChanged` says that the action has already changed the part.
+   * @param {Part | undefined} part @param {{ cause?: Cause, hasChanged?: boolean }} how
+   */
   const begin = (part, { cause = "user", hasChanged = false }) => {
     if (timer && latest?.part?.element === part?.element) return;
     if (hasChanged && part) form.read([part], () => cause);

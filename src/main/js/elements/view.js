@@ -15,11 +15,11 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @typedef {object} Situation
  * @property {Modes} [modes]
  * @property {string} [userId]
- * @property {boolean} [wasReadOnly] in the previous view of this rendering
+ * @property {boolean} [wasReadOnly] the form was read-only in the previous view of this rendering
  * @property {boolean} [hasEdits]
  * @property {number} [staleSince]
  * @property {boolean} [hasClaimed] the user has asked for the lock or taken it over, since the form was rendered
- * @property {string} [formerOwner] the latest one for whom the page has waited
+ * @property {string} [formerOwner] the owner behind whom the page has waited most recently
  * @property {HandleState} [handle] absent until there is a client
  * @property {OwnerState} [owner]
  * @property {Freshness} freshness
@@ -29,7 +29,7 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {boolean} [hasAsked]
  * @property {number} [confirming] how many requests wait for their ticket
  * @property {boolean} [isReplaceable] loading the latest version would cost the user nothing
- * @property {boolean} [hasWaited] for the lock, since the form was rendered
+ * @property {boolean} [hasWaited] the page has waited for the lock since the form was rendered
  * @property {boolean} [mayHaveOldValues] see arrival.js
  * @property {boolean} [isLoading] the element has just begun to load the latest version by itself
  * @property {boolean} [mayLoseEdits] not all that the user has entered is stored for the next page
@@ -41,11 +41,11 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {boolean} [isTicketOptional] a submission that gets no ticket is sent without one
  * @property {Line} message
  * @property {Line[]} notes
- * @property {Line[]} warnings they interrupt a screen reader
+ * @property {Line[]} warnings a screen reader announces these at once
  * @property {Action[]} actions
  * @property {number} [endsAt] the end of a countdown
  * @property {number} [releaseAt] when a stale form gives up the lock, or its place in the queue
- * @property {boolean} [loadsLatest] the element should do so without asking
+ * @property {boolean} [loadsLatest] the element should load the latest version without asking the user
  */
 
 /** The buttons, in the order in which they are shown. */
@@ -53,9 +53,9 @@ export const ACTIONS = /** @type {const} */ ([
   "reload", "keepEditing", "resume", "retry", "joinLine", "ask", "moveHere", "takeOver", "cancelTakeOver", "handOver",
 ]);
 
-/** A stale form keeps the lock only until it can know whether the former owner is waiting again. */
+/** A stale form normally gives up the lock after this time, which is long enough to see whether the former owner is waiting again. */
 const STALE_RELEASE_MS = 3000;
-/** Time to load the latest version, where a release would undo a take-over or a hand-over. */
+/** If giving up the lock would undo a take-over or a hand-over, the user has this long to load the latest version. */
 const STALE_TURN_MS = 20_000;
 
 /** @type {Record<NonNullable<HandleState["endCause"]>, TextName>} */
