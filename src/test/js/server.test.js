@@ -42,6 +42,10 @@ test("badOption_isRefusedAtOnce_withoutRevealingTheSecret", () => {
   ]) assert.throws(() => createBackend(options), { name: "TypeError", message });
 });
 
+test("hostNamedRtm_isNotTakenForThePathOfPages", () => {
+  for (const url of ["http://rtm", "http://rtm/", "ws://rtm/rtm"]) assert.doesNotThrow(() => createBackend({ url }));
+});
+
 test("missingOrMisspelledArgument_neverWidensATokenOrSkipsACheck", async () => {
   const { loginToken, verifyTicket, verifyWebhook } = createBackend({ secret: SECRET, url: "http://one" });
   const expected = { userId: "alice", channel: "c", lockName: "l" };

@@ -19,7 +19,8 @@ const UNKNOWN_KEY = ["ERR_JWKS_NO_MATCHING_KEY", "ERR_JWKS_MULTIPLE_MATCHING_KEY
 
 /** @param {string | URL | undefined} url of a node, with or without the `/rtm` that pages use */
 function keysUrlOf(url) {
-  const base = toHttp(`${url}`.trim()).replace(/(\/rtm)?\/?$/, "");
+  // In `http://rtm`, the name is that of the host and must stay.
+  const base = toHttp(`${url}`.trim()).replace(/((?<!\/)\/rtm)?\/?$/, "");
   if (!/^https?:\/\/[^/]/.test(base)) throw new TypeError(`'url' must be that of a node, such as http://localhost:8080, but is ${url}`);
   return new URL(`${base}/.well-known/jwks.json`);
 }
