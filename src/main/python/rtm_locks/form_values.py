@@ -82,13 +82,18 @@ def missing_fields(form: ModelForm, rebuilt: ModelForm) -> set[str]:
     return (extra_fields(form) - extra_fields(rebuilt)) | of_model.difference(_editable(rebuilt))
 
 
-def submits_only(request: HttpRequest, unbound: ModelForm, prefix: str | None, *, is_new_row: bool = False) -> bool:
-    """Whether the request has the values that this form would submit if nobody touched it. A new row gets its position when saved."""
-    of_formset = () if is_new_row else (DELETION_FIELD_NAME, ORDERING_FIELD_NAME)
-    for name in {*_editable(unbound), *of_formset} & unbound.fields.keys():
-        field = unbound.fields[name]
+def submits_only(request: HttpRequest, unbound: ModelForm, prefix: str | None, *, new_row: ModelForm | None = None) -> bool:
+    """Whether the request has the values that the unbound form would submit if nobody touched it.
+
+    If the submitted form adds a row, pass it as `new_row`. Its fields are then the ones to compare, because a form may disable or remove a
+    field once the row is stored. The position of a new row is not compared, because the row only gets it when it is saved.
+    """
+    form = new_row or unbound
+    of_formset = () if new_row else (DELETION_FIELD_NAME, ORDERING_FIELD_NAME)
+    for name in {*_editable(form), *of_formset} & form.fields.keys():
+        field = form.fields[name]
         submitted = field.widget.value_from_datadict(request.POST, request.FILES, f"{prefix}-{name}" if prefix else name)
-        stored = unbound.get_initial_for_field(field, name)
+        stored = unbound.get_initial_for_field(unbound.fields.get(name, field), name)
         if field.has_changed(stored, submitted) and not _is_same_file(stored, submitted):
             return False
     return True

@@ -111,7 +111,7 @@ class Submission:
 
     def _has_added(self, row: ModelForm, stored: ModelForm) -> bool:
         is_same_formset = row.prefix.rpartition("-")[0] == stored.prefix.rpartition("-")[0]
-        return is_same_formset and submits_only(self.request, stored, row.prefix, is_new_row=True)
+        return is_same_formset and submits_only(self.request, stored, row.prefix, new_row=row)
 
     def _is_row_stored(self, row: ModelForm, twin: ModelForm | None) -> bool:
         if is_deleted(row):

@@ -3,6 +3,7 @@
 
 from django.contrib.admin.models import LogEntry
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.forms import ModelForm
 from rtm_locks.admin import LockMixin
 
 from ..admin import VariantInline
@@ -50,6 +51,27 @@ class RepeatTest(ShopTest):
         for name in ("Green", "Blue"):
             self.assertNotContains(self.client.post(self.url, {**form, **adding(name)}, follow=True), REPEAT)
         self.assert_rows("Red", "Green", "Blue")
+
+    def test_field_that_only_a_new_row_can_edit_is_compared(self):
+        class NamedOnce(ModelForm):
+            def __init__(self, *args, **kwargs):
+                super().__init__(*args, **kwargs)
+                self.fields["name"].disabled = not self.instance._state.adding
+
+        class ProductInline(VariantInline):
+            model = Product
+            form = NamedOnce
+            fields = ["name", "price"]
+
+        class MakerAdmin(LockMixin):
+            inlines = [ProductInline]
+
+        url = f"/admin/shop/maker/{self.maker.pk}/change/"
+        with serving({Maker: MakerAdmin}):
+            form = {**fields_in(self.client.get(url)), "product_set-TOTAL_FORMS": 3, "product_set-2-price": "5.00"}
+            for name in ("Chair", "Shelf", "Shelf"):
+                self.client.post(url, {**form, "product_set-2-name": name})
+        self.assert_names("Lamp", "Desk", "Chair", "Shelf")
 
     def test_submission_with_a_further_change_is_no_repeat(self):
         form = {**self.open_form(), **adding("Green")}
