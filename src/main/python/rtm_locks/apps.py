@@ -7,7 +7,7 @@ from django.apps import AppConfig
 from django.conf import settings
 from django.core import checks
 
-from .service import is_enabled
+from .service import is_enabled, secret
 
 SECRET_BYTES_MIN = 32
 
@@ -16,11 +16,11 @@ def check_settings(**_: object) -> list[checks.Error]:
     if not is_enabled():
         return []
     errors = []
-    if not getattr(settings, "RTM_LOCKS_URL", "").startswith(("http://", "https://")):
+    if not (getattr(settings, "RTM_LOCKS_URL", None) or "").startswith(("http://", "https://")):
         errors.append(
             checks.Error('Set RTM_LOCKS_URL to the URL of the lock service, such as "http://localhost:8080".', id="rtm_locks.E001")
         )
-    if len((getattr(settings, "RTM_LOCKS_SECRET", None) or "").encode()) < SECRET_BYTES_MIN:
+    if len(secret()) < SECRET_BYTES_MIN:
         message = f"Set RTM_LOCKS_SECRET to the service's auth.hmacSecret, which has at least {SECRET_BYTES_MIN} bytes."
         errors.append(checks.Error(message, id="rtm_locks.E002"))
     return errors

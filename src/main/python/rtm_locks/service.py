@@ -34,6 +34,11 @@ def is_enabled() -> bool:
     return bool(getattr(settings, "RTM_LOCKS_ENABLED", True))
 
 
+def secret() -> bytes:
+    """Like a node, this ignores white space around the secret, such as the line break at the end of a file."""
+    return (getattr(settings, "RTM_LOCKS_SECRET", None) or "").encode().strip()
+
+
 def _encode(data: bytes) -> str:
     return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
 
@@ -43,12 +48,12 @@ def login_token(user: AbstractBaseUser, allow: list[str]) -> str:
     name = getattr(user, "get_full_name", user.get_username)()
     claims = {"sub": str(user.get_username()), "name": name, "iat": now, "exp": now + TOKEN_SECONDS, "allow": allow}
     content = ".".join(_encode(json.dumps(part, default=str).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
-    return f"{content}.{_encode(hmac.digest(settings.RTM_LOCKS_SECRET.encode(), content.encode(), 'sha256'))}"
+    return f"{content}.{_encode(hmac.digest(secret(), content.encode(), 'sha256'))}"
 
 
 def other_owners(user: AbstractBaseUser, channel: str, only: str | None, timeout_seconds: float) -> dict[str, str]:
     """Returns, by lock name, the display names of the other users who hold a lock of the channel exclusively."""
-    base = getattr(settings, "RTM_LOCKS_INTERNAL_URL", settings.RTM_LOCKS_URL).rstrip("/")
+    base = (getattr(settings, "RTM_LOCKS_INTERNAL_URL", None) or settings.RTM_LOCKS_URL).rstrip("/")
     url = f"{base}/v1/channels/{quote(channel, safe='')}/locks" + (f"?{urlencode({'name': only})}" if only else "")
     request = Request(url, headers={"Authorization": f"Bearer {login_token(user, [f'{channel}=get'])}"})
     try:
@@ -57,10 +62,17 @@ def other_owners(user: AbstractBaseUser, channel: str, only: str | None, timeout
     except HTTPError as error:
         with error:
             is_down = error.code >= HTTPStatus.INTERNAL_SERVER_ERROR or error.code == HTTPStatus.TOO_MANY_REQUESTS
-            raise ServiceError(f"{url}: status {error.code}: {error.read(500)!r}", is_down=is_down) from error
+            raise ServiceError(f"{url}: status {error.code}: {_start_of_body(error)!r}", is_down=is_down) from error
     except (OSError, HTTPException) as error:
         raise ServiceError(f"{url}: {error}", is_down=True) from error
     except (ValueError, KeyError, TypeError) as error:
         raise ServiceError(f"{url}: the response is not that of a lock service", is_down=False) from error
     taken = [lock for lock in locks if lock["owner"] not in ("", str(user.get_username())) and lock.get("mode") != "shared"]
     return {lock["lockName"]: lock.get("profile", {}).get("name") or lock["owner"] for lock in taken}
+
+
+def _start_of_body(error: HTTPError) -> bytes:
+    try:
+        return error.read(500)
+    except (OSError, HTTPException):
+        return b""

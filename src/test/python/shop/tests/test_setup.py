@@ -4,7 +4,9 @@
 import gettext
 import re
 import socket
+from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
+from threading import Thread
 from unittest.mock import patch
 from urllib.request import urlopen
 
@@ -55,6 +57,28 @@ class SettingsTest(ShopTest):
                 self.client.post(self.url, {**self.open_form(), "variant_set-0-name": "Blue"})
         self.assert_names("By Alice", "Desk")
         self.assertEqual([call.kwargs["timeout"] for call in requests.mock_calls], [2])
+
+    @patch.object(ProductAdmin, "lock_fail_open", True)
+    def test_error_response_that_breaks_off_is_an_outage(self):
+        class Proxy(BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.wfile.write(b"HTTP/1.1 502 Bad Gateway\r\nTransfer-Encoding: chunked\r\n\r\n")
+
+        with HTTPServer(("127.0.0.1", 0), Proxy) as proxy:
+            Thread(target=proxy.handle_request, daemon=True).start()
+            with override_settings(RTM_LOCKS_INTERNAL_URL=f"http://127.0.0.1:{proxy.server_port}"):
+                self.client.post(self.url, self.open_form())
+        self.assert_names("By Alice", "Desk")
+
+    def test_line_break_is_not_part_of_the_secret(self):
+        with override_settings(RTM_LOCKS_SECRET=f"{settings.RTM_LOCKS_SECRET}\r\n"):
+            self.client.post(self.url, self.open_form())
+        self.assert_names("By Alice", "Desk")
+
+    @override_settings(RTM_LOCKS_INTERNAL_URL=None)
+    def test_internal_url_may_come_from_an_unset_variable(self):
+        self.client.post(self.url, self.open_form())
+        self.assert_names("By Alice", "Desk")
 
 
 class ReportTest(ShopTest):
