@@ -10,7 +10,7 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.utils.translation import gettext
 
-from .records import channel_of, lock_name_of
+from .records import channel_of, keys_of, lock_name_of
 from .service import ServiceError, is_enabled, other_owners
 
 if TYPE_CHECKING:
@@ -93,6 +93,6 @@ def _taken_among(request: HttpRequest, records: Iterable[Model], timeout_seconds
 def _taken_in_queryset(request: HttpRequest, records: QuerySet, timeout_seconds: float) -> list[tuple[Model, str]]:
     """Reads only keys, and none while nobody else is editing: "select all" can mean a whole table."""
     owners = other_owners(request.user, channel_of(records.model), None, timeout_seconds)
-    pks = [pk for pk in records.values_list("pk", flat=True).iterator() if lock_name_of(pk) in owners] if owners else []
+    pks = [pk for pk in keys_of(records) if lock_name_of(pk) in owners] if owners else []
     stored = records.model._base_manager.using(records.db).filter(pk__in=pks)
     return [(record, owners[lock_name_of(record.pk)]) for record in stored] if pks else []

@@ -19,10 +19,10 @@ from django.utils.translation import gettext
 
 from .checks import VERSION_FIELD, Refused, check_not_locked, logger
 from .form_values import extra_fields, missing_fields, stable_values
-from .records import channel_of, lock_name_of, lock_rows, refreshed, values_of
+from .records import channel_of, deleted_with, lock_name_of, lock_rows, refreshed, values_of
 from .service import is_enabled, login_token
 from .texts import FORM_TEXTS, text_attributes
-from .versions import AlreadySaved, Submission, Version
+from .versions import AlreadySaved, Submission, Version, is_deleted
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -150,9 +150,10 @@ def lock_form(
         submission = Submission(request, form.prefix, formsets, version, stored)
         submission.check_not_repeated()
         if not warn_only:
-            rows = [row for formset in formsets for row in formset.forms]
-            changed = [row.instance for row in rows if not row.instance._state.adding and row.has_changed()]
-            check_not_locked(request, [form.instance, *changed], fail_open=fail_open)
+            rows = [row for formset in formsets for row in formset.forms if not row.instance._state.adding]
+            changed = [row.instance for row in rows if row.has_changed()]
+            deleted = deleted_with(row.instance for row in rows if is_deleted(row))
+            check_not_locked(request, [form.instance, *changed, *deleted], fail_open=fail_open)
         submission.check_not_stale()
     except (AlreadySaved, Refused) as refused:
         lock.is_repeat = isinstance(refused, AlreadySaved)
@@ -187,7 +188,8 @@ def _read(
     if unguarded := (extra_fields(form) & names).difference(*map(extra_fields, own)):
         logger.warning("The version of %s leaves out %s. Pass `build` to lock_form.", type(form).__name__, ", ".join(sorted(unguarded)))
     has_all_row_fields = _check_row_fields(formsets, rows, ignored)
-    return version, [*own, *rows] if own and own[0].fields.keys() == form.fields.keys() and has_all_row_fields else []
+    has_all_own_fields = own and own[0].fields.keys() == form.fields.keys() and not missing_fields(form, own[0])
+    return version, [*own, *rows] if has_all_own_fields and has_all_row_fields else []
 
 
 def _check_row_fields(formsets: Sequence[BaseModelFormSet], rebuilt: Sequence[ModelForm], ignored: Collection[str]) -> bool:

@@ -9,17 +9,19 @@ import re
 from datetime import datetime, timezone
 from typing import TYPE_CHECKING
 
+from django.contrib.admin.utils import NestedObjects
 from django.core.exceptions import ObjectDoesNotExist
 from django.db import connections, router
 from django.db.models import QuerySet
 from django.utils.crypto import salted_hmac
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable
+    from collections.abc import Collection, Iterable, Iterator
 
     from django.db.models import Field, Model
 
 PLAIN_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_-]{0,99}")
+HASHED_NAME = re.compile(r"[0-9a-f]{64}")
 
 
 def _tables_of(model: type[Model]) -> list[type[Model]]:
@@ -39,6 +41,11 @@ def lock_name_of(pk: object) -> str:
     """The primary key, or its hash if the key could be an illegal name, or a pattern in a login token."""
     text = str(pk)
     return text if PLAIN_NAME.fullmatch(text) else hashlib.sha256(text.encode()).hexdigest()
+
+
+def keys_of(records: QuerySet) -> Iterator[object]:
+    """The primary keys, read in chunks. Django 5 and later need an explicit chunk size if the queryset has `prefetch_related`."""
+    yield from records.values_list("pk", flat=True).iterator(chunk_size=2000)
 
 
 def values_of(record: Model, names: Collection[str]) -> list[object]:
@@ -66,6 +73,19 @@ def version_of(values: list[object]) -> str:
 
 def database_of(record: Model) -> str:
     return str(router.db_for_write(record._meta.model, instance=record))
+
+
+def deleted_with(records: Iterable[Model]) -> list[Model]:
+    """The records, and all others that Django would delete with them."""
+    by_model: dict[type[Model], list[Model]] = {}
+    for record in records:
+        by_model.setdefault(type(record), []).append(record)
+    deleted: list[Model] = []
+    for roots in by_model.values():
+        collector = NestedObjects(using=database_of(roots[0]))
+        collector.collect(roots)
+        deleted += [row for model, rows in collector.model_objs.items() if not model._meta.auto_created for row in rows]
+    return deleted
 
 
 def lock_rows(records: Iterable[Model]) -> None:

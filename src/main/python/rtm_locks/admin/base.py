@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from django.contrib import admin, messages
 from django.contrib.admin.options import TO_FIELD_VAR
-from django.contrib.admin.utils import NestedObjects, quote, unquote
+from django.contrib.admin.utils import quote, unquote
 from django.contrib.messages.storage.base import BaseStorage
 from django.core.exceptions import PermissionDenied, ValidationError
 from django.db.models import QuerySet
@@ -19,7 +19,7 @@ from django.utils.datastructures import MultiValueDict
 
 from ..checks import check_not_locked, has_met_outage, logger
 from ..forms import FormLock, loader_url, script_url, token_response
-from ..records import channel_of, database_of, root_of
+from ..records import HASHED_NAME, channel_of, deleted_with, keys_of, lock_name_of, root_of
 from ..service import is_enabled
 from .system_checks import check_admin
 
@@ -131,10 +131,8 @@ class Guard(admin.ModelAdmin):
             check_not_locked(request, records, fail_open=self.lock_fail_open)
 
     def _lock_check_deletion(self, request: HttpRequest, records: Iterable[Model]) -> None:
-        if roots := list(records):
-            collector = NestedObjects(using=database_of(roots[0]))
-            collector.collect(roots)
-            self._lock_check(request, [row for model, rows in collector.model_objs.items() if not model._meta.auto_created for row in rows])
+        if deleted := deleted_with(records):
+            self._lock_check(request, deleted)
 
     def _lock_refuse(self, request: HttpRequest, refused: Refused, url: str | None = None) -> HttpResponse:
         self.message_user(request, str(refused), messages.ERROR)
@@ -156,7 +154,11 @@ def as_get(request: HttpRequest) -> HttpRequest:
 
 
 def _is_unused_key(model: type[Model], pk: str) -> bool:
+    rows = QuerySet(root_of(model))
     try:
-        return not QuerySet(root_of(model)).filter(pk=pk).exists()
+        if rows.filter(pk=pk).exists():
+            return False
     except (ValidationError, ValueError):
         return False
+    # A key that looks like a hash could be the lock name of a record that has another key.
+    return not (HASHED_NAME.fullmatch(pk) and pk in map(lock_name_of, keys_of(rows)))

@@ -92,8 +92,7 @@ class Edit:
             try:
                 if changed := [row.instance for row in rows if row.has_changed()]:
                     self.admin._lock_check(self.lock.request, changed)
-                for model in dict.fromkeys(map(type, deleted)):
-                    self.admin._lock_check_deletion(self.lock.request, [record for record in deleted if type(record) is model])
+                self.admin._lock_check_deletion(self.lock.request, deleted)
             except Refused as refused:
                 raise ValidationError(str(refused)) from refused
 

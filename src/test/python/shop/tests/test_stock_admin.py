@@ -15,7 +15,7 @@ from django.forms import modelform_factory
 from django.test import override_settings
 from django.utils import timezone
 from rtm_locks.admin import LockMixin
-from rtm_locks.records import values_of
+from rtm_locks.records import lock_name_of, values_of
 
 from ..admin import ProductAdmin, VariantInline
 from ..models import Document, Maker, Product, Tag, Variant
@@ -194,8 +194,9 @@ class ModeTest(ShopTest):
         self.assert_names("By Alice", "Desk")
 
     def test_missing_settings_are_reported(self):
-        with override_settings(RTM_LOCKS_URL="localhost:8080", RTM_LOCKS_SECRET=None):
-            self.assertEqual([error.id for error in run_checks()], ["rtm_locks.E001", "rtm_locks.E002"])
+        for value in ("localhost:8080", None):
+            with self.subTest(value), override_settings(RTM_LOCKS_URL=value, RTM_LOCKS_SECRET=value):
+                self.assertEqual([error.id for error in run_checks()], ["rtm_locks.E001", "rtm_locks.E002"])
 
 
 class RightsTest(ShopTest):
@@ -241,6 +242,12 @@ class RightsTest(ShopTest):
     def test_deleted_record_has_a_token_but_a_hidden_one_has_none(self):
         self.assertIn("shop.product/0=create,acquire", self.rights_from(f"{LIST}0/lock-token/"))
         self.assert_no_token(f"{self.lamp.pk}/", "*/")
+
+    @patch.object(LockMixin, "get_queryset", lambda *_: Document.objects.none())
+    def test_lock_name_of_a_hidden_record_is_not_an_unused_key(self):
+        hidden = Document.objects.create(key="board minutes")
+        for key, status in ((hidden.pk, 403), ("deleted minutes", 200)):
+            self.assertEqual(self.client.get(f"/admin/shop/document/{lock_name_of(key)}/lock-token/").status_code, status)
 
 
 class OtherWritesTest(ShopTest):
@@ -299,6 +306,13 @@ class OtherWritesTest(ShopTest):
             self.assertContains(self.act("export", self.lamp, self.desk), "Lamp, Desk")
             self.assert_prices(1, 1)
             self.act("give_away", self.desk, select_across="0")
+        self.assert_prices(1, 0)
+
+    @patch.object(ProductAdmin, "get_queryset", lambda *_: Product.objects.prefetch_related("tags"))
+    def test_action_works_with_a_queryset_that_prefetches(self):
+        with edited_by("bob", self.lamp):
+            self.assertContains(self.act("give_away", self.lamp), TAKEN)
+            self.act("give_away", self.desk)
         self.assert_prices(1, 0)
 
     def test_select_all_with_1000_rows(self):

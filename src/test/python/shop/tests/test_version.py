@@ -14,7 +14,7 @@ from rtm_locks.admin import LockMixin
 
 from ..admin import VariantInline
 from ..forms import ColourForm
-from ..models import Document, Product, Variant
+from ..models import Document, Maker, Product, Variant
 from .support import REPEAT, STALE, ShopTest, edited_by, fields_in
 
 
@@ -134,7 +134,7 @@ class FormWithUser(ColourForm):
 
 
 class PlainFormVersionTest(ShopTest):
-    def errors_after(self, change, make_form, **options):
+    def errors_after(self, change, make_form, fields=None, **options):
         def view(request):
             request.user = self.alice
             form = make_form(request.POST or None, instance=Product.objects.first())
@@ -142,7 +142,7 @@ class PlainFormVersionTest(ShopTest):
 
         _, lock = view(RequestFactory().get("/"))
         change()
-        form, _ = view(RequestFactory().post("/", {"lock_version": lock.version}))
+        form, _ = view(RequestFactory().post("/", {**(fields or {}), "lock_version": lock.version}))
         return " ".join(form.non_field_errors())
 
     def test_only_stored_values_count(self):
@@ -160,6 +160,22 @@ class PlainFormVersionTest(ShopTest):
         with self.assertLogs("rtm_locks") as log:
             self.assertEqual(self.errors_after(lambda: None, make_form), "")
         self.assertIn("leaves out colour. Pass `build`", log.output[0])
+
+    def test_field_that_an_argument_enables_is_not_overwritten(self):
+        class PriceForm(forms.ModelForm):
+            class Meta:
+                model = Product
+                fields = ["name", "price"]
+
+            def __init__(self, *args, is_manager=False, **kwargs):
+                super().__init__(*args, **kwargs)
+                self.fields["price"].disabled = not is_manager
+
+        def make_form(data, instance):
+            return PriceForm(data, instance=instance, is_manager=True)
+
+        errors = self.errors_after(lambda: Product.objects.update(price=2), make_form, {"name": "Lamp", "price": "1.00"})
+        self.assertIn(STALE, errors)
 
 
 class FormsetVersionTest(ShopTest):
@@ -234,3 +250,16 @@ class FormsetVersionTest(ShopTest):
         with edited_by("bob", self.red):
             self.assertIn("bob is editing", self.errors_after(lambda: None, {"rows-0-name": "Blue"}))
             self.assertEqual(self.errors_after(lambda: None, {"own-name": "By Alice"}), "")
+
+    def test_row_cannot_be_deleted_with_a_record_that_somebody_edits(self):
+        def view(request):
+            request.user = self.alice
+            form = forms.modelform_factory(Maker, fields=["name"])(request.POST or None, instance=self.maker)
+            rows = forms.inlineformset_factory(Maker, Product, fields=["name"], extra=0)(request.POST or None, instance=self.maker)
+            return HttpResponse(f"{lock_form(request, form, formsets=[rows]).version_field}{form}{rows}")
+
+        fields = fields_in(view(RequestFactory().get("/")))
+        with edited_by("bob", self.red):
+            self.assertContains(view(RequestFactory().post("/", {**fields, "product_set-0-DELETE": "on"})), "bob is editing")
+            for edits in ({"product_set-0-name": "Light"}, {"product_set-1-DELETE": "on"}):
+                self.assertNotContains(view(RequestFactory().post("/", {**fields, **edits})), "errorlist")
