@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Checks the app's arguments. One that is missing or misspelled must never switch a check off or widen a token. */
+/** Checks the app's arguments. A missing or misspelled argument must never switch a check off or widen a token. */
 import { asName } from "../base/values.js";
 
 /** @param {string} option @param {unknown} value @returns {string} the name as the SDK in the page would send it */

@@ -4,7 +4,7 @@ import { refuseUnknown, requireName, requireSeconds } from "./arguments.js";
 import { loadJose } from "./jose.js";
 import { readSecret } from "./secrets.js";
 
-/** What a page needs to take turns with others. None of these can end another user's grant. */
+/** The rights that a page needs to watch, take and release locks. None of them can end another user's grant. */
 const PAGE_RIGHTS = "subscribe,get,create,acquire,release";
 const LIFETIME_SECONDS = 600;
 const SECRET_BYTES_MIN = 32;
@@ -12,7 +12,8 @@ const SECRET_BYTES_MIN = 32;
 /** The pattern that matches only this channel. @param {unknown} channel */
 function patternOf(channel) {
   const name = requireName("channel", channel);
-  // No legal name has one, and a node reads U+0000 in a pattern as `*`, even after a backslash.
+  // No legal name contains a control character. Escaping would not be enough: a node of release 1.0.0 reads U+0000
+  // in a pattern as `*`, even after a backslash.
   if (/\p{Cc}/u.test(name)) throw new TypeError("'channel' must not contain a control character");
   return name.replace(/[\\*/]/g, "\\$&");
 }

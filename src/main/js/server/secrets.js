@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a secret as a node does (`Secret` and `TextFile` in the service), so that both get the same one from the same file. */
+/** Reads a secret as a node does (`Secret` and `TextFile` in the service), so that both get the same secret from one file. */
 
 /** What Java's `String.strip` removes. Unlike `trim`, it keeps non-breaking spaces. */
 const SPACE = "[\\t-\\r\\x1c-\\x20\\u1680\\u2000-\\u2006\\u2008-\\u200a\\u2028\\u2029\\u205f\\u3000]+";
@@ -15,14 +15,17 @@ export function readSecret(option, given) {
   return text.replace(/\r\n?/g, "\n").replace(/^\ufeff+/gm, "").replace(SURROUNDING_SPACE, "");
 }
 
-/** UTF-8, UTF-16 or UTF-32. Without a byte order mark, the zero bytes of the first character tell which. @param {Uint8Array} bytes */
+/**
+ * Decodes UTF-8, UTF-16 or UTF-32. If there is no byte order mark, the zero bytes of the first character reveal the encoding.
+ * @param {Uint8Array} bytes
+ */
 function decode(bytes) {
   const [a, b, c, d] = bytes;
   const isUtf32 = (a === 0 && b === 0) || (c === 0 && d === 0);
   const isUtf16 = (a === 0xff && b === 0xfe) || (a === 0xfe && b === 0xff) || a === 0 || b === 0;
   if (!isUtf32 && !isUtf16) return new TextDecoder().decode(bytes);
 
-  // `TextDecoder` has no UTF-32, and in some runtimes nothing but UTF-8.
+  // `TextDecoder` does not support UTF-32, and in some runtimes it supports only UTF-8.
   const [unitBytes, isLittleEndian] = [isUtf32 ? 4 : 2, a !== 0 && a !== 0xfe];
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   try {

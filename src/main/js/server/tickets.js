@@ -8,7 +8,10 @@ import { VerificationError } from "./verification-error.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Backend, BackendOptions } from "../server.js" */
 
-/** For long uploads, and clocks that differ. However old a ticket is, its fencing token refuses former owners. */
+/**
+ * How long after its expiry a ticket is still accepted, to allow for long uploads and clock skew. This is safe because the backend's
+ * comparison of the fencing token keeps former owners out, however old their tickets are.
+ */
 const TOLERANCE_SECONDS = 3600;
 
 /** A ticket with an unknown key makes the backend fetch the keys at most this often. A node may have a new key after each start. */
@@ -19,7 +22,7 @@ const UNKNOWN_KEY = ["ERR_JWKS_NO_MATCHING_KEY", "ERR_JWKS_MULTIPLE_MATCHING_KEY
 
 /** @param {string | URL | undefined} url of a node, with or without the `/rtm` that pages use */
 function keysUrlOf(url) {
-  // In `http://rtm`, the name is that of the host and must stay.
+  // Removes the path `/rtm`, but not the host name in `http://rtm`.
   const base = toHttp(`${url}`.trim()).replace(/((?<!\/)\/rtm)?\/?$/, "");
   if (!/^https?:\/\/[^/]/.test(base)) throw new TypeError(`'url' must be that of a node, such as http://localhost:8080, but is ${url}`);
   return new URL(`${base}/.well-known/jwks.json`);

@@ -11,7 +11,10 @@ const KEY_BYTES_MIN = 24;
 const SIGNATURES_MAX = 4;
 const HMAC = { name: "HMAC", hash: "SHA-256" };
 
-/** The bytes in Base64 after a prefix; none if the text has another form. @param {string} prefix @param {string} text */
+/**
+ * Decodes the Base64 that follows the prefix. The result is empty if the prefix is missing or the Base64 is invalid.
+ * @param {string} prefix @param {string} text
+ */
 const bytesAfter = (prefix, text) =>
   Uint8Array.from((text.startsWith(prefix) && tryTo(() => atob(text.slice(prefix.length)))) || "", (char) => char.charCodeAt(0));
 

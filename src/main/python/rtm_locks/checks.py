@@ -91,7 +91,7 @@ def _taken_among(request: HttpRequest, records: Iterable[Model], timeout_seconds
 
 
 def _taken_in_queryset(request: HttpRequest, records: QuerySet, timeout_seconds: float) -> list[tuple[Model, str]]:
-    """Reads only keys, and none while nobody else is editing: "select all" can mean a whole table."""
+    """After "select all", the queryset can be a whole table. So this scans only its keys, and only if another user holds a lock."""
     owners = other_owners(request.user, channel_of(records.model), None, timeout_seconds)
     pks = [pk for pk in keys_of(records) if lock_name_of(pk) in owners] if owners else []
     stored = records.model._base_manager.using(records.db).filter(pk__in=pks)

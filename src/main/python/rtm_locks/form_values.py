@@ -52,7 +52,10 @@ def stable_values(build: Callable[[], Iterable[ModelForm]], ignored: Collection[
 
 
 def _report_if_restless(entry: Entry, record: Model) -> None:
-    """Warns of a value that keeps changing while its row does not. It can be equal in both builds, and then makes every form stale."""
+    """Warns of an initial value that keeps changing although its row does not.
+
+    If such a value happens to be equal in both builds, it becomes part of the version, and then makes every form stale.
+    """
     row = version_of([_plain(vars(record).get(field.attname)) for field in record._meta.concrete_fields])
     seen = _values_seen(entry.field, row, int(time.time()) // 60)
     if entry.digest not in seen:
@@ -173,7 +176,7 @@ def _plain(value: object) -> object:
         return value.astimezone(timezone.utc)
     if isinstance(value, memoryview):
         return value.hex()
-    # The default text of an object is its address.
+    # The default `str` of an object contains its memory address, which differs every time, so use the object's attributes instead.
     if hasattr(value, "__dict__") and str(value) == object.__repr__(value):
         return _plain({name: each for name, each in vars(value).items() if not name.startswith("_")})
     return value

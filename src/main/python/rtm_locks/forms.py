@@ -51,7 +51,7 @@ def loader_url() -> str:
 
 def token_response(request: HttpRequest, model: type[Model], pk: object = None, *, take_over: bool = False) -> HttpResponse:
     """A login token with which a page can watch the locks of the model, and take that of one record."""
-    # A page takes over the session of the previous one, and has to release its lock.
+    # A page resumes the session of the previous page in its tab. It has to release that page's lock, which can be in any channel.
     allow = ["*=release", f"{channel_of(model)}=subscribe,get"]
     if pk is not None:
         rights = "create,acquire,revoke" if take_over else "create,acquire"
@@ -141,7 +141,7 @@ def lock_form(
         return lock
     if not formsets and any(name.endswith("-TOTAL_FORMS") for name in request.POST):
         logger.warning("The version of %s leaves out the formsets of its page. Pass `formsets` to lock_form.", type(form).__name__)
-    # With the stored version, a form that was refused as stale would be accepted at the second try.
+    # Render the submitted version again. If the page got the stored version, a stale form would be accepted at the second try.
     lock.version = request.POST.get(VERSION_FIELD, "")
     try:
         lock_rows([form.instance])
@@ -168,7 +168,10 @@ def _read(
     build: Callable[[Model], ModelForm] | None,
     ignored: Collection[str],
 ) -> tuple[Version, list[ModelForm]]:
-    """The stored version, and unbound forms that show all of it. The view's own were built before the rows were locked."""
+    """Returns the stored version, and unbound forms with the stored values. The list is empty if those forms lack a field of the view's.
+
+    The forms are built again, because the view built its own forms before the rows were locked.
+    """
     names = set(form.fields).difference(ignored)
     own: list[ModelForm] = []
     rows: list[ModelForm] = []
@@ -176,11 +179,11 @@ def _read(
     def rebuild() -> list[ModelForm]:
         own[:] = _unbound_form(form, record, build)
         for unbound in own:
-            # The ignored fields stay, because a submission that changes one is no repeat.
+            # Keep the ignored fields, because a submission that changes one of them is not a repeat.
             unbound.fields = {name: field for name, field in unbound.fields.items() if name in form.fields}
         rows[:] = [row for formset in formsets for row in _unbound_rows(formset)]
         if form.is_bound:
-            # The first build finds the rows and locks them, so the second one reads what stays stored.
+            # The first build finds the rows and locks them, so the second build reads values that can no longer change.
             lock_rows(row.instance for row in rows)
         return [*own, *rows]
 
@@ -215,7 +218,7 @@ def _unbound_form(form: ModelForm, record: Model, build: Callable[[Model], Model
 
 
 def _unbound_rows(formset: BaseModelFormSet) -> list[ModelForm]:
-    """A copy keeps the arguments that the view has given to the formset."""
+    """Unbound forms for the stored rows. The formset is copied instead of constructed, to keep the arguments that the view gave it."""
     unbound = copy(formset)
     for cached in ("forms", "management_form", "_queryset", "_object_dict"):
         vars(unbound).pop(cached, None)

@@ -67,7 +67,7 @@ def _value_of(record: Model, field: Field) -> object:
 
 
 def version_of(values: list[object]) -> str:
-    """Keyed, so that it reveals nothing about the values."""
+    """The hash is keyed with Django's secret key, so that the version reveals nothing about the values."""
     return str(salted_hmac("rtm_locks.version", json.dumps(values, sort_keys=True, default=str), algorithm="sha256").hexdigest()[:32])
 
 
@@ -89,7 +89,7 @@ def deleted_with(records: Iterable[Model]) -> list[Model]:
 
 
 def lock_rows(records: Iterable[Model]) -> None:
-    """Locks the rows until the transaction ends. It uses no manager, which might join other tables."""
+    """Locks the rows until the transaction ends. The model's managers are bypassed, because they might join other tables."""
     keys: dict[tuple[str, type[Model]], list[object]] = {}
     for record in records:
         for table in _tables_of(record._meta.model):
@@ -101,7 +101,7 @@ def lock_rows(records: Iterable[Model]) -> None:
 
 
 def refreshed(record: Model) -> Model | None:
-    """Gives the record the values of the database that is written to, and keeps its annotations. None if it was deleted."""
+    """Reloads the record from the database for writes, and keeps its annotations. Returns None if the record has been deleted."""
     try:
         record.refresh_from_db(using=database_of(record))
     except ObjectDoesNotExist:

@@ -30,7 +30,10 @@ def _key_of(record: Model) -> tuple[str, str]:
 
 @dataclass(frozen=True)
 class Version:
-    """Each row has a version of its own, so that a row that a form does not have is no conflict. `<rtm-lock>` knows this format."""
+    """The version of a record and of its inline rows. `<rtm-lock>` parses the text form of this version.
+
+    Each row has a version of its own, so that a row that was added after a form was rendered does not make the form stale.
+    """
 
     record: str
     rows: dict[tuple[str, str], str]
@@ -48,7 +51,7 @@ class Version:
         return f"{self.record}{ROWS_MARK}{'.'.join(self.rows.values())}" if self.rows else self.record
 
     def matches(self, submitted: str, rows: Iterable[ModelForm]) -> bool:
-        """Whether nothing has changed that the submitted version covers, and it covers all the submitted rows."""
+        """Whether the submitted version covers all submitted rows, and everything that it covers is unchanged."""
         record, _, listed = submitted.partition(ROWS_MARK)
         needed = {self.rows[key] for row in rows if (key := _key_of(row.instance)) in self.rows}
         return record == self.record and needed <= set(filter(None, listed.split("."))) <= set(self.rows.values())

@@ -35,13 +35,13 @@ if TYPE_CHECKING:
 
 
 class Guard(admin.ModelAdmin):
-    """Its private names begin with `_lock`, because they share a class with those of other packages."""
+    """The base of all guards. Private names begin with `_lock`, so that they do not clash with those of other packages' mixins."""
 
     # Opening a record blocks nobody. The form takes the lock at the first change.
     lock_on_edit = False
     # Nobody is blocked. The bar shows who else is editing, and the first save wins.
     lock_warn_only = False
-    # While the service is down, everybody can save and the version decides.
+    # While the service is down, everybody can save, unless their form is stale.
     lock_fail_open = False
 
     def has_take_over_permission(self, request: HttpRequest, obj: Model) -> bool:
@@ -140,13 +140,13 @@ class Guard(admin.ModelAdmin):
 
 
 def report_if_unlocked(request: HttpRequest) -> None:
-    """`<rtm-lock>` adds a ticket to each submission. During an outage, its script cannot be loaded."""
+    """Warns of a submission without the ticket that `<rtm-lock>` adds, except during an outage, when the element cannot be loaded."""
     if "lock_ticket" not in request.POST and not has_met_outage(request):
         logger.warning("The page %s took no lock. Render {{ media }} in its template, and run collectstatic.", request.path)
 
 
 def as_get(request: HttpRequest) -> HttpRequest:
-    """The request that opens the same page. Messages that the admin adds to it are dropped."""
+    """A copy of the request, as a GET of the same page. Messages that the admin adds to the copy are dropped."""
     page = copy(request)
     page.method, page.POST, page._files = "GET", QueryDict(), MultiValueDict()
     page._messages, page._rtm_locks_edit = BaseStorage(page), None

@@ -121,7 +121,7 @@ class ChangeFormGuard(Guard):
                 saving.stored_forms = forms
             return forms
 
-        # The first build finds the rows and locks them, so the second one reads what stays stored.
+        # The first build finds the rows and locks them, so the second build reads values that can no longer change.
         return stable_values(build, self.lock_ignored_fields)
 
     def _lock_unbound_forms(self, page: HttpRequest, record: Model, *, for_write: bool) -> list[ModelForm]:
@@ -162,13 +162,14 @@ class ChangeFormGuard(Guard):
                 # The admin may have cached the record before the row was locked, or may read from a replica that lags.
                 if record is not None and (record is edit.lock.record or record._state.db != database_of(record)):
                     record = refreshed(record)
-            # Before Django reads the form: a save in between then makes it stale instead of being overwritten.
+            # Compute the version before Django reads the form's values. If somebody saves in between, the form is then stale, and
+            # cannot overwrite that save.
             if record is not None:
                 values = self.get_lock_values(request, record)
                 edit.version = Version.of(record, values)
                 if not all(isinstance(value, Entry) for value in values):
                     edit.stored_forms = []
-            # With the stored version, a form that was refused as stale would be accepted at the second try.
+            # Render the submitted version again. If the page got the stored version, a stale form would be accepted at the second try.
             edit.lock.version = request.POST.get(VERSION_FIELD, "") if request.method == "POST" else str(edit.version)
             return super()._changeform_view(request, object_id, *args, **kwargs)
 
@@ -185,7 +186,7 @@ class ChangeFormGuard(Guard):
         return _checking(form, edit) if edit and request.method == "POST" and isinstance(form, type) else form
 
     def save_form(self, request: HttpRequest, form: ModelForm, change: bool, *args: Any, **kwargs: Any) -> Model:
-        """Checks a form that an override has kept from being checked during its validation."""
+        """Checks the submission now, in case an override has prevented the check during the form's validation."""
         if edit := self._lock_edit(request):
             edit.check()
         elif change and is_enabled() and not VersionedFormSet.has_checked(form):
@@ -234,7 +235,7 @@ def _with_nested(formsets: Iterable[BaseModelFormSet]) -> Iterator[BaseModelForm
 
 
 def _checking(form: type[ModelForm], edit: Edit) -> type[ModelForm]:
-    """A refusal is an ordinary form error, so the user keeps their text."""
+    """A subclass of the form whose validation runs the check. A refusal is an ordinary form error, so the user keeps their text."""
 
     def full_clean(self: ModelForm) -> None:
         form.full_clean(self)
@@ -250,7 +251,7 @@ def _checking(form: type[ModelForm], edit: Edit) -> type[ModelForm]:
 
 
 def _add_version_field(page: AdminForm, version: str) -> None:
-    """It joins an existing fieldset, because some themes give each fieldset a tab."""
+    """Adds the hidden field to an existing fieldset, because some themes would show a new fieldset as a tab."""
     page.form.fields[VERSION_FIELD] = CharField(widget=HiddenInput, initial=version, required=False, label="")
     (title, options), *others = page.fieldsets or [(None, {"fields": ()})]
     page.fieldsets = [(title, {**options, "fields": (*options["fields"], VERSION_FIELD)}), *others]

@@ -146,7 +146,8 @@ class VersionedFormSet(BaseModelFormSet):
             check_version(self.lock_request, shown, self._versions[lock_name_of(form.instance.pk)])
         except Refused as refused:
             has_upload = any(form.add_prefix(name) in form.files for name in form.fields)
-            # Django compares with the stored values, so it would undo a colleague's save in a row that the user has not touched.
+            # Django detects changes by comparing with the stored values. If a colleague has saved a row that this user has not touched,
+            # the row therefore looks changed, and saving it would undo the colleague's work. Skip such a row.
             if not form.errors and not has_upload and shown == self._version_of(form.instance):
                 form.changed_data = []
             else:

@@ -26,11 +26,11 @@ class DeletionGuard(Guard):
         return super().delete_view(request, object_id, *args, **kwargs)
 
     def render_delete_form(self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any) -> HttpResponse:
-        """The page holds the lock, or it would pass to a waiting user as soon as its owner leaves the form."""
+        """The confirmation page holds the lock too. Otherwise a waiting user would get the lock as soon as its owner leaves the form."""
         response = super().render_delete_form(request, context, *args, **kwargs)
         if self._lock_is_enforced():
             lock = replace(self._lock_of(request, context["object"]), lock_on_edit=False)
             object_id = request.resolver_match and request.resolver_match.kwargs.get("object_id")
-            # Django has only now put the media into the context, and renders it later.
+            # The call above puts the media into the context. The template is rendered later, so the context can still be changed.
             context["media"] = context.get("media", self.media) + self._lock_media(lock, object_id)
         return response

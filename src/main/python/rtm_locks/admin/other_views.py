@@ -82,7 +82,7 @@ class OtherViewsGuard(Guard):
         return response
 
     def _lock_report_rollback(self, request: HttpRequest, refused: Refused) -> HttpResponse:
-        # The view may have moved the session to a new row, as a change of password does.
+        # The view may have moved the session to a new row, as a change of password does. The rollback has removed that row.
         if request.session.modified:
             request.session.cycle_key()
         # Reading the messages removes the view's report of its success.

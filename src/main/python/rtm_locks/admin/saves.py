@@ -20,7 +20,10 @@ def note_save(request: HttpRequest) -> None:
 
 
 def remember_save(request: HttpRequest, response: HttpResponse, record: Model | None) -> HttpResponse:
-    """If the request has saved the form of this record. With "Save as new", the next page is that of another record."""
+    """If the request has saved the form of this record, notes that in the session for the page to which the response redirects.
+
+    The note names the record, because after "Save as new" that page belongs to another record.
+    """
     if record is not None and hasattr(request, "_rtm_locks_saved") and hasattr(request, "session") and response.has_header("Location"):
         next_path = unquote(urlsplit(urljoin(request.get_full_path(), response["Location"])).path)
         request.session[SESSION_KEY] = [next_path, channel_of(record._meta.model), lock_name_of(record.pk)]

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Puts the form of an admin page into `<rtm-lock>`, whichever template has rendered it. The fragment of this script's URL has the lock. */
 {
-  /** What marks the form, from the surest sign to the weakest. */
+  /** Selectors for a control inside the form to lock, from the most reliable to the least. */
   const SIGNS = [
     "[name=lock_version]", "[name=_save], [name=_continue]", "[name=post]", "form[method=post]:not([action]) [name=csrfmiddlewaretoken]",
   ];
-  /** "Save as new", the way back from a deletion, and actions, which the server checks. */
+  /** The controls that work without the lock: "Save as new", the link that cancels a deletion, and actions, which the server checks. */
   const NEEDS_NO_LOCK = "[name=_saveasnew], .cancel-link, form:has([name=post][value=yes]) a, .actions:has([name=CHANGE_FORM-action])";
   const [address] = (document.currentScript?.getAttribute("src") ?? "").split(/[?#]/);
 
@@ -39,7 +39,8 @@
     if (focused instanceof HTMLElement && lock.contains(focused)) focused.focus();
   };
 
-  // Before `DOMContentLoaded`, at which editors create frames that would not survive the move.
+  // Move the form before `DOMContentLoaded`. Rich-text editors create their frames at that event, and moving a frame
+  // would reset it.
   if (document.readyState === "loading") document.addEventListener("readystatechange", () => wrapForm(document), { once: true });
   else wrapForm(document);
   document.addEventListener("rtm-lock-fetch", (event) => wrapForm(/** @type {CustomEvent} */ (event).detail.page));

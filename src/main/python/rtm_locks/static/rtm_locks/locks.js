@@ -40,7 +40,7 @@
   /** @type {{ service: string, unlocked: string, unreachable: string }} */
   const { service, unlocked, unreachable } = JSON.parse(decodeURIComponent(new URL(src).hash.slice(1)));
 
-  /** Takes the place of the bar, whose script comes from the service. */
+  /** Shows a notice in place of the element's bar if the script of the elements cannot be loaded from the service. */
   const showOutage = () => {
     for (const element of document.querySelectorAll("rtm-lock")) {
       const textContent = element.matches("[fail-open], [warn-only]") ? unlocked : unreachable;
