@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The handle of a page: the rows of the table in editing.js. */
+/** The handle of a page: the rows of the tables in editing.js. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HANDLE_PORT } from "../../main/js/api/handle-port.js";

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The drafts of a handle as the app sees them: in the state, and once each in `onDraft`. */
+/** The drafts of a handle as the app sees them: listed in the state, and passed to `onDraft` once each. */
 /** @import { Draft } from "../rtm-locks.js" */
 
 /** @type {Draft[]} */
-export const NO_DRAFTS = [];
+const NO_DRAFTS = [];
 
 /** @param {import("./drafts.js").Drafts} drafts @param {(draft: Draft) => void} onDraft @param {() => void} onChange */
 export function createDraftList(drafts, onDraft, onChange) {
-  /** By JSON. @type {Map<string, Draft>} */
+  /** The drafts by their JSON text. @type {Map<string, Draft>} */
   let known = new Map();
-  let shown = NO_DRAFTS;
+  let list = NO_DRAFTS;
+  let isShown = false;
   /** @type {WeakSet<Draft>} */
   const reported = new WeakSet();
 
@@ -23,16 +24,20 @@ export function createDraftList(drafts, onDraft, onChange) {
     },
   });
 
-  /** The same array until a draft comes or goes. */
+  /** Returns the same array until a draft is added or removed. */
   const get = () => {
+    if (!isShown) return NO_DRAFTS;
     const all = drafts.list();
-    if (all.length === known.size && all.every((json) => known.has(json))) return shown;
+    if (all.length === known.size && all.every((json) => known.has(json))) return list;
     known = new Map(all.map((json) => [json, known.get(json) ?? draftOf(json)]));
-    return (shown = [...known.values()]);
+    return (list = [...known.values()]);
   };
 
   return {
     get,
+    isShown: () => isShown,
+    /** The list is empty until this is called. */
+    show: () => void (isShown = true),
 
     report() {
       for (const draft of get()) {

@@ -1,48 +1,80 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a handle does about one lock: when it wants it, loads, saves and gives way.
+ * The state machine of a handle for one lock. It decides when the handle asks for the lock, loads, saves and releases it.
  *
- * | status | what happens | next status |
- * | --- | --- | --- |
- * | idle | created without `manual`, `acquire`, `touch`, `takeOver`; the login or the token that it was stopped for | pending |
- * | pending | the lock is busy | waiting; with `wait: false`, idle |
- * | pending, waiting | granted, and the working copy is current | held |
- * | pending, waiting | granted otherwise | pending while the copy is refreshed; then held |
- * | pending, waiting | refused for good, `load` fails, or `release` | idle; edits made while pending wait for the answer first |
- * | pending | `isCurrent` says no, and there is no `load` | idle |
- * | held | `saveAfterMs` after an edit, the page is hidden, a task begins, or somebody begins to take the lock over | held: saves |
- * | held | `save`, which with `autosave: false` is the only occasion to save | held: saves |
- * | held | something else in the page has written, or a save conflicts | held: refreshes; pending while `load` replaces the app's text |
- * | held | `release`, `give`, closed, `logout`, or idle for `idleMs` while somebody waits | ending: saves |
- * | held | `edit`, although `load` has returned something of the wrong shape | idle; the edit is a draft |
- * | held | its latest end is near | ending: saves; held again if the end is withdrawn |
- * | ending | saved | idle; after `give`, pending |
- * | ending | the save fails three times, or takes `LEAVE_MS_MAX` | idle; held if it was only to give way |
- * | ending | `acquire`; `touch` while it gives way | held |
- * | held, ending | lost | pending; with `wait: false` or at a deadline, idle |
+ * | state | what happens | next state | function |
+ * | --- | --- | --- | --- |
+ * | IDLE | the handle is created without `manual`; `acquire`, `touch`, `edit` or `takeOver` | ASKING | `joinClaim` |
+ * | IDLE | the handle had stopped for lack of a login or a valid token, and the client now has one | ASKING | `joinClaim` |
+ * | ASKING | the lock is granted | LOADING | `takeGrant` |
+ * | ASKING | the request is refused permanently, or the lock is busy with `wait: false` | IDLE | `leaveClaim` |
+ * | LOADING | the working copy is current, at once or after a refresh | HOLDING | `hold` |
+ * | LOADING | the refresh fails | IDLE | `leaveClaim` |
+ * | LOADING, HOLDING | `isCurrent` says no, and there is no `load` | IDLE | `leaveClaim` |
+ * | LOADING, HOLDING | the grant is lost or handed over | ASKING | `loseGrant` |
+ * | LOADING, HOLDING | the same with `wait: false` or at a deadline, or a `manual` handle hands it over | IDLE | `leaveClaim` |
+ * | any | `edit`, after `load` has returned something of the wrong shape; the edit becomes a draft | IDLE | `leaveClaim` |
+ * | all but IDLE | a departure finishes; see below | IDLE | `leaveClaim` |
+ *
+ * In HOLDING, the handle saves `saveAfterMs` after an edit. It also saves when the app calls `save`, the page is hidden, a task begins,
+ * somebody begins to take the lock over, or the grant's latest end is near. With `autosave: false`, only a call of `save` counts. The
+ * handle refreshes its copy when other code in the page has written, or when a save conflicts.
+ *
+ * A *departure* is the wait for the last save before the handle gives up the lock. It is separate from the state, because it can begin in
+ * ASKING or LOADING too: edits made there still need the grant to be saved. The last save has failed after three tries or `LEAVE_MS_MAX`.
+ *
+ * | reason | what begins it | once saved | if the save fails | what cancels it |
+ * | --- | --- | --- | --- | --- |
+ * | RELEASE | `release` | IDLE | IDLE | `acquire`, `takeOver` |
+ * | CLOSE | the handle is turned off, or switches to another lock | IDLE | IDLE | |
+ * | GIVE_WAY | no activity for `idleMs` while somebody waits | IDLE | keeps the lock | `acquire`, `takeOver`, `touch`, `edit` |
+ * | SAVE | `give` or `logout`, which then end the grant themselves | keeps the lock | keeps the lock | |
+ *
+ * The `status` that the app sees is derived, because it also depends on the claim, the grant's signal and the working copy:
+ *
+ * | state | status |
+ * | --- | --- |
+ * | IDLE | idle |
+ * | ASKING | waiting if the claim is in the queue, otherwise pending |
+ * | LOADING | pending |
+ * | HOLDING | held; ending during a departure or `give`, or near the latest end; pending while `load` replaces the app's own text |
  *
  * working-copy.js owns the data and the edits. A handle that ends with unsaved edits tells the app once.
  */
-import { NEXT_RENDER } from "../api/handle-port.js";
 import { startTimer } from "../base/clock.js";
 import { BUSY, FAILED, FORBIDDEN, TOKEN_REFUSED } from "../base/errors.js";
 import { guarded } from "../base/events.js";
 import { deferred, ignore } from "../base/promises.js";
-import { NO_DRAFTS, createDraftList } from "./draft-list.js";
+import { createDraftList } from "./draft-list.js";
+import { createLatestSettings } from "./options.js";
+import { createPreviews } from "./previews.js";
+import { createProblems } from "./problems.js";
 import { createSaveRequests } from "./save-requests.js";
 import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
 import { createTicketGrace } from "./ticket-grace.js";
 import { createTimetable } from "./timetable.js";
 import { createWorkingCopy } from "./working-copy.js";
-/** @import { ClaimOptions, Timer } from "../base/internal.js" */
+/** @import { Timer } from "../base/internal.js" */
 /** @import { Deferred } from "../base/promises.js" */
 /** @import { Grant, HandleState, LockPhase, LockStatus, Name, RtmError, TakeOver } from "../rtm-locks.js" */
 /** @import { HandleSettings } from "./options.js" */
 /** @import { Member, SharedClaim } from "./shared-claims.js" */
+/** @import { Timetable } from "./timetable.js" */
 
 /**
- * Why a handle lets go. After `RELEASE` and `CLOSE` it does so even if the last save fails; `SAVE` only waits for that save.
- * @typedef {"RELEASE" | "CLOSE" | "IDLE" | "SAVE"} Departure
+ * @typedef {Idle | Asking | Loading | Holding} State
+ * @typedef {{ name: "IDLE", claim?: undefined, grant?: undefined }} Idle the handle neither has nor wants the lock
+ * @typedef {{ name: "ASKING", claim: SharedClaim, grant?: undefined }} Asking it has joined a claim, and waits for the grant
+ * @typedef {{ name: "LOADING", claim: SharedClaim, grant: Grant }} Loading it has the grant, but its copy may be out of date
+ * @typedef {{ name: "HOLDING", claim: SharedClaim, grant: Grant, timetable: Timetable }} Holding the app has the grant, and may edit
+ */
+
+/**
+ * @typedef {object} Departure
+ * @property {"RELEASE" | "CLOSE" | "GIVE_WAY" | "SAVE"} reason
+ * @property {number} until the moment at which the handle stops waiting for the last save
+ * @property {Deferred<boolean>} done resolves to whether everything was saved
+ * @property {boolean} [hasConflict] whether a conflict has cost edits since the departure began
  */
 
 const LEAVE_MS_MAX = 30_000;
@@ -50,109 +82,169 @@ const LEAVE_MS_MAX = 30_000;
 /**
  * @param {import("../api/handle-port.js").HandlePort} port
  * @param {import("./drafts.js").Drafts} drafts
- * @param {HandleSettings} settings
+ * @param {HandleSettings} firstSettings
  */
-export function createEditing(port, drafts, settings, onChange = ignore) {
+export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const { listeners, writers, now, LockLostError, refusal } = port;
-  const { lock } = settings;
-  let { options } = settings;
-  /** The latest valid options of the acquire. @type {ClaimOptions} */
-  let fields = lock;
-  /** Why the present ones are not valid. @type {RtmError | undefined} */
-  let invalid;
-  /** @type {SharedClaim | undefined} */
-  let claim;
-  /** The grant of the claim from its arrival, and as the app sees it once the copy is current. @type {Grant | undefined} */
-  let taken;
-  /** @type {Grant | undefined} */
-  let grant;
-  /** The latest one that the handle has taken. @type {Grant | undefined} */
-  let latestGrant;
-  /** @type {{ why: Departure, until: number, done: Deferred<boolean>, hasConflict?: boolean } | undefined} */
-  let leaving;
-  /** @type {Deferred<Grant | null> | undefined} */
+  const { lock } = firstSettings;
+
+  /** Assigned only in the section "Transitions". @type {State} */
+  let state = { name: "IDLE" };
+  /** There is none in IDLE. @type {Departure | undefined} */
+  let departure;
+
+  // Calls of the app that are in progress. Each can span several states.
+  /** The result of `acquire`. @type {Deferred<Grant | null> | undefined} */
   let acquiring;
-  /** @type {Pick<HandleState, "lost" | "error">} */
-  let trouble = {};
-  let timetable = createTimetable(now);
-  const copy = createWorkingCopy(port, drafts, { lock, options: () => options, onConflict, onChange: advance });
-  const draftList = createDraftList(drafts, (draft) => guarded(options.onDraft ?? ignore)(draft), onChange);
-  const unregister = writers.register(lock);
+  let isTakingOver = false;
+  let isGiving = false;
+
+  // Work that is scheduled.
+  /** Calls `advance` when the next thing is due. @type {Timer} */
+  let advanceTimer;
+  /** Reports that the options are invalid. @type {Timer} */
+  let refusalTimer;
+  let isAwaitingTurn = false;
+
+  const settings = createLatestSettings(firstSettings);
+  const { options, waits, nextRender } = settings;
+  const copy = createWorkingCopy(port, drafts, { lock, options, onConflict, onChange: advance });
+  const { edits } = copy;
+  const problems = createProblems(options, copy.hasEditedValue);
+  const previews = createPreviews(copy.preview, { options, onError: problems.setError, onChange });
+  const draftList = createDraftList(drafts, (draft) => guarded(options().onDraft ?? ignore)(draft), onChange);
   const ticketGrace = createTicketGrace(now, advance);
   const saveRequests = createSaveRequests(now);
-  /** The place in the queue for which `preview` was called last. @type {{ position: number } | undefined} */
-  let previewed;
-  let [isEnding, isGiving, isTakingOver, isReporting, isAwaitingTurn] = [false, false, false, false, false];
-  /** Not before the first load, which may find that a draft was saved after all. */
-  let showsDrafts = false;
-  let touchedAt = 0;
-  /** @type {Timer} */
-  let timer;
-  /** @type {Timer} */
-  let refusing;
+  const unregister = writers.register(lock);
 
-  const { edits } = copy;
-  const { isUnsaved } = edits;
-  const waits = () => options.wait !== false;
-  const maySave = () => !!options.save && (options.autosave !== false || saveRequests.exist());
-  const owesSave = () => isUnsaved() && maySave();
-  /** Of a text that the app keeps and saves by itself, the handle cannot know that. */
-  const isSurelyUnsaved = () => isUnsaved() && (!!options.save || copy.hasEditedValue());
-  const isWaiting = () => !!claim && (claim.state.position > 0 || claim.state.isQueued);
-  const isDeparting = () => leaving?.why === "RELEASE" || leaving?.why === "CLOSE";
-  const shownGrant = () => (copy.replacingUnder() || grant?.signal.reason ? undefined : grant);
-  const nextRender = () => /** @type {Promise<void> | undefined} */ (Reflect.get(options, NEXT_RENDER)?.());
   const busy = () => refusal("acquireLock", BUSY, "somebody else has the lock", "BUSY");
   const notSaved = () => refusal("save", FAILED, "the latest edits could not be saved", "NOT_SAVED");
 
+  // Queries
+
+  const holding = () => (state.name === "HOLDING" ? state : undefined);
+  const isWaiting = () => state.name !== "IDLE" && (state.claim.state.position > 0 || state.claim.state.isQueued);
+  /** Whether the handle will leave its claim even if the last save fails. */
+  const isReleasing = () => departure?.reason === "RELEASE" || departure?.reason === "CLOSE";
+  const isNearLatestEnd = () => state.name === "HOLDING" && state.timetable.isLastSaveDue();
+
+  const { isUnsaved } = edits;
+  const maySave = () => !!options().save && (options().autosave !== false || saveRequests.exist());
+  const owesSave = () => isUnsaved() && maySave();
+  /** If the app keeps the text and also saves it by itself, the handle cannot know whether the edits are saved. */
+  const isSurelyUnsaved = () => isUnsaved() && (!!options().save || copy.hasEditedValue());
+
+  /** The app sees no grant while `load` replaces its text, or once the grant's signal has aborted. */
+  const shownGrant = () => (state.name === "HOLDING" && !copy.replacingUnder() && !state.grant.signal.reason ? state.grant : undefined);
+
   /** @returns {LockStatus} */
   const status = () => {
-    if (!claim) return "idle";
-    if (shownGrant()) return leaving || isEnding || isGiving ? "ending" : "held";
+    if (state.name === "IDLE") return "idle";
+    if (shownGrant()) return departure || isNearLatestEnd() || isGiving ? "ending" : "held";
     return isWaiting() ? "waiting" : "pending";
   };
 
   /** @returns {LockPhase} */
   const phase = () => {
     const current = status();
-    if (claim && !port.isOnline()) return "offline";
+    if (state.name !== "IDLE" && !port.isOnline()) return "offline";
     if (current !== "pending") return current;
-    return claim?.state.grant && !claim.state.grant.signal.reason ? "loading" : "connecting";
+    const granted = state.claim?.state.grant;
+    return granted && !granted.signal.reason ? "loading" : "connecting";
   };
 
-  /** A component passes its options with each render, so an equal error must not change the state. @param {HandleSettings} next */
-  const configure = (next) => {
-    const { acquire } = next;
-    options = next.options;
-    if (!(acquire instanceof Error)) [fields, invalid] = [acquire, undefined];
-    else if (acquire.reason !== invalid?.reason) invalid = acquire;
-  };
-  configure(settings);
+  // Transitions
 
-  // Tell the app
-
-  /** An app without `onLost` finds the reason in the state, but edits without a draft must not go unnoticed. @param {RtmError} reason */
-  const tellLost = (reason, costsEdits = false) => {
-    if (options.onLost) return guarded(options.onLost)(reason);
-    if (!costsEdits || copy.hasEditedValue()) return;
-    console.warn(reason);
-    if (options.onConflict && latestGrant) guarded(options.onConflict)(latestGrant);
+  /** IDLE → ASKING */
+  const joinClaim = () => {
+    listen("add");
+    state = { name: "ASKING", claim: joinSharedClaim(port, member) };
   };
 
-  /** @param {Grant} under @param {RtmError} error */
-  function onConflict(under, error) {
-    trouble = { ...trouble, error };
-    saveRequests.failAll();
-    if (leaving) leaving.hasConflict = true;
-    // The callback may call `touch`.
-    isReporting = true;
-    if (options.onConflict) guarded(options.onConflict)(under);
-    else tellLost(error, true);
-    isReporting = false;
-  }
+  /** ASKING → LOADING @param {Asking} from @param {Grant} given the claim's grant, which other handles may share */
+  const takeGrant = ({ claim }, given) => {
+    const grant = { ...given, changedHands: !copy.follows(given), ticket: () => ticketGrace.ticketOf(given) };
+    state = { name: "LOADING", claim, grant };
+    problems.onGrant(grant);
+    edits.forgetFailures();
+  };
+
+  /** LOADING → HOLDING @param {Loading} from */
+  const hold = ({ claim, grant }) => {
+    copy.verify(grant);
+    state = { name: "HOLDING", claim, grant, timetable: createTimetable(now) };
+  };
+
+  /** LOADING, HOLDING → ASKING @returns {boolean} whether the handle had a grant */
+  const loseGrant = () => {
+    if (!state.grant) return false;
+    state = { name: "ASKING", claim: state.claim };
+    return true;
+  };
 
   /**
-   * The handle will not save its edits for now. A value becomes a draft; the app's own text stays unsaved if the handle may wait again.
+   * Any state → IDLE. This also ends a departure.
+   * @param {boolean} staysReserved whether a grant with `keepSeconds` stays reserved for the user
+   * @returns {boolean} whether that costs edits of which the app has not been told
+   */
+  const leaveClaim = (staysReserved) => {
+    const { claim } = state;
+    const finished = departure;
+    const keepsEdits = finished?.reason === "GIVE_WAY" && !maySave();
+    const isSaved = !isSurelyUnsaved() && !finished?.hasConflict;
+    state = { name: "IDLE" };
+    departure = undefined;
+    isTakingOver = false;
+    const costsEdits = !keepsEdits && abandonEdits();
+    // Without `load`, the app itself keeps the data current after a clean release, and always if the handle does not wait.
+    if (!options().load && (!waits() || (finished?.reason === "RELEASE" && isSaved))) copy.forget();
+    listen("delete");
+    const released = claim?.leave(member, staysReserved);
+    if (!finished) return costsEdits;
+    // Without a connection the release is sent later, so do not wait for it beyond the departure's time limit.
+    const limit = startTimer(finished.done.resolve, finished.until - now(), isSaved);
+    released?.then(() => (clearTimeout(limit), finished.done.resolve(isSaved)));
+    return costsEdits;
+  };
+
+  // Wanting the lock, and stopping
+
+  /** Cancels a departure that would give up the lock, and joins the claim if the handle is idle. */
+  const requestLock = () => {
+    listeners.authorized.delete(want);
+    if (departure && departure.reason !== "SAVE") stay();
+    if (state.name !== "IDLE") return;
+    problems.setError(settings.error());
+    // Like a refusal by the service, invalid options reach the app's callbacks only after its call has returned.
+    if (settings.error()) refusalTimer ??= startTimer(refuseInvalidOptions, 0);
+    else joinClaim();
+  };
+
+  function want() {
+    requestLock();
+    advance();
+  }
+
+  const refuseInvalidOptions = () => {
+    refusalTimer = undefined;
+    if (settings.error() && state.name === "IDLE") stop(settings.error());
+  };
+
+  /** Leaves the claim without a last save, and tells the app why. @param {RtmError} [error] */
+  const stop = (error) => {
+    const costsEdits = leaveClaim(true);
+    if (costsEdits) error ??= notSaved();
+    if (error) {
+      if (error instanceof LockLostError) problems.replaceWithLoss(error);
+      else problems.setError(error);
+      problems.tellLost(error, costsEdits);
+    }
+    advance();
+  };
+
+  /**
+   * Gives up on saving the edits for now. An edited value becomes a draft. Text that the app keeps still counts as unsaved, unless the
+   * handle has `wait: false`.
    * @returns whether there are edits of which the app has not been told
    */
   const abandonEdits = () => {
@@ -160,36 +252,35 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
     saveRequests.failAll();
     const isNews = edits.report();
     if (copy.hasEditedValue() || !waits()) copy.giveUp();
-    showsDrafts = true;
+    draftList.show();
     return isNews;
   };
 
-  // The shared claim
+  // Events of the claim and the page
 
   /** @type {Member} */
   const member = {
-    options: () => ({ ...fields, retry: waits() || isTakingOver }),
-    isLeaving: () => !!grant && isDeparting(),
+    options: () => ({ ...settings.claimOptions(), retry: waits() || isTakingOver }),
+    isLeaving: () => state.name === "HOLDING" && isReleasing(),
     isTakingOver: () => isTakingOver,
     onChange: advance,
     onLoss(lost) {
-      const wasTaken = !!taken;
-      const isOver = !waits() || (!!lost.detail.to && !!options.manual);
-      taken = grant = undefined;
-      trouble = { lost };
+      const isOver = !waits() || (!!lost.detail.to && !!options().manual);
+      const hadGrant = loseGrant();
+      problems.replaceWithLoss(lost);
       // Other code of the app has ended the grant, for example with `commitLock`.
       if (lost.detail.cause === "RELEASED" && !lost.detail.to) writers.noteWrite(lock);
-      const costsEdits = isOver && drop(true);
-      if (costsEdits || (wasTaken && !lost.detail.to)) tellLost(lost, costsEdits);
+      const costsEdits = isOver && leaveClaim(true);
+      if (costsEdits || (hadGrant && !lost.detail.to)) problems.tellLost(lost, costsEdits);
       advance();
     },
     onRefusal(error) {
-      trouble = { ...trouble, error };
+      problems.setError(error);
       advance();
     },
     onEnd(error) {
       const needsLogin = port.isEnded() || [FORBIDDEN, ...TOKEN_REFUSED].includes(error?.errorCode ?? 0);
-      if (needsLogin && !options.manual && !isDeparting()) listeners.authorized.add(want);
+      if (needsLogin && !options().manual && !isReleasing()) listeners.authorized.add(want);
       stop(error);
     },
   };
@@ -205,130 +296,87 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
     },
   };
 
+  const onHidden = () => {
+    if (!isUnsaved()) return;
+    edits.hurry();
+    advance();
+  };
+
+  /** The logout waits for the returned promise. */
+  const onLogout = () => (state.name === "HOLDING" && (owesSave() || edits.isSaving()) ? depart("SAVE") : undefined);
+
   /** @param {"add" | "delete"} change */
   const listen = (change) => {
-    listeners.hidden[change](saveNow);
-    listeners.logout[change](saveLast);
+    listeners.hidden[change](onHidden);
+    listeners.logout[change](onLogout);
     listeners.online[change](advance);
     writers.watchersOf(lock)[change](watcher);
   };
 
-  function want() {
-    enter();
-    advance();
+  const onActivity = () => {
+    holding()?.timetable.touch();
+    // An error normally lasts until the next save. Without `save`, the next edit clears it.
+    if (state.name === "HOLDING" && !options().save && !problems.isTellingConflict()) problems.clearError();
+    reportEditDuringLoad();
+    if (isReleasing()) advance();
+    else want();
+  };
+
+  /** Reports a conflict for every edit during a `load`, so that the app can copy its latest text before `load` replaces it. */
+  const reportEditDuringLoad = () => {
+    const under = copy.replacingUnder();
+    if (!under || !isUnsaved() || problems.isTellingConflict()) return;
+    const rendered = nextRender();
+    if (rendered) rendered.then(() => isUnsaved() && (copy.conflict(under), advance()));
+    else copy.conflict(under);
+  };
+
+  /** @param {Grant} under @param {RtmError} error */
+  function onConflict(under, error) {
+    problems.setError(error);
+    saveRequests.failAll();
+    if (departure) departure.hasConflict = true;
+    problems.tellConflict(under, error);
   }
 
-  const refuse = () => {
-    refusing = undefined;
-    if (invalid && !claim) stop(invalid);
-  };
+  // Loading and saving
 
-  const enter = () => {
-    listeners.authorized.delete(want);
-    if (leaving && leaving.why !== "SAVE") stay();
-    if (claim) return claim;
-    trouble = { lost: trouble.lost, error: invalid };
-    // Like a refusal by the service, this reaches the app's callbacks after its call has returned.
-    if (invalid) return void (refusing ??= startTimer(refuse, 0));
-    listen("add");
-    return (claim = joinSharedClaim(port, member));
-  };
-
-  /**
-   * Leaves the claim. A page that does not wait starts afresh each time.
-   * @param {boolean} staysReserved
-   * @returns {boolean} whether that costs edits of which the app has not been told
-   */
-  const drop = (staysReserved) => {
-    const [left, departure] = [claim, leaving];
-    const keepsEdits = departure?.why === "IDLE" && !maySave();
-    const isSaved = !isSurelyUnsaved() && !departure?.hasConflict;
-    claim = taken = grant = leaving = undefined;
-    isTakingOver = false;
-    const costsEdits = !keepsEdits && abandonEdits();
-    if (!options.load && (!waits() || (departure?.why === "RELEASE" && isSaved))) copy.forget();
-    listen("delete");
-    const released = left?.leave(member, staysReserved);
-    if (!departure) return costsEdits;
-    // Without a connection, the release is sent later.
-    const limit = startTimer(departure.done.resolve, departure.until - now(), isSaved);
-    released?.then(() => (clearTimeout(limit), departure.done.resolve(isSaved)));
-    return costsEdits;
-  };
-
-  /** @param {RtmError} [error] */
-  const stop = (error) => {
-    const costsEdits = drop(true);
-    if (costsEdits) error ??= notSaved();
-    if (error) {
-      trouble = error instanceof LockLostError ? { lost: error } : { ...trouble, error };
-      tellLost(error, costsEdits);
-    }
-    advance();
-  };
-
-  // Load and save
-
-  /** @param {Grant} given */
-  const take = (given) => {
-    latestGrant = taken = { ...given, changedHands: !copy.follows(given), ticket: () => ticketGrace.ticketOf(given) };
-    trouble = {};
-    edits.forgetFailures();
-  };
-
-  /** @param {Grant} mine */
-  const showGrant = (mine) => {
-    copy.verify(mine);
-    [grant, touchedAt, timetable] = [mine, now(), createTimetable(now)];
-  };
-
-  /** @param {Grant} mine */
-  const refresh = async (mine) => {
-    const before = trouble;
+  /** @param {Grant} grant */
+  const refresh = async (grant) => {
+    const areProblemsUnchanged = problems.mark();
     try {
-      await copy.refresh(mine, () => taken === mine);
-      // A save that has failed may have landed after all.
-      if (grant === mine && trouble === before && !isUnsaved()) trouble = { lost: trouble.lost };
+      await copy.refresh(grant, () => state.grant === grant);
+      // The refresh may have found that a failed save was stored after all.
+      if (holding()?.grant === grant && areProblemsUnchanged() && !isUnsaved()) problems.clearError();
     } catch (thrown) {
       const error = /** @type {RtmError} */ (thrown);
-      if (taken !== mine) return;
-      // A grant in doubt ends, or the next attempt finds it valid. An owner does not lose its lock for one failure.
-      if (!mine.signal.aborted && (!grant || !options.load)) return stop(error);
-      if (grant) trouble = { ...trouble, error };
+      if (state.grant !== grant) return;
+      // Two cases are retried instead of stopping the handle. If the signal has aborted, the grant either ends or proves to be valid.
+      // And a handle in HOLDING does not give up its lock because one `load` has failed.
+      if (!grant.signal.aborted && (state.name === "LOADING" || !options().load)) return stop(error);
+      if (state.name === "HOLDING") problems.setError(error);
       saveRequests.failAll();
       edits.fail();
     }
   };
 
-  /** @param {Grant} mine */
-  const save = (mine) => copy.save(mine, (error) => {
-    if (grant === mine) trouble = { lost: trouble.lost, error };
+  /** @param {Grant} grant */
+  const save = (grant) => copy.save(grant, (error) => {
+    if (holding()?.grant === grant) problems.setError(error);
     if (error) saveRequests.failAll();
   });
 
-  const answerSaveRequests = () => {
-    saveRequests.resolveSaved();
-    const canSave = edits.isSaving() || (!!options.save && !!claim && !isWaiting());
-    if (!saveRequests.exist() || (canSave && now() < saveRequests.deadline())) return;
-    trouble = { ...trouble, error: trouble.error ?? notSaved() };
-    saveRequests.failAll();
-  };
-
-  const preview = () => {
-    if (!claim || taken || !isWaiting()) return void (previewed = undefined);
-    if (!options.preview || !options.load || previewed?.position === claim.state.position) return;
-    const mine = (previewed = { position: claim.state.position });
-    copy.preview(() => previewed === mine).catch((error) => previewed === mine && (trouble = { ...trouble, error })).then(onChange);
-  };
-
-  /** What the copy needs a turn for now. */
+  /** @returns `refresh` or `save`, if one of them is due */
   const dueWork = () => {
-    if (grant && !options.save && !copy.hasValue()) copy.acceptWrites();
-    if (!taken || taken.signal.reason || edits.isPaused() || (leaving && !isUnsaved())) return undefined;
-    if (copy.needsRefresh(taken)) return refresh;
-    return grant && maySave() && edits.isDue(!!leaving || isEnding || saveRequests.exist()) ? save : undefined;
+    if (state.name === "HOLDING" && !options().save && !copy.hasValue()) copy.acceptWrites();
+    const { grant } = state;
+    if (!grant || grant.signal.reason || edits.isPaused() || (departure && !isUnsaved())) return undefined;
+    if (copy.needsRefresh(grant)) return refresh;
+    const isUrgent = !!departure || isNearLatestEnd() || saveRequests.exist();
+    return state.name === "HOLDING" && maySave() && edits.isDue(isUrgent) ? save : undefined;
   };
 
+  /** Waits for this handle's turn among the writers of the page, and does the work that is due then. */
   const takeTurn = () => {
     if (isAwaitingTurn) return;
     isAwaitingTurn = true;
@@ -336,184 +384,191 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
       for (let rendered = nextRender(); rendered; rendered = nextRender()) await rendered;
       isAwaitingTurn = false;
       const work = dueWork();
-      if (!work || !taken) return;
-      await work(taken);
+      if (!work || !state.grant) return;
+      await work(state.grant);
       advance();
     });
   };
 
-  const saveNow = () => {
-    if (!isUnsaved()) return;
-    edits.hurry();
-    advance();
+  const answerSaveRequests = () => {
+    saveRequests.resolveSaved();
+    const canSave = edits.isSaving() || (!!options().save && state.name !== "IDLE" && !isWaiting());
+    if (!saveRequests.exist() || (canSave && now() < saveRequests.deadline())) return;
+    problems.setError(problems.error() ?? notSaved());
+    saveRequests.failAll();
   };
 
-  /** What a logout waits for. */
-  const saveLast = () => (grant && (owesSave() || edits.isSaving()) ? leave("SAVE") : undefined);
+  // Departures
 
-  /** Each time, so that the app has the latest text when `load` replaces it. */
-  const reportEditDuringLoad = () => {
-    const under = copy.replacingUnder();
-    if (!under || !isUnsaved() || isReporting) return;
-    const rendered = nextRender();
-    if (rendered) rendered.then(() => isUnsaved() && (copy.conflict(under), advance()));
-    else copy.conflict(under);
-  };
-
-  const onActivity = () => {
-    touchedAt = now();
-    // There is no save that would clear it.
-    if (grant && !options.save && !isReporting) trouble = { lost: trouble.lost };
-    reportEditDuringLoad();
-    if (isDeparting()) advance();
-    else want();
-  };
-
-  // Leave
-
-  /** @param {Departure} why @returns {Promise<boolean>} whether everything was saved */
-  const leave = (why) => {
-    if (!claim) {
+  /**
+   * Begins a departure. One that is under way gets the new reason and a new time limit, unless it is a RELEASE or a CLOSE.
+   * @param {Departure["reason"]} reason @returns {Promise<boolean>} whether everything was saved
+   */
+  const depart = (reason) => {
+    if (state.name === "IDLE") {
       const isSaved = !isSurelyUnsaved();
       if (abandonEdits()) tellNotSaved();
       advance();
       return Promise.resolve(isSaved);
     }
-    if (!leaving) edits.forgetFailures();
-    if (!leaving || !isDeparting()) leaving = { done: deferred(), ...leaving, why, until: now() + LEAVE_MS_MAX };
-    const { done } = leaving;
+    if (!departure) edits.forgetFailures();
+    if (!departure || !isReleasing()) departure = { done: deferred(), ...departure, reason, until: now() + LEAVE_MS_MAX };
+    const { done } = departure;
     advance();
     return done.promise;
   };
 
-  const tellNotSaved = () => {
-    trouble.error ??= notSaved();
-    tellLost(notSaved(), true);
-  };
-
-  const stay = () => {
-    leaving?.done.resolve(!owesSave());
-    leaving = undefined;
-    touchedAt = now();
-  };
-
-  /** @param {NonNullable<typeof leaving>} departure */
-  const mustFinishSaving = ({ why, until, hasConflict }) => {
+  /** @param {Departure} departure */
+  const mustWait = ({ reason, until, hasConflict }) => {
+    const { name, grant } = state;
     // A refresh may find that the app has saved the value by itself.
-    const maySettle = owesSave() || (isSurelyUnsaved() && !!taken && copy.needsRefresh(taken));
-    const canSave = maySettle && edits.hasTriesLeft() && !isWaiting() && (!!grant || isDeparting());
-    const needsTicket = why === "CLOSE" && !!grant && !options.save && ticketGrace.isRunning();
+    const maySettle = owesSave() || (isSurelyUnsaved() && !!grant && copy.needsRefresh(grant));
+    const canSave = maySettle && edits.hasTriesLeft() && !isWaiting() && (name === "HOLDING" || isReleasing());
+    const needsTicket = reason === "CLOSE" && name === "HOLDING" && !options().save && ticketGrace.isRunning();
     const needsText = hasConflict && !!copy.replacingUnder();
     return now() < until && (edits.isSaving() || canSave || needsTicket || needsText);
   };
 
-  const finishLeaving = () => {
-    if (isDeparting()) {
-      if (drop(leaving?.why === "CLOSE")) tellNotSaved();
-    } else if (leaving?.why === "IDLE" && !owesSave() && grant && timetable.isWanted()) {
-      drop(false);
-      tellLost((trouble.lost = new LockLostError({ cause: "IDLE" })));
+  /** @param {Departure} departure */
+  const finishDeparture = ({ reason }) => {
+    if (isReleasing()) {
+      if (leaveClaim(reason === "CLOSE")) tellNotSaved();
+    } else if (reason === "GIVE_WAY" && !owesSave() && holding()?.timetable.isWanted()) {
+      leaveClaim(false);
+      const lost = new LockLostError({ cause: "IDLE" });
+      problems.setLoss(lost);
+      problems.tellLost(lost);
     } else stay();
+  };
+
+  /** Ends the departure without leaving the claim. */
+  const stay = () => {
+    departure?.done.resolve(!owesSave());
+    departure = undefined;
+    holding()?.timetable.touch();
+  };
+
+  const tellNotSaved = () => {
+    problems.setError(problems.error() ?? notSaved());
+    problems.tellLost(notSaved(), true);
   };
 
   /** @param {Name} userId */
   const give = async (userId) => {
     isGiving = true;
     try {
-      if (!grant) throw refusal("releaseLock", FAILED, "this page does not have the lock");
-      if (!(await leave("SAVE"))) throw trouble.error ?? notSaved();
-      await grant?.handOver(userId);
+      if (state.name !== "HOLDING") throw refusal("releaseLock", FAILED, "this page does not have the lock");
+      if (!(await depart("SAVE"))) throw problems.error() ?? notSaved();
+      await holding()?.grant.handOver(userId);
     } finally {
       isGiving = false;
       advance();
     }
   };
 
-  // Time
+  // Doing what is due
 
-  /** Acts on the clock while the page has the lock. @param {Grant} owned @returns {number[]} the moments at which to look again */
-  const watch = (owned) => {
-    const end = port.grants.endOf(owned);
-    const isWanted = !!claim?.state.waiters.some(({ online }) => online);
-    const needsTicket = !!options.save && ticketGrace.wasAsked();
-    const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options, end ?? {}, touchedAt, { isWanted, needsTicket });
+  /** Updates the timetable, and acts on it. @param {Holding} held @returns {number[]} the moments at which to look again */
+  const followTimetable = ({ claim, grant, timetable }) => {
+    const end = port.grants.endOf(grant);
+    const isWanted = claim.state.waiters.some(({ online }) => online);
+    const needsTicket = !!options().save && ticketGrace.wasAsked();
+    const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options(), end ?? {}, { isWanted, needsTicket });
     if (isNewEnd && end?.revokedBy) edits.hurry();
-    // The user has moved on to another tab.
-    if (isNewEnd && end?.revokedBy === owned.owner) queueMicrotask(() => give(owned.owner).catch(ignore));
-    isEnding = now() >= lastSaveAt;
-    if (now() >= givesWayAt && !leaving) {
-      // The app sees each grant, even one that gives way at once.
+    // The same user is taking the lock over in another tab, so hand it over without waiting for the notice period.
+    if (isNewEnd && end?.revokedBy === grant.owner) queueMicrotask(() => give(grant.owner).catch(ignore));
+    if (now() >= givesWayAt && !departure) {
+      // The app must see each grant, even one that gives way at once.
       onChange();
-      leave("IDLE");
+      depart("GIVE_WAY");
     }
     return [...warningsAt, givesWayAt, lastSaveAt];
   };
 
-  /** Does what is due, after any change. The app's callbacks may call it again from within. */
-  function advance() {
-    const startedAt = now();
-    if (isTakingOver && !claim?.isTakingOver()) {
-      isTakingOver = false;
-      claim?.update();
-    }
-    if (isWaiting() && !waits() && !isTakingOver) return stop(/** @type {RtmError} */ (trouble.error) ?? busy());
-    const needsGrant = !taken && (!leaving || (owesSave() && startedAt < leaving.until));
-    if (claim?.state.grant && needsGrant && !claim.isAwaitingLastSave(member)) take(claim.state.grant);
-    copy.followOption(!!taken);
-    preview();
-    answerSaveRequests();
-    if (taken && !grant && !copy.needsRefresh(taken)) showGrant(taken);
-    const moments = [...(grant ? watch(grant) : []), saveRequests.deadline()];
-    if (dueWork()) takeTurn();
-    if (taken) moments.push(...edits.moments());
-    if (leaving && !mustFinishSaving(leaving)) {
-      finishLeaving();
-      return advance();
-    }
-    if (leaving) moments.push(leaving.until, ticketGrace.endsAt());
-    clearTimeout(timer);
-    if (claim || saveRequests.exist()) timer = startTimer(advance, Math.min(...moments.filter((moment) => moment > startedAt)) - now());
+  /** A departing handle takes a grant only to make its last save. @param {Asking} asking @param {number} moment */
+  const takeGrantIfReady = (asking, moment) => {
+    const { claim } = asking;
+    const needsGrant = !departure || (owesSave() && moment < departure.until);
+    if (claim.state.grant && needsGrant && !claim.isAwaitingLastSave(member)) takeGrant(asking, claim.state.grant);
+  };
+
+  const notifyApp = () => {
     if (status() === "held" || status() === "idle") {
-      acquiring?.resolve(grant ?? null);
+      acquiring?.resolve(holding()?.grant ?? null);
       acquiring = undefined;
     }
-    showsDrafts ||= !options.load || !["connecting", "loading"].includes(phase());
-    if (showsDrafts && options.onDraft) queueMicrotask(draftList.report);
+    // The first load may find that a draft was saved after all, so the drafts stay hidden while it is expected.
+    if (!options().load || !["connecting", "loading"].includes(phase())) draftList.show();
+    if (draftList.isShown() && options().onDraft) queueMicrotask(draftList.report);
     onChange();
+  };
+
+  /**
+   * Does whatever is due. It runs after every change. Several steps call the app, which may call the handle and thereby this function, so
+   * each step reads `state` and `departure` again.
+   */
+  function advance() {
+    const startedAt = now();
+    if (isTakingOver && !state.claim?.isTakingOver()) {
+      isTakingOver = false;
+      state.claim?.update();
+    }
+    if (isWaiting() && !waits() && !isTakingOver) return stop(/** @type {RtmError} */ (problems.error()) ?? busy());
+    if (state.name === "ASKING") takeGrantIfReady(state, startedAt);
+    copy.followOption(!!state.grant);
+    previews.update(state.name === "ASKING" && isWaiting() ? state.claim.state.position : undefined);
+    answerSaveRequests();
+    if (state.name === "LOADING" && !copy.needsRefresh(state.grant)) hold(state);
+    const moments = [...(state.name === "HOLDING" ? followTimetable(state) : []), saveRequests.deadline()];
+    if (dueWork()) takeTurn();
+    if (state.grant) moments.push(...edits.moments());
+    if (departure && !mustWait(departure)) {
+      finishDeparture(departure);
+      return advance();
+    }
+    if (departure) moments.push(departure.until, ticketGrace.endsAt());
+    clearTimeout(advanceTimer);
+    const nextMoment = Math.min(...moments.filter((moment) => moment > startedAt));
+    if (state.name !== "IDLE" || saveRequests.exist()) advanceTimer = startTimer(advance, nextMoment - now());
+    notifyApp();
   }
 
   return {
     lock,
     give,
-    start: () => (options.manual ? advance() : want()),
+    start: () => (options().manual ? advance() : want()),
 
     /** @returns {HandleState} */
-    state: () => ({
-      lock,
-      status: status(),
-      phase: phase(),
-      editable: status() === "held",
-      value: copy.value(),
-      version: copy.version(),
-      drafts: showsDrafts ? draftList.get() : NO_DRAFTS,
-      grant: shownGrant() ?? null,
-      position: claim?.state.position ?? 0,
-      waiters: (grant && claim?.state.waiters) ?? NO_WAITERS,
-      unsaved: isUnsaved(),
-      saving: saveRequests.exist(),
-      takingOver: !!claim?.isTakingOver(),
-      expiresAt: grant && timetable.shown.expiresAt,
-      endsAt: grant && timetable.shown.endsAt,
-      endCause: grant && timetable.shown.endCause,
-      lost: trouble.lost,
-      error: trouble.error ?? invalid ?? claim?.state.obstacle,
-    }),
+    state() {
+      const { claim } = state;
+      const held = holding();
+      return {
+        lock,
+        status: status(),
+        phase: phase(),
+        editable: status() === "held",
+        value: copy.value(),
+        version: copy.version(),
+        drafts: draftList.get(),
+        grant: shownGrant() ?? null,
+        position: claim?.state.position ?? 0,
+        waiters: held?.claim.state.waiters ?? NO_WAITERS,
+        unsaved: isUnsaved(),
+        saving: saveRequests.exist(),
+        takingOver: !!claim?.isTakingOver(),
+        expiresAt: held?.timetable.shown.expiresAt,
+        endsAt: held?.timetable.shown.endsAt,
+        endCause: held?.timetable.shown.endCause,
+        lost: problems.lost(),
+        error: problems.error() ?? settings.error() ?? claim?.state.obstacle,
+      };
+    },
 
     /** @param {HandleSettings} next for the same lock and mode */
     update(next) {
-      const isStarted = (options.manual && !next.options.manual) || !!refusing;
-      configure(next);
-      claim?.update();
+      const isStarted = (options().manual && !next.options.manual) || !!refusalTimer;
+      settings.update(next);
+      state.claim?.update();
       if (isStarted) want();
       else advance();
     },
@@ -524,14 +579,14 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
       return promise;
     },
 
-    /** @param {"RELEASE" | "CLOSE"} why */
-    release(why) {
+    /** @param {"RELEASE" | "CLOSE"} reason */
+    release(reason) {
       listeners.authorized.delete(want);
-      clearTimeout(refusing);
-      refusing = undefined;
-      const left = leave(why);
-      if (why === "CLOSE") left.then(unregister);
-      return left;
+      clearTimeout(refusalTimer);
+      refusalTimer = undefined;
+      const departed = depart(reason);
+      if (reason === "CLOSE") departed.then(unregister);
+      return departed;
     },
 
     save() {
@@ -556,14 +611,15 @@ export function createEditing(port, drafts, settings, onChange = ignore) {
     /** @param {TakeOver} [how] */
     takeOver(how) {
       isTakingOver = true;
-      trouble = { lost: trouble.lost };
-      enter()?.update();
-      claim?.keeper.takeOver(how);
+      problems.clearError();
+      requestLock();
+      state.claim?.update();
+      state.claim?.keeper.takeOver(how);
       advance();
     },
 
     cancelTakeOver() {
-      claim?.keeper.cancelTakeOver();
+      state.claim?.keeper.cancelTakeOver();
       advance();
     },
   };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the options of a handle, and separates its own from those of its acquire. */
+/** Reads the options of a handle, separates its own from those of its acquire request, and keeps the latest ones. */
 import { NEXT_RENDER } from "../api/handle-port.js";
 import { asRef } from "../base/values.js";
 /** @import { ClaimOptions } from "../base/internal.js" */
@@ -9,7 +9,7 @@ import { asRef } from "../base/values.js";
  * @typedef {object} HandleSettings
  * @property {LockRef} lock
  * @property {HandleOptions} options
- * @property {ClaimOptions | RtmError} acquire its options, or why they are refused
+ * @property {ClaimOptions | RtmError} acquire the options of the acquire request, or why they are invalid
  */
 
 const CALLBACKS = ["isCurrent", "load", "preview", "save", "onLost", "onConflict", "onDraft", NEXT_RENDER];
@@ -30,4 +30,35 @@ export function readHandleOptions({ readDuration, readPageClaim }, given) {
   const fields = Object.fromEntries(Object.entries(given).filter(([name]) => !OWN.includes(name)));
   if (!fields.keepSeconds && !fields.minHoldSeconds) fields.keepSeconds = fields.minHoldSeconds = undefined;
   return { lock, options, acquire: readPageClaim(fields) };
+}
+
+/** The latest settings of a handle. The app may replace them at any time. @param {HandleSettings} first */
+export function createLatestSettings(first) {
+  let { options } = first;
+  /** @type {ClaimOptions} */
+  let claimOptions = first.lock;
+  /** @type {RtmError | undefined} */
+  let error;
+
+  /** @param {HandleSettings} next */
+  const update = (next) => {
+    const { acquire } = next;
+    options = next.options;
+    if (!(acquire instanceof Error)) [claimOptions, error] = [acquire, undefined];
+    // A component passes its options with each render, so an equal error must not change the state.
+    else if (acquire.reason !== error?.reason) error = acquire;
+  };
+  update(first);
+
+  return {
+    update,
+    options: () => options,
+    /** The latest valid options of the acquire request. */
+    claimOptions: () => claimOptions,
+    /** Why the present options of the acquire request are invalid, if they are. */
+    error: () => error,
+    waits: () => options.wait !== false,
+    /** A promise for the render that shows the latest `touch`, if that render is still to come. */
+    nextRender: () => /** @type {Promise<void> | undefined} */ (Reflect.get(options, NEXT_RENDER)?.()),
+  };
 }

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
-/** When a handle that has its lock warns, makes its last save and gives way. It is made anew for each grant. */
+/** The times at which a handle warns its user, makes its last save and gives way to a waiter. Each grant has its own timetable. */
 /** @import { HandleOptions, HandleState } from "../rtm-locks.js" */
 
-/** An end is announced so long before it comes, and an idle owner is warned for so long by default. */
+/** How long before the end of a grant the user is warned. It is also the default of `idleWarningMs`. */
 const WARNING_MS = 30_000;
-/** The last save before a latest end begins so long before it. */
+/** How long before a grant's latest end the last save begins. */
 const LAST_SAVE_MS = 2000;
-/** The service issues no ticket so shortly before a latest end. */
+/** The service issues no ticket if less than this time remains until a grant's latest end. */
 export const NO_TICKET_MS = 3000;
 
 /** @param {() => number} now */
 export function createTimetable(now) {
   let [knownCause, lastSaveMs, wantedAt] = ["", 0, Infinity];
-  /** The moments that `shown` stands for: converting them again would move it by a millisecond now and then. */
+  let touchedAt = now();
+  let isLastSaveDue = false;
+  /** The moments behind the wall-clock times in `shown`. Each is converted only once, because the result can vary by a millisecond. */
   let [shownExpiry, shownWarning] = [Infinity, Infinity];
   /** @type {Pick<HandleState, "expiresAt" | "endsAt" | "endCause">} */
   const shown = {};
@@ -22,14 +24,17 @@ export function createTimetable(now) {
   return {
     shown,
     isWanted: () => wantedAt < Infinity,
+    /** Whether the grant's latest end was near at the latest `update`. */
+    isLastSaveDue: () => isLastSaveDue,
+    /** Restarts the idle time. */
+    touch: () => void (touchedAt = now()),
 
     /**
      * @param {HandleOptions} options
      * @param {{ at?: number, cause?: string, revokedBy?: string }} end the latest end of the grant
-     * @param {number} touchedAt
-     * @param {{ isWanted: boolean, needsTicket: boolean }} situation whether somebody waits online, and whether a save needs a ticket
+     * @param {{ isWanted: boolean, needsTicket: boolean }} situation whether a waiter is online, and whether a save needs a ticket
      */
-    update({ idleMs = Infinity, idleWarningMs = Math.min(WARNING_MS, idleMs / 2) }, end, touchedAt, { isWanted, needsTicket }) {
+    update({ idleMs = Infinity, idleWarningMs = Math.min(WARNING_MS, idleMs / 2) }, end, { isWanted, needsTicket }) {
       const { at: endsAt = Infinity, cause = "", revokedBy } = end;
       const isNewEnd = cause !== knownCause;
       if (isNewEnd) [knownCause, lastSaveMs] = [cause, Math.min(LAST_SAVE_MS, (endsAt - now()) / 2)];
@@ -42,7 +47,10 @@ export function createTimetable(now) {
       const warningCause = /** @type {HandleState["endCause"]} */ (warning === givesWayAt ? "IDLE" : cause);
       shown.endCause = warning < Infinity ? warningCause : undefined;
       const lastSaveAt = endsAt - (needsTicket ? NO_TICKET_MS + LAST_SAVE_MS : lastSaveMs);
+      isLastSaveDue = now() >= lastSaveAt;
       return { isNewEnd, givesWayAt, lastSaveAt, warningsAt: [idleWarningAt, endWarningAt] };
     },
   };
 }
+
+/** @typedef {ReturnType<typeof createTimetable>} Timetable */

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What has gone wrong in a handle, and how the app learns of it: `lost` and `error` in the state, and `onLost` and `onConflict`. */
+import { guarded } from "../base/events.js";
+/** @import { Grant, HandleOptions, HandleState, LockLostError, RtmError } from "../rtm-locks.js" */
+
+/** @param {() => HandleOptions} options @param {() => boolean} hasEditedValue whether unsaved edits can become a draft */
+export function createProblems(options, hasEditedValue) {
+  /** Replaced at every change, which `mark` relies on. @type {Pick<HandleState, "lost" | "error">} */
+  let current = {};
+  /** The latest grant of the handle, even after it has ended. @type {Grant | undefined} */
+  let latestGrant;
+  let isTellingConflict = false;
+
+  /**
+   * Calls `onLost`. An app without that callback finds the reason in the state. Lost edits that leave no draft must not go unnoticed,
+   * however, so such an app then gets a warning and a call of `onConflict`.
+   * @param {RtmError} reason
+   */
+  const tellLost = (reason, costsEdits = false) => {
+    const { onLost } = options();
+    if (onLost) return guarded(onLost)(reason);
+    if (!costsEdits || hasEditedValue()) return;
+    console.warn(reason);
+    const { onConflict } = options();
+    if (onConflict && latestGrant) guarded(onConflict)(latestGrant);
+  };
+
+  return {
+    tellLost,
+    lost: () => current.lost,
+    error: () => current.error,
+    /** Whether the app's callback for a conflict is running. If it calls `touch`, that must not clear or repeat the conflict. */
+    isTellingConflict: () => isTellingConflict,
+
+    setError: (/** @type {HandleState["error"]} */ error) => void (current = { ...current, error }),
+    clearError: () => void (current = { lost: current.lost }),
+    setLoss: (/** @type {LockLostError} */ lost) => void (current = { ...current, lost }),
+    /** Sets the loss and clears the error. */
+    replaceWithLoss: (/** @type {LockLostError} */ lost) => void (current = { lost }),
+
+    /** A new grant clears the loss and the error. @param {Grant} grant */
+    onGrant(grant) {
+      latestGrant = grant;
+      current = {};
+    },
+
+    /** @returns {() => boolean} whether nothing has been set or cleared since this call */
+    mark() {
+      const marked = current;
+      return () => current === marked;
+    },
+
+    /** Calls `onConflict`, or `onLost` if the app has only that. @param {Grant} under @param {RtmError} error */
+    tellConflict(under, error) {
+      const { onConflict } = options();
+      isTellingConflict = true;
+      if (onConflict) guarded(onConflict)(under);
+      else tellLost(error, true);
+      isTellingConflict = false;
+    },
+  };
+}
