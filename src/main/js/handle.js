@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The handle of a page: `import { lockHandle } from "rtm-locks/handle"`. It is a store of one lock at a time. When it turns to another
- * lock, the former one is saved and let go by itself.
+ * The handle of a page: `import { lockHandle } from "rtm-locks/handle"`. It is a store for one lock at a time. When it switches to another
+ * lock, it saves its edits and releases the previous lock in the background.
  */
 import { OFF } from "./api/handle-port.js";
 import { BUSY } from "./base/errors.js";
@@ -22,7 +22,10 @@ export function lockHandle(rtm, initial) {
   const port = portOf(rtm);
   /** @type {{ key: string, editing: Editing } | undefined} */
   let current;
-  /** What the handle has turned away from in this task: it may turn back, as React's StrictMode does. @type {Map<string, Editing>} */
+  /**
+   * The locks that the handle has just switched away from. They close a microtask later, because React's StrictMode switches back at once.
+   * @type {Map<string, Editing>}
+   */
   const closing = new Map();
   const store = createStore(() => {
     // After a freeze, the app may read the state before any timer has ended the grant.

@@ -2,19 +2,25 @@
 /**
  * The unsaved edits of one user to one document, in the tab's `sessionStorage`. Handles and `<rtm-lock>` both keep them here.
  *
- * An editor *backs up* its edits after each change. The backup becomes *drafts* when the editor gives it up, or when its page goes. A
- * draft stays until it is removed or expires. What the storage does not take is kept in memory, for as long as the client lives.
+ * An editor *backs up* its edits after each change. The backup becomes *drafts* when the editor gives the edits up, or when its page is
+ * unloaded. A draft stays until it is removed or expires. If the storage refuses a write, the entries stay in memory as long as the client.
  *
- * In `localStorage`, drafts would outlive the tab. But they would also stay on the disk of a shared computer, and one tab could not tell
- * another's unsaved edits from abandoned ones.
+ * In `localStorage`, drafts would outlive the tab. But they would also stay on the disk of a shared computer, and a tab could not tell
+ * whether another tab is still working on its edits or has abandoned them.
  */
 import { keyOf } from "../base/lock-ref.js";
 import { keysIn, tryTo } from "../base/storage.js";
 
-/** @typedef {{ json: string, editor?: string, at?: number }} Entry a draft, or a part of that editor's backup; with its time */
+/**
+ * A draft, or one value of an editor's backup.
+ * @typedef {object} Entry
+ * @property {string} json
+ * @property {string} [editor] the editor that backed it up; the entry is a draft unless that editor belongs to this page
+ * @property {number} [at] the time from which its lifetime counts
+ */
 
 const PREFIX = "rtm-locks:drafts:";
-/** Counted from the end of the editor or of its page. */
+/** How long a draft is kept after its editor gave it up or its page was unloaded. */
 const LIFETIME_MS = 24 * 60 * 60 * 1000;
 const PAGE = `${Date.now()}${Math.random()}:`;
 let editors = 0;
@@ -31,7 +37,7 @@ const isAlive = (/** @type {Entry} */ entry) => !isDraft(entry) || Date.now() < 
 
 const storedKeys = () => tryTo(() => keysIn(sessionStorage))?.filter((key) => key.startsWith(PREFIX));
 
-/** Deletes the expired drafts of all users and locks, and dates this page's backups and whatever has no time. */
+/** Deletes the expired drafts of all users and locks. Sets the current time on this page's backups, and on entries that have none. */
 function sweep() {
   for (const key of storedKeys() ?? []) tryTo(() => {
     /** @type {Entry[]} */
@@ -51,9 +57,9 @@ export function clearDrafts() {
 }
 
 /**
- * The view of one editor. All values are JSON texts.
+ * One editor's access to the drafts and to its own backup. All values are JSON texts.
  * @param {{ userId: string }} client
- * @param {"value" | "field"} kind what a draft is of
+ * @param {"value" | "field"} kind whether a draft holds the value of a handle or a field of a form
  * @param {import("../rtm-locks.js").LockRef} lock
  */
 export function createDrafts(client, kind, lock) {
@@ -67,7 +73,10 @@ export function createDrafts(client, kind, lock) {
   let text = "[]";
   /** @type {Entry[]} */
   let entries = [];
-  /** The latest one, and what `clearDrafts` found in it. @type {{ all: string[], cleared: string[], clearings: number }} */
+  /**
+   * The latest backup, those of its values that `clearDrafts` has deleted, and how often `clearDrafts` had been called by then.
+   * @type {{ all: string[], cleared: string[], clearings: number }}
+   */
   let backup = { all: [], cleared: [], clearings };
 
   const unstored = () => {
@@ -92,18 +101,18 @@ export function createDrafts(client, kind, lock) {
   };
 
   return {
-    /** The oldest first, and each once. */
+    /** The drafts without duplicates, oldest first. */
     list: () => [...new Set(read().filter(isDraft).map(({ json }) => json))],
 
     /** Whether the backup and the drafts would outlive the page. */
     isStored: () => !unstored().has(key),
 
-    /** Whether it is a draft, or part of a backup. */
+    /** Whether this value is stored, as a draft or in a backup. */
     has: (/** @type {string} */ json) => read().some((entry) => entry.json === json),
 
     add: (/** @type {string} */ json) => write([...read(), { json, at: Date.now() }]),
 
-    /** Replaces this editor's backup. A value that has been cleared stays out until the user changes it. @param {string[]} all */
+    /** Replaces this editor's backup. A value that `clearDrafts` has deleted is left out until it changes. @param {string[]} all */
     backUp(all) {
       const cleared = (backup.clearings === clearings ? backup.cleared : backup.all).filter((json) => all.includes(json));
       backup = { all, cleared, clearings };

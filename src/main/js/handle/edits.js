@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Counts the edits of a handle: whether some are unsaved, and when they are due. A failure is followed by a pause. */
+/** Tracks whether a handle has unsaved edits, and when to save them. After a failed save or load, it backs off. */
 
 /** The pause after a failure, doubled after each further one. */
 const RETRY_MS = 1000;
 const RETRY_MS_MAX = 30_000;
-/** Of the last save. */
+/** How often the last save before a release is tried. */
 const SAVE_TRIES = 3;
-/** An edit is due after so many times `saveAfterMs`, even if the user keeps typing. */
+/** An edit is saved after this multiple of `saveAfterMs` at the latest, even if the user keeps typing. */
 const LONGEST_WAIT = 5;
 
 /** @param {() => number} now */
@@ -26,7 +26,7 @@ export function createEdits(now) {
     isSaving: () => isSaving,
     hasTriesLeft: () => failures < SAVE_TRIES,
     isDue: (/** @type {boolean} */ isLast) => isUnsaved() && !isSaving && !isPaused() && (isLast || now() >= saveAt),
-    /** When they may become due, or a pause ends. */
+    /** The moments at which a save may become due, or a pause ends. */
     moments: () => (isUnsaved() ? [saveAt, retryAt] : [retryAt]),
 
     add(saveAfterMs = Infinity) {
@@ -45,7 +45,7 @@ export function createEdits(now) {
     hurry: () => void (saveAt = latestSaveAt = retryAt = 0),
     forgetFailures: () => void (retryAt = failures = 0),
 
-    /** The app is about to be told of the unsaved edits. @returns whether that is news */
+    /** Marks the unsaved edits as reported to the app. @returns whether any of them had not been reported yet */
     report() {
       const isNews = isUnsaved() && made > reported;
       reported = made;

@@ -28,7 +28,7 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     const [text, storedVersion] = [await response.text(), response.headers.get(VERSION_HEADER)];
     if (ok && storedVersion !== null) return { text, version: storedVersion };
 
-    // A sign-in page, or the page that a development server sends for every unknown path, also has the status 200.
+    // The status 200 is not enough: a sign-in page has it too, as does a development server's fallback page for unknown paths.
     const problem = ok
       ? `returned no ${VERSION_HEADER} header: check the URL, and that a backend on another origin exposes the header`
       : `failed with status ${status}${explanationIn(response, text)}`;
@@ -59,6 +59,6 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
   };
 }
 
-/** What the backend says about a failure, unless it is a page of HTML. @param {Response} response @param {string} text */
+/** The backend's explanation of a failure, unless it is an HTML page. @param {Response} response @param {string} text */
 const explanationIn = ({ headers }, text) =>
   text && !headers.get("Content-Type")?.includes("html") ? `: ${text.slice(0, EXPLANATION_LENGTH_MAX)}` : "";

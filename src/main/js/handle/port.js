@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Gets the port of a client, which may be of an earlier release than the handle: a browser caches the two files separately. */
+/** Gets the port of a client. The client may be older than the handle, because a browser caches their files separately. */
 import { HANDLE_PORT } from "../api/handle-port.js";
 import { withoutUnset } from "../base/values.js";
 import { createWriters } from "../locks/writers.js";
 /** @import { HandlePort } from "../api/handle-port.js" */
 
-/** Fills in what an earlier client lacks. @param {import("../rtm-locks.js").RTM} rtm */
+/** Adds fallbacks for whatever an older client lacks. @param {import("../rtm-locks.js").RTM} rtm */
 export function portOf(rtm) {
   /** @type {HandlePort | undefined} */
   const port = Reflect.get(rtm?.lock ?? {}, HANDLE_PORT)?.();

@@ -4,11 +4,11 @@
 /** The header in which a backend and a page exchange the version of a document. */
 export const VERSION_HEADER = "Document-Version";
 
-/** Also recognizes the responses of other realms and of libraries. @param {unknown} result @returns {result is Response} */
+/** Unlike `instanceof`, this accepts a response from an iframe or a library. @param {unknown} result @returns {result is Response} */
 const isResponse = (result) => typeof Object(result).ok === "boolean" && typeof Object(result).status === "number";
 
 /**
- * `fetch` resolves even if the backend refuses, so a callback that returns its response has failed without throwing.
+ * Throws if a callback has returned a response with an error status. `fetch` does not throw when the backend refuses a request.
  * @param {"load" | "preview" | "save"} name of the callback @param {unknown} result
  */
 export function requireSuccess(name, result) {
@@ -20,7 +20,10 @@ export function requireSuccess(name, result) {
 /** @param {unknown} result of `load` or `preview` @param {"value" | "version"} name */
 export const fieldOf = (result, name) => Object.getOwnPropertyDescriptor(Object(result), name)?.value;
 
-/** Whether `load` has returned something else than nothing or `{ value, version }`, such as the text or a row. @param {unknown} result */
+/**
+ * Whether the result of `load` has the wrong shape, such as a bare text or a database row. It must be `{ value, version }` or nothing.
+ * @param {unknown} result
+ */
 export function isMisshapen(result) {
   if (result === undefined || result === null) return false;
   if ("value" in Object(result)) return !("value" in (Object.getOwnPropertyDescriptor(result, "value") ?? {}));

@@ -13,7 +13,7 @@ import { identityOf } from "../base/values.js";
  * @property {() => void} onChange
  * @property {(error: LockLostError) => void} onLoss
  * @property {(error: RtmError) => void} onRefusal
- * @property {(error?: RtmError) => void} onEnd the claim is over, and has no members any more
+ * @property {(error?: RtmError) => void} onEnd the claim has ended, and the member has been removed from it
  */
 
 /** @type {QueueEntry[]} */
@@ -30,11 +30,11 @@ function createSharedClaim(port, first, onOver) {
     tell((member) => member.onChange());
   };
 
-  /** Where the members differ, the one that joined last decides. The claim waits if any of them does. @returns {ClaimOptions} */
+  /** Merges the members' options. The member that joined last wins, but the claim waits if any member waits. @returns {ClaimOptions} */
   const options = () => {
     const all = [...members].map((member) => member.options());
     const stated = all.flatMap((each) => Object.entries(each)).filter(([, value]) => value !== undefined);
-    // These two exclude each other.
+    // These two options are mutually exclusive, so both must come from the same member.
     const { keepSeconds, minHoldSeconds } = all.filter((each) => each.keepSeconds || each.minHoldSeconds).at(-1) ?? {};
     return {
       ...all[0],
@@ -71,9 +71,9 @@ function createSharedClaim(port, first, onOver) {
     grant: undefined,
     position: 0,
     waiters: NO_WAITERS,
-    /** It waits for another claim of this client. */
+    /** Whether the claim is queued behind another claim of the same client. */
     isQueued: !!blocker,
-    /** That claim is a page's, and may never end. */
+    /** The error to show if that other claim belongs to a handle or to `keepLock`, because it may then never end. */
     obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
   };
 
@@ -88,16 +88,17 @@ function createSharedClaim(port, first, onOver) {
     add(/** @type {Member} */ member) {
       members.add(member);
       update();
-      // A handle that is turned off in the same task, before or after this, begins to leave a microtask later.
+      // Another member may be turned off in this same task, and only begins to leave a microtask later. The new member waits two
+      // microtasks, so that it does not load before that member's last save.
       arriving.add(member);
       queueMicrotask(() => queueMicrotask(() => arriving.delete(member) && set({})));
     },
 
-    /** Whether another member may still have its last save to make. */
+    /** Whether this member must wait with taking the grant, because another member may still make its last save. */
     isAwaitingLastSave: (/** @type {Member} */ member) =>
       arriving.has(member) || [...members].some((other) => other !== member && other.isLeaving()),
 
-    /** The last member ends the claim. @param {Member} member @param {boolean} staysReserved */
+    /** Removes a member, and ends the claim if it was the last. @param {Member} member @param {boolean} staysReserved */
     async leave(member, staysReserved) {
       if (!members.delete(member)) return;
       if (!members.size) {
@@ -113,7 +114,7 @@ function createSharedClaim(port, first, onOver) {
 
 /** @typedef {ReturnType<typeof createSharedClaim>} SharedClaim */
 
-/** By client, and by lock and mode. @type {WeakMap<HandlePort, Map<string, SharedClaim>>} */
+/** The shared claims of each client, by lock and mode. @type {WeakMap<HandlePort, Map<string, SharedClaim>>} */
 const claimsOfClients = new WeakMap();
 
 /** Joins the shared claim of a lock, or begins one. @param {HandlePort} port @param {Member} member */

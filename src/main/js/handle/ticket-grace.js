@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A page without `save` may make its last save by itself while it closes. It then asks for a ticket, and gets a moment to use it. */
+/**
+ * An app that passes no `save` may make its last save by itself while the handle closes. If it asks for a ticket, the handle delays the
+ * release briefly, so that the app can still use the ticket.
+ */
 /** @import { Grant } from "../rtm-locks.js" */
 
 const GRACE_MS = 1000;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A handle's copy of the protected data, and the owner of its edits. It calls the app's `isCurrent`, `load` and `save`; editing.js says
- * when.
+ * A handle's copy of the protected data, and the owner of its edits. It calls the app's `isCurrent`, `load` and `save`, at the times
+ * that editing.js chooses.
  *
  * | the copy is | what happens | next state |
  * | --- | --- | --- |
@@ -15,11 +15,11 @@
  *
  * A copy needs a refresh when anything else may have written: another owner, another page of the tab, another handle or a task.
  *
- * With `touch`, the app keeps the text, and its `load` replaces it. There is then nothing to compare and no draft: a refresh reports a
- * conflict before it loads, unless `isCurrent` vouches for the edits.
+ * With `touch`, the app keeps the text, and its `load` replaces it. The copy then has no value to compare or to keep as a draft. If
+ * there are unsaved edits, a refresh therefore reports a conflict before it loads, unless `isCurrent` says that the data is unchanged.
  *
- * With `edit`, a `load` whose result has the wrong shape has failed: the page shows no text, and a save would replace the stored one. The
- * result does not matter with `touch`, so the failure is reported only once there is an edit.
+ * If the app uses `edit`, a `load` that returns the wrong shape counts as failed: the page would show no text, and a save would overwrite
+ * the stored text. An app that uses `touch` may return anything, so the failure is reported only after the first call of `edit`.
  *
  * Each handle has its own copy, because two handles of one lock may show different data. They share only the drafts and writers.js.
  */
@@ -33,7 +33,7 @@ import { fieldOf, isMisshapen, requireSuccess, versionOf } from "./results.js";
 
 /** @typedef {{ value?: unknown, json?: string }} Content the JSON is a snapshot, because the app may change the value in place */
 
-/** A callback that takes longer has failed. Each time that happens the limit doubles, so a slow one succeeds in the end. */
+/** The time limit of the app's callbacks. It doubles after each timeout, so that a slow callback eventually succeeds. */
 const CALLBACK_MS = 30_000;
 
 /** @param {unknown} value @returns {Content} */
@@ -45,7 +45,7 @@ const contentOf = (value) => ({ value, json: JSON.stringify(value) });
  * @param {object} handle
  * @param {LockRef} handle.lock
  * @param {() => HandleOptions} handle.options
- * @param {(under: Grant, error: RtmError) => void} handle.onConflict the edits have been given up
+ * @param {(under: Grant, error: RtmError) => void} handle.onConflict called after a conflict has cost the edits
  * @param {() => void} handle.onChange
  */
 export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, options, onConflict, onChange }) {
@@ -60,15 +60,15 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   const sent = new Set();
   /** The latest grant under which the copy was current. @type {{ token: number, otherPages: number } | undefined} */
   let verified;
-  /** The stamp of writers.js at which it was. @type {number | undefined} */
+  /** The lock's stamp in writers.js when the copy was last current. @type {number | undefined} */
   let seenStamp;
   /** A save has answered "conflict". */
   let isRefused = false;
   /** The latest `load` has returned something of the wrong shape. */
   let isLoadMisshapen = false;
-  /** The `load` that is running, even past its time limit, until a later refresh has succeeded. @type {{ under: Grant } | undefined} */
+  /** The running `load`. After a timeout, it counts until it ends or a later refresh succeeds. @type {{ under: Grant } | undefined} */
   let loading;
-  /** The option `value`, and whether the copy has still to take it. @type {Content & { isNew?: boolean }} */
+  /** The latest option `value`. `isNew` is true until the copy has adopted or replaced it. @type {Content & { isNew?: boolean }} */
   let offered = {};
   let limitMs = CALLBACK_MS;
 
@@ -84,8 +84,10 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   const content = () => (isUnsaved() && edited ? edited : base);
 
   /**
+   * Calls the app with a time limit.
    * @template T
-   * @param {"isCurrent" | "load" | "save"} name @param {() => T} callback @param {() => void} [onLate] it has succeeded after its limit
+   * @param {"isCurrent" | "load" | "save"} name @param {() => T} callback
+   * @param {() => void} [onLate] called if the callback succeeds after its time limit
    * @returns {Promise<Awaited<T>>}
    */
   const call = (name, callback, onLate = ignore) => new Promise((resolve, reject) => {
@@ -108,7 +110,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
 
   const backUp = () => drafts.backUp(isUnsaved() && edited?.json ? [edited.json] : []);
 
-  /** Drops the unsaved edits. Those that have a value become a draft. */
+  /** Drops the unsaved edits. If they were made with `edit`, their value becomes a draft. */
   const giveUp = () => {
     if (edited && isUnsaved()) {
       if (edited.json === base.json && !sent.size) edits.drop();
@@ -126,7 +128,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     onConflict(under, changed());
   };
 
-  /** Whether nobody else can have had the lock since the copy was current. @param {Grant} grant */
+  /** Whether it is certain that nobody else has had the lock since the copy was last current. @param {Grant} grant */
   const follows = ({ fencingToken, previousToken }) =>
     verified?.otherPages === writers.otherPages() && [fencingToken, previousToken].includes(verified.token);
 
@@ -137,7 +139,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     const [stored, storedVersion] = [contentOf(fieldOf(result, "value")), fieldOf(result, "version")];
     const isSameVersion = JSON.stringify(storedVersion) === JSON.stringify(version);
     const isUnchanged = (version !== undefined && isSameVersion) || (!!stored.json && stored.json === base.json);
-    // A save that has not landed can still do so while the version stays the same.
+    // As long as the version is unchanged, the backend may still apply a save that was sent earlier.
     const unlanded = isSameVersion ? [...sent] : [];
     if (isUnsaved() && edited) {
       if (stored.json === edited.json && !unlanded.length) edits.drop();
@@ -151,14 +153,14 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     backUp();
   };
 
-  /** A `load` has replaced the app's text at an unknown time. */
+  /** A `load` that was no longer awaited has replaced the app's text, so the copy needs another refresh. */
   const onLateLoad = () => {
     if (edited) return;
     verified = undefined;
     onChange();
   };
 
-  /** Without a version, a save that lands late overwrites those that followed it. */
+  /** Without versions, a save that finishes after its time limit may have overwritten later ones, so save again. */
   const onLateSave = (/** @type {Grant} */ under) => {
     if (version !== undefined || under.signal.aborted || seenStamp !== writers.stampOf(lock)) return;
     if (edited) edited = content();
@@ -175,7 +177,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     sent.add(saved.json);
     const next = await call("save", async () => requireSuccess("save", await save()), () => onLateSave(under));
     if (data && next === "conflict") return !(isRefused = true);
-    // The edits may have been given up meanwhile, and newer ones do not contain them.
+    // The edits were given up during the save. Newer edits are not based on them, so the saved value must not become the base.
     if (edited && !sent.has(saved.json)) {
       if (saved.json) drafts.remove(saved.json);
       return true;
@@ -199,13 +201,13 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     /** The grant under which the app's `load` may be about to replace its text. */
     replacingUnder: () => (edited ? undefined : loading?.under),
 
-    /** The app keeps the data up to date by itself until the next grant. */
+    /** Forgets under which grant the copy was current, because the app keeps the data up to date by itself until the next grant. */
     forget: () => void (verified = undefined),
 
-    /** The app keeps its text and saves it by itself, so the writes of this page are its own. */
+    /** Treats this page's writes as known. That is right for an app that keeps its text and saves it by itself. */
     acceptWrites: () => void (seenStamp = writers.stampOf(lock)),
 
-    /** The app may be saving the value by itself. */
+    /** Notes that the app may be saving the edited value by itself, so that finding it in a refresh is not a conflict. */
     expectWrite: () => void (isUnsaved() && sent.add(edited?.json)),
 
     touch() {
@@ -213,7 +215,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
       if (!edited && (save || load || isCurrent || reports)) edits.add(saveAfterMs);
     },
 
-    /** @param {unknown} value @returns {RtmError | undefined} why the edit must be given up */
+    /** @param {unknown} value @returns {RtmError | undefined} an error if the edit cannot be saved and must be given up */
     edit(value) {
       const next = contentOf(value);
       if (!next.json) throw new TypeError("edit needs a value that JSON can represent");
@@ -226,7 +228,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
       return isUnfounded ? notLoaded() : undefined;
     },
 
-    /** Takes a new option `value`, when that replaces neither edits nor what `load` has found. @param {boolean} hasLock */
+    /** Adopts a new option `value`, unless it would replace unsaved edits or the result of `load`. @param {boolean} hasLock */
     followOption(hasLock) {
       const { value, load } = options();
       if (value !== offered.value && contentOf(value).json !== offered.json) offered = { ...contentOf(value), isNew: value !== undefined };
@@ -250,7 +252,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
       return seenStamp !== writers.stampOf(lock) && !!(load || (isCurrent && isUnsaved()));
     },
 
-    /** Throws if it cannot make the copy current. @param {Grant} under @param {() => boolean} isWanted whether the grant still is */
+    /** Makes the copy current, or throws. @param {Grant} under @param {() => boolean} isWanted whether the handle still has that grant */
     async refresh(under, isWanted) {
       const stamp = writers.stampOf(lock);
       const mustLoad = isRefused || (isLoadMisshapen && !!edited);

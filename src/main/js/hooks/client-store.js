@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `useClient`: one client for each service and user, for as long as a component asks for it. `lock-stores.js` describes stores. */
+/** `useClient`: one client for each service and user, for as long as a component uses it. `lock-stores.js` describes stores. */
 import { asName } from "../base/values.js";
 import RTM from "../rtm-locks.js";
 import { constantStore, sharedStore } from "./lock-stores.js";
@@ -22,7 +22,7 @@ function createClient(options) {
 }
 
 /**
- * A refused token is reported where it matters: by the next call or handle that needs the service.
+ * Passes a new token on to the client. A refusal is ignored here, because the next call or handle that needs the service reports it.
  * @param {RTM} rtm @param {Loose<RTMOptions>} options
  */
 function updateClient(rtm, options) {

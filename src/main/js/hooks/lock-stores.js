@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the hooks for React and Vue show, as stores that know no framework. They use only the public API of the client.
+ * The state behind the hooks for React and Vue, as stores that depend on neither framework. They use only the public API of the client.
  *
- * Creating a store has no effect, so it may happen while rendering, also on a server. A store works while it has a subscriber. A hook makes
- * a new one when its client or the `key` of its options changes, so it never shows the state of one lock under the name of another.
- * Without a client or without options, a store does nothing.
+ * Creating a store has no side effects, so it is safe during a render, even on a server. A store is active while it has a subscriber. A
+ * hook creates a new store when its client or the `key` of its options changes, so it never shows the state of one lock under the name of
+ * another. Without a client or without options, a store does nothing.
  */
 import { NEXT_RENDER, OFF } from "../api/handle-port.js";
 import { deferred } from "../base/promises.js";
@@ -26,7 +26,8 @@ import { lockHandle } from "../handle.js";
  */
 
 /**
- * Renders the component again, together with the changes that it has just made to its state. The options of that render come with the mark.
+ * Renders the component again, in the same batch as the changes that it has just made to its own state. The hook then passes `mark` to
+ * `setOptions` with the options of that render, so that the store can recognize the render.
  * @typedef {(mark: object) => void} Rerender
  */
 
@@ -47,13 +48,13 @@ export const constantStore = (state) => ({ initial: state, get: () => state, sub
 const runningByScope = new WeakMap();
 
 /**
- * A store that all components with the same key share. It ends a microtask after its last subscriber has left, so a component that takes
- * the place of another, or mounts twice, goes on with it.
+ * A store that all components with the same key share. It ends a microtask after its last subscriber has left, so it keeps running if one
+ * component replaces another, or mounts twice.
  * @template State
  * @param {object} scope
  * @param {string} key
  * @param {State} initial
- * @param {(set: (state: State) => void) => () => void} start returns what ends it
+ * @param {(set: (state: State) => void) => () => void} start starts the store, and returns the function that ends it
  * @returns {Store<State>}
  */
 export function sharedStore(scope, key, initial, start) {
@@ -97,7 +98,7 @@ const hasSameValues = (a, b) => {
 
 // useOnline
 
-/** Whether the service is in reach. It counts as in reach until the first connection fails. @param {RTM | null} rtm */
+/** Whether the service is reachable. It counts as reachable until the first connection fails. @param {RTM | null} rtm */
 export function onlineStore(rtm) {
   if (!rtm) return constantStore(true);
   return sharedStore(rtm, "online", true, (set) => {
@@ -152,7 +153,7 @@ export const OWNERS = {
 const NO_VIEWERS = [];
 
 /**
- * Who has a page open, this user included: each holds a shared lock for as long as it does.
+ * The users who have a page open, including this user. Each of them holds a shared lock while the page is open.
  * @param {RTM | null} rtm @param {Loose<LockRef> | null} lock
  */
 export function viewersStore(rtm, lock) {
@@ -206,7 +207,7 @@ export function lockStore(rtm, firstOptions, rerender) {
   const handle = lockHandle(rtm, null);
   const owner = ownerStore(rtm, { ...asRef(firstOptions), withQueue: firstOptions.wait !== false });
   const online = onlineStore(rtm);
-  /** The render after the latest `touch`, until it is committed. @type {import("../base/promises.js").Deferred<void> | undefined} */
+  /** Resolves when the render after the latest `touch` is committed. @type {import("../base/promises.js").Deferred<void> | undefined} */
   let rendered;
   /** @type {object | undefined} */
   let awaitedMark;
@@ -215,13 +216,13 @@ export function lockStore(rtm, firstOptions, rerender) {
   let subscribers = 0;
   let wasSubscribed = false;
 
-  /** `autoFocus` and the effects of children come before the component subscribes. */
+  /** Starts the handle early if needed: `autoFocus` and the effects of children can call an action before the component subscribes. */
   const started = () => {
     if (!wasSubscribed) handle.update(options);
     return handle;
   };
 
-  /** The callbacks of the present render do not see the edit yet. */
+  /** The callbacks of the current render do not see the edit yet, so the handle has to wait for the next render before it calls them. */
   const touch = () => {
     if (rerender && subscribers && (options.save || options.onConflict)) {
       rendered ??= deferred();
