@@ -17,7 +17,7 @@
   <logger name="io.rtmlocks.raft.ReplicaSupervisor" level="ERROR"/>
   <!-- Tests damage what is on disk. -->
   <logger name="io.rtmlocks.raft.ReplicaStorage" level="OFF"/>
-  <appender name="CONSENSUS_FAILURES" class="io.rtmlocks.sim.ConsensusFailures"/>
+  <appender name="CONSENSUS_FAILURES" class="io.rtmlocks.sim.invariant.ConsensusFailures"/>
   <logger name="io.microraft" level="ERROR" additivity="false">
     <appender-ref ref="CONSENSUS_FAILURES"/>
   </logger>

@@ -71,7 +71,8 @@ public final class Admin implements Handler<HttpServerRequest> {
                 vertx,
                 bus,
                 config.cluster().shards(),
-                new NodeQueryHandler(node, shards, new UserUsage(config, node, bus.stateBudget()), auditLog, activity));
+                new NodeQueryHandler(
+                        node, shards, new UserUsage(config, node, bus.shared().stateBudget()), auditLog, activity));
         this.cluster = new ClusterView(config, node, bus, nodes);
         this.users = new Users(node, nodes);
     }

@@ -64,6 +64,6 @@ public interface AdminNode {
      */
     record MemberState(String name, String zone, boolean isLeaving, Set<Integer> shards) {}
 
-    /** Hands over the shards and disconnects the clients. The node serves no clients until it restarts. */
+    /** Transfers the leadership of its shards and disconnects the clients. The node serves no clients until it restarts. */
     Future<Void> drain();
 }

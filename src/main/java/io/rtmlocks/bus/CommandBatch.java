@@ -9,8 +9,8 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.version.Since;
-import io.rtmlocks.wire.BinaryCodec;
-import io.rtmlocks.wire.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryCodec;
+import io.rtmlocks.wire.binary.BinaryCodecs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -12,7 +12,7 @@ import io.rtmlocks.version.Since;
  * @param body as the client sent it
  */
 @Since(13)
-@SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record ForwardedRequest(String gateway, long number, byte[] body) implements GatewayMessage {
 
     @Override

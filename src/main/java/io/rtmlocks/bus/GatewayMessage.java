@@ -10,8 +10,8 @@ public sealed interface GatewayMessage extends NodeMessage
                 ForwardedRequest.Response,
                 LeaderAnnouncement,
                 NodeUrl,
-                SessionTakeover,
-                SessionTakeover.Confirmed {
+                SessionTransfer,
+                SessionTransfer.Confirmed {
 
     void deliverTo(GatewayEndpoint gateway);
 
@@ -33,9 +33,9 @@ public sealed interface GatewayMessage extends NodeMessage
 
         void onNodeUrl(NodeUrl node);
 
-        void onSessionTakeover(SessionTakeover takeover);
+        void onSessionTransfer(SessionTransfer transfer);
 
-        void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed);
+        void onTransferConfirmed(SessionTransfer.Confirmed confirmed);
 
         /** The node with this address is {@linkplain NodePulses#isGone gone}. */
         void onNodeGone(String node);

@@ -2,7 +2,7 @@
 package io.rtmlocks.bus;
 
 /** A message between members of the cluster. Only they know its form. */
-@SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record MemberMessage(byte[] bytes) implements NodeMessage {
 
     @Override

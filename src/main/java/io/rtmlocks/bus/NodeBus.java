@@ -3,7 +3,6 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
-import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -12,7 +11,6 @@ import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -42,13 +40,9 @@ public final class NodeBus {
     private static final class LocalNode {
         private final Map<String, NodeBus> gateways = new ConcurrentHashMap<>();
         private final Map<Integer, Registration<ShardEndpoint>> shards = new ConcurrentHashMap<>();
-        private final Map<Integer, String> bootstrapIds = new ConcurrentHashMap<>();
-        private final Set<Integer> shardsWithPausedGrants = ConcurrentHashMap.newKeySet();
+        private final SharedNodeState shared = new SharedNodeState();
         private volatile @Nullable Registration<Consumer<byte[]>> member;
         private volatile LiveNodes liveNodes;
-        private final AtomicInteger usedVersion = new AtomicInteger();
-        private volatile @Nullable TableLimits limits;
-        private volatile StateBudget stateBudget = new StateBudget(0, 0);
 
         LocalNode(String address) {
             liveNodes = new LiveNodes(Set.of(address), 1);
@@ -229,58 +223,8 @@ public final class NodeBus {
         }
     }
 
-    /** Sets the bootstrap by which this node takes part in a shard, whether it has a replica or not. */
-    public void setBootstrapId(int shard, String bootstrapId) {
-        node.bootstrapIds.put(shard, bootstrapId);
-    }
-
-    /** The bootstrap by which this node takes part in the shard, an empty string for none. */
-    public String bootstrapIdOf(int shard) {
-        return node.bootstrapIds.getOrDefault(shard, "");
-    }
-
-    /**
-     * Sets whether no client may get a lock of the shard, because others may trust locks that the shard does not know any more. The gateway
-     * refuses their requests.
-     */
-    public void setGrantsPaused(int shard, boolean grantsPaused) {
-        if (grantsPaused) {
-            node.shardsWithPausedGrants.add(shard);
-        } else {
-            node.shardsWithPausedGrants.remove(shard);
-        }
-    }
-
-    public boolean areGrantsPaused(int shard) {
-        return node.shardsWithPausedGrants.contains(shard);
-    }
-
-    /** Sets the limits with which this node is configured. */
-    public void setLimits(TableLimits ownLimits) {
-        node.limits = ownLimits;
-    }
-
-    public @Nullable TableLimits limits() {
-        return node.limits;
-    }
-
-    /** Sets the budget of this node, before it hosts a shard. */
-    public void setStateBudget(StateBudget budget) {
-        node.stateBudget = budget;
-    }
-
-    public StateBudget stateBudget() {
-        return node.stateBudget;
-    }
-
-    /** A shard of the cluster uses this version, see {@link LeaderAnnouncement}. */
-    public void onVersionUsed(int version) {
-        node.usedVersion.accumulateAndGet(version, Math::max);
-    }
-
-    /** The highest version that any shard uses, as far as this node knows. */
-    public int usedVersion() {
-        return node.usedVersion.get();
+    public SharedNodeState shared() {
+        return node.shared;
     }
 
     public void setLiveNodes(LiveNodes currentNodes) {

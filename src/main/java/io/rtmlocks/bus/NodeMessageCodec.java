@@ -4,11 +4,11 @@ package io.rtmlocks.bus;
 import static java.util.Map.entry;
 
 import io.rtmlocks.telemetry.LogEvent;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryCodec;
-import io.rtmlocks.wire.BinaryCodecs;
-import io.rtmlocks.wire.BinaryReader;
-import io.rtmlocks.wire.MessageHeader;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryCodec;
+import io.rtmlocks.wire.binary.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.MessageHeader;
 import io.vertx.core.eventbus.Message;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +30,8 @@ final class NodeMessageCodec {
             entry(5, LeaderAnnouncement.class),
             entry(6, ReplicaMessage.class),
             entry(7, MemberMessage.class),
-            entry(8, SessionTakeover.class),
-            entry(9, SessionTakeover.Confirmed.class),
+            entry(8, SessionTransfer.class),
+            entry(9, SessionTransfer.Confirmed.class),
             entry(11, EffectBatch.LockLostAck.class),
             entry(12, NodeUrl.class),
             entry(13, ForwardedRequest.class),

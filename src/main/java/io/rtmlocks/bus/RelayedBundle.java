@@ -10,7 +10,7 @@ import java.util.List;
  * @param receiver an address on the event bus
  */
 @Since(RelayedBundle.SINCE)
-@SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record RelayedBundle(String receiver, byte[] body) implements NodeMessage {
 
     static final int SINCE = 17;

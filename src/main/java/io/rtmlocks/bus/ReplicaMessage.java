@@ -4,7 +4,7 @@ package io.rtmlocks.bus;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 
 /** A message between replicas of a shard. Only their logs know its form. */
-@SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record ReplicaMessage(int shard, byte[] bytes) implements ShardMessage {
 
     @Override

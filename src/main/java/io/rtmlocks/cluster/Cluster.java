@@ -11,7 +11,7 @@ import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.BootClock;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -208,7 +208,7 @@ public final class Cluster extends VerticleBase {
         if (!older.isEmpty() && !bus.liveNodes().hasQuorum()) {
             return "the nodes " + older;
         }
-        int version = bus.usedVersion();
+        int version = bus.shared().usedVersion();
         return version > 0
                         && version < FormatVersion.PREVIOUS
                         && bus.liveNodes().commonVersion() < FormatVersion.OWN
@@ -274,7 +274,7 @@ public final class Cluster extends VerticleBase {
     }
 
     private void tick() {
-        membership.authenticator().requireVersion(bus.usedVersion());
+        membership.authenticator().requireVersion(bus.shared().usedVersion());
         updateBootstraps();
         broadcastReport();
         networkProblem = findNetworkProblem();

@@ -3,11 +3,11 @@ package io.rtmlocks.cluster;
 
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.version.Since;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryCodec;
-import io.rtmlocks.wire.BinaryCodecs;
-import io.rtmlocks.wire.BinaryReader;
-import io.rtmlocks.wire.MessageHeader;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryCodec;
+import io.rtmlocks.wire.binary.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.MessageHeader;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a member, which it sends periodically to each other one.
  *
  * @param shardStatuses always empty; components are encoded by position, so it cannot be removed
- * @param isDraining whether the member hands over its leadership, because it is about to stop or has a full disk
+ * @param isDraining whether the member transfers its leadership, because it is about to stop or has a full disk
  * @param beginSize the number of nodes needed to form a new cluster, or 0 if the member only joins
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are being removed

@@ -2,11 +2,11 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryCodec;
-import io.rtmlocks.wire.BinaryCodecs;
-import io.rtmlocks.wire.BinaryReader;
-import io.rtmlocks.wire.BinaryWriter;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryCodec;
+import io.rtmlocks.wire.binary.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.BinaryWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

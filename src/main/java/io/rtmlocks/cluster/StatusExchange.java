@@ -4,7 +4,7 @@ package io.rtmlocks.cluster;
 import io.rtmlocks.cluster.MemberReport.Changes;
 import io.rtmlocks.cluster.MemberReport.ShardChange;
 import io.rtmlocks.cluster.MemberReport.ShardStatus;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

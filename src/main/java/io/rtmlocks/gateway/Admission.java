@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * is spent             | set by an operator   | any                        | is refused
  * </pre>
  *
- * <p>Requests that keep or free a lock are exempt from the allowance and from the limits of the session, see {@link Excuses}. An admitted
+ * <p>Requests that keep or free a lock are exempt from the allowance and from the limits of the session, see {@link Exemptions}. An admitted
  * request is never delayed. Confined to the gateway's context.
  *
  * <p>A request carries a limit for the size of its reply, because only the shard knows that size. An estimate at the gateway would have to
@@ -58,7 +58,7 @@ final class Admission {
     private final GatewayLimits limits;
     private final Accounts accounts;
     private final GatewayLoad load;
-    private final Excuses excuses;
+    private final Exemptions exemptions;
     private final LimitReports reports;
     private final IntSupplier connections;
     private final int tokenCheckCost;
@@ -68,7 +68,7 @@ final class Admission {
             GatewaySettings settings,
             Accounts accounts,
             GatewayLoad load,
-            Excuses excuses,
+            Exemptions exemptions,
             LimitReports reports,
             IntSupplier connections) {
         this.reports = reports;
@@ -76,7 +76,7 @@ final class Admission {
         this.limits = settings.config().limits();
         this.accounts = accounts;
         this.load = load;
-        this.excuses = excuses;
+        this.exemptions = exemptions;
         this.connections = connections;
         this.tokenCheckCost = Cost.ofTokenCheck(settings.config().auth());
     }
@@ -129,15 +129,16 @@ final class Admission {
                 case HEARTBEAT -> Demand.KEEPS;
                 case LOGOUT -> Demand.FREES;
                 case PING ->
-                    limit == Limit.WORK_PER_USER ? excuses.demandOf(session.id(), Operation.PING) : Demand.OTHER;
-                case RENEW_TOKEN -> isTokenDue ? excuses.demandOf(session.id(), Operation.RENEW_TOKEN) : Demand.OTHER;
+                    limit == Limit.WORK_PER_USER ? exemptions.demandOf(session.id(), Operation.PING) : Demand.OTHER;
+                case RENEW_TOKEN ->
+                    isTokenDue ? exemptions.demandOf(session.id(), Operation.RENEW_TOKEN) : Demand.OTHER;
                 case LOGIN -> Demand.OTHER;
                 default -> {
                     Request request = frame.toRequest();
                     // If the previous acquire was for the same lock, the lock does not need a renewal yet.
                     boolean isRenewed = limit == Limit.ACQUIRE_PER_SECOND
                             && session.requests().repeatsLatestAcquire(request);
-                    yield isRenewed ? Demand.OTHER : excuses.demandOf(session, request);
+                    yield isRenewed ? Demand.OTHER : exemptions.demandOf(session, request);
                 }
             };
         } catch (BadFrameException invalid) {
@@ -150,14 +151,14 @@ final class Admission {
         int excess = session.requests().size() - limits.inFlightPerSession();
         return excess < 0
                 || (excess < limits.inFlightPerSession() + session.grants().size()
-                        && excuses.demandOf(session, request).keepsOrFrees());
+                        && exemptions.demandOf(session, request).keepsOrFrees());
     }
 
     /** @return null if a request of the HTTP API is admitted */
     @Nullable
     Refusal refusalOf(Account user, Request request) {
         Refusal refusal = refusalOf(user);
-        return refusal == null || excuses.demandOf(user, request).keepsOrFrees() ? null : refusal;
+        return refusal == null || exemptions.demandOf(user, request).keepsOrFrees() ? null : refusal;
     }
 
     /**
@@ -196,7 +197,9 @@ final class Admission {
         Refusal refusal = refusalOf(accountOf(userId));
         return refusal == null
                         || (sessionId != null
-                                && excuses.demandOf(sessionId, Operation.LOGIN).keepsOrFrees())
+                                && exemptions
+                                        .demandOf(sessionId, Operation.LOGIN)
+                                        .keepsOrFrees())
                 ? null
                 : refusal;
     }
@@ -263,7 +266,7 @@ final class Admission {
     /** @param lateMillis see {@link GatewayLoad#onTick} */
     void onTick(long nowMillis, long lateMillis) {
         load.onTick(lateMillis);
-        excuses.sweep(nowMillis);
+        exemptions.sweep(nowMillis);
     }
 
     boolean isOverloaded() {

@@ -101,7 +101,7 @@ record EffectHandler(
             reports.onLoggedOut(session, shard, loggedOut);
         } else if (effect instanceof Effect.OfflineApplied applied) {
             reports.onOfflineApplied(session, shard, applied);
-        } else if (effect instanceof Effect.SessionTakenOver moved) {
+        } else if (effect instanceof Effect.SessionTransferred moved) {
             reports.onNotOnline(session, shard, new Caller(session.id(), moved.epoch(), 0), moved.newEpoch(), "");
         } else if (effect instanceof Effect.SessionNotOnline refusal) {
             reports.onNotOnline(session, shard, refusal.caller(), refusal.knownEpoch(), refusal.knownGateway());

@@ -216,9 +216,9 @@ public final class GatewayVerticle extends VerticleBase {
                         command, shardSender.streamOf(command.request().channel())));
         timeouts = new RequestTimeouts(shardSender, settings.deliveryTimeoutMs(), settings.replyTimeoutMs());
         GatewayLoad load = new GatewayLoad(settings.backlogMax(), clocks::monotonicMillis);
-        Excuses excuses = new Excuses(shardSender, timers.millis());
-        admission =
-                new Admission(settings, shared.limits.accounts(), load, excuses, meters.limits(), shared.clients::get);
+        Exemptions exemptions = new Exemptions(shardSender, timers.millis());
+        admission = new Admission(
+                settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
         ChannelFeeds feeds = new ChannelFeeds(
                 shardSender,
                 meters,
@@ -405,7 +405,9 @@ public final class GatewayVerticle extends VerticleBase {
         } else if (isDraining) {
             socket.close(CloseCode.DRAINING);
         } else if (clients > shared.settings.connectionsMax()
-                || !shared.limits.memory().hasRoomFor(clients, bus.stateBudget().freeBytes())) {
+                || !shared.limits
+                        .memory()
+                        .hasRoomFor(clients, bus.shared().stateBudget().freeBytes())) {
             socket.closeForLimit(Limit.CONNECTIONS, CloseCode.OVERLOADED);
         }
     }

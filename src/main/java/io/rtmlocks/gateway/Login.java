@@ -6,7 +6,7 @@ import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.GatewayLoad;
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
@@ -81,7 +81,7 @@ final class Login implements PendingLogin {
 
     private Access access;
     private @Nullable ClientSession resumedSession;
-    private boolean isTakeover;
+    private boolean isTransfer;
 
     /** Whether a gateway or a shard knows the session; one is enough. */
     private boolean isKnown;
@@ -188,7 +188,7 @@ final class Login implements PendingLogin {
         }
         Claims claims = gateway.sessions().findElsewhere(resumeToken, userId);
         if (claims != null) {
-            takeOver(claims);
+            transferHere(claims);
         } else {
             startNewSession();
         }
@@ -233,14 +233,14 @@ final class Login implements PendingLogin {
     }
 
     /** Resumes a session of another gateway. */
-    private void takeOver(Claims claims) {
-        isTakeover = true;
+    private void transferHere(Claims claims) {
+        isTransfer = true;
         ClientSession stale = gateway.sessions().byId(claims.sessionId());
         if (stale != null) {
-            gateway.presence().onTakenOverElsewhere(stale, "");
+            gateway.presence().onTransferredElsewhere(stale, "");
         }
         ClientSession session = newSession(claims.sessionId());
-        gateway.sessions().addTakenOver(session, claims, resumeToken, attempt);
+        gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
         resume(session, claims);
     }
 
@@ -333,7 +333,7 @@ final class Login implements PendingLogin {
             gateway.shardSender().announceOnline(session, shard);
             return;
         }
-        if (isTakeover) {
+        if (isTransfer) {
             // The gateway did not know of these when it charged for the login.
             gateway.admission()
                     .charge(
@@ -380,7 +380,7 @@ final class Login implements PendingLogin {
     }
 
     @Override
-    public void onTakeoverConfirmed(ClientSession session, SessionTakeover.Confirmed confirmed) {
+    public void onTransferConfirmed(ClientSession session, SessionTransfer.Confirmed confirmed) {
         isKnown |= confirmed.wasKnown();
         session.delivery().continueAfter(confirmed);
         if (!confirmed.laterGateway().isEmpty()) {
@@ -389,8 +389,8 @@ final class Login implements PendingLogin {
     }
 
     @Override
-    public boolean isTakeover() {
-        return isTakeover;
+    public boolean isTransfer() {
+        return isTransfer;
     }
 
     @Override
@@ -399,7 +399,7 @@ final class Login implements PendingLogin {
         if (session.isConnectedBy(connection.socket())) {
             refuseAsOutdated();
         }
-        gateway.presence().onTakenOverElsewhere(session, laterGateway);
+        gateway.presence().onTransferredElsewhere(session, laterGateway);
     }
 
     @Override

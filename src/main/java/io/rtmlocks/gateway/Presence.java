@@ -190,7 +190,7 @@ final class Presence {
      *
      * @param nextGateway empty if it is not known
      */
-    void onTakenOverElsewhere(ClientSession session, String nextGateway) {
+    void onTransferredElsewhere(ClientSession session, String nextGateway) {
         ClientSocket socket = session.delivery().socket();
         subscriptions.abandonAll(session);
         if (session.isOnline()) {

@@ -76,7 +76,7 @@ record PresenceReports(
         if (session.epoch() != caller.epoch()) {
             resend(session, caller.requestId());
         } else if (isAtOtherGateway && knownEpoch >= session.epoch() && login == null) {
-            presence.onTakenOverElsewhere(session, otherGateway);
+            presence.onTransferredElsewhere(session, otherGateway);
         } else if (login != null && session.logins().isOutdatedBy(knownEpoch)) {
             login.onOutdated(session, otherGateway);
         } else if (!session.logins().isSupersededBy(knownEpoch)) {

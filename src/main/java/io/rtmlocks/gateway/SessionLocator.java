@@ -2,7 +2,7 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.PendingLogin;
 import io.rtmlocks.gateway.session.SessionLogins;
@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class SessionLocator {
 
     /** A node that has stopped never confirms that it has let go of the session. */
-    private static final int TAKEOVER_TIMEOUT_MILLIS = 1_000;
-    /** How often a takeover may follow a session from one gateway to the next. */
+    private static final int TRANSFER_TIMEOUT_MILLIS = 1_000;
+    /** How often a transfer may follow a session from one gateway to the next. */
     private static final int HOPS_MAX = 4;
     /** The least time between two searches. Each costs every shard a round of heartbeats, however many sessions it names. */
     private static final int SEARCH_INTERVAL_MILLIS = 100;
@@ -73,25 +73,25 @@ final class SessionLocator {
         long nowMillis = timers.monotonicMillis();
         if (origin != null) {
             session.shards().onMoved(nowMillis + rememberedMs);
-            takeOver(session, origin);
+            transferHere(session, origin);
         }
         session.shards().markUncertain(shardSender.shardCount(), nowMillis);
         search(session);
     }
 
-    private void takeOver(ClientSession session, Claims origin) {
+    private void transferHere(ClientSession session, Claims origin) {
         String formerGateway = origin.gatewayAddress();
         if (!bus.liveNodes().isLive(formerGateway)) {
             return;
         }
         if (!bus.pulses().hasFallenSilent(NodeBus.nodeOf(formerGateway))) {
             awaitingConfirmation.put(session, NodeBus.nodeOf(formerGateway));
-            timers.after(TAKEOVER_TIMEOUT_MILLIS, () -> onTimeout(session));
+            timers.after(TRANSFER_TIMEOUT_MILLIS, () -> onTimeout(session));
         }
         SessionLogins logins = session.logins();
-        SessionTakeover takeover =
-                new SessionTakeover(session.id(), logins.count(), bus.address(), logins.attempt(), HOPS_MAX);
-        bus.send(formerGateway, origin.hasMovedOn() ? takeover.forwarded() : takeover);
+        SessionTransfer transfer =
+                new SessionTransfer(session.id(), logins.count(), bus.address(), logins.attempt(), HOPS_MAX);
+        bus.send(formerGateway, origin.hasMovedOn() ? transfer.forwarded() : transfer);
     }
 
     private void onTimeout(ClientSession session) {
@@ -107,21 +107,22 @@ final class SessionLocator {
     }
 
     /** Another gateway takes a session over. The confirmation has what this gateway knows of it and could not deliver. */
-    void onTakeover(SessionTakeover takeover) {
-        boolean isOwn = takeover.gateway().equals(bus.address());
-        ClientSession session = isOwn ? null : sessions.byId(takeover.sessionId());
-        String next = session == null && !isOwn ? sessions.movedTo(takeover.sessionId()) : null;
-        if (next != null && takeover.hopsLeft() > 1 && bus.liveNodes().isLive(next)) {
-            bus.send(next, takeover.forwarded());
-        } else if (session == null || !session.logins().mayYieldTo(takeover)) {
-            bus.send(takeover.gateway(), takeover.refused(""));
-        } else if (session.logins().isLaterAttemptThan(takeover)) {
-            bus.send(takeover.gateway(), takeover.refused(bus.address()));
+    void onTransfer(SessionTransfer transfer) {
+        boolean isOwn = transfer.gateway().equals(bus.address());
+        ClientSession session = isOwn ? null : sessions.byId(transfer.sessionId());
+        String next = session == null && !isOwn ? sessions.movedTo(transfer.sessionId()) : null;
+        if (next != null && transfer.hopsLeft() > 1 && bus.liveNodes().isLive(next)) {
+            bus.send(next, transfer.forwarded());
+        } else if (session == null || !session.logins().mayYieldTo(transfer)) {
+            bus.send(transfer.gateway(), transfer.refused(""));
+        } else if (session.logins().isLaterAttemptThan(transfer)) {
+            bus.send(transfer.gateway(), transfer.refused(bus.address()));
         } else {
             session.shards().markUncertain(shardSender.shardCount(), timers.monotonicMillis());
-            SessionTakeover.Confirmed confirmed = session.delivery().handOver(takeover, locationOf(session, takeover));
-            presence.onTakenOverElsewhere(session, takeover.gateway());
-            bus.send(takeover.gateway(), confirmed);
+            SessionTransfer.Confirmed confirmed =
+                    session.delivery().transferOut(transfer, locationOf(session, transfer));
+            presence.onTransferredElsewhere(session, transfer.gateway());
+            bus.send(transfer.gateway(), confirmed);
         }
     }
 
@@ -129,17 +130,17 @@ final class SessionLocator {
      * @return null unless this gateway has issued the token or has had a login with it. Otherwise the session may have used any shard at
      *     the gateway that did.
      */
-    private static SessionTakeover.@Nullable Location locationOf(ClientSession session, SessionTakeover takeover) {
-        boolean isSentToIssuer = takeover.hopsLeft() == HOPS_MAX;
-        return session.logins().count() < takeover.loginCount() - (isSentToIssuer ? 1 : 0)
+    private static SessionTransfer.@Nullable Location locationOf(ClientSession session, SessionTransfer transfer) {
+        boolean isSentToIssuer = transfer.hopsLeft() == HOPS_MAX;
+        return session.logins().count() < transfer.loginCount() - (isSentToIssuer ? 1 : 0)
                 ? null
-                : new SessionTakeover.Location(
+                : new SessionTransfer.Location(
                         session.epoch(),
                         session.shards().used(),
                         session.shards().uncertain());
     }
 
-    void onConfirmed(SessionTakeover.Confirmed confirmed) {
+    void onConfirmed(SessionTransfer.Confirmed confirmed) {
         ClientSession session = sessions.byId(confirmed.sessionId());
         if (session == null || session.logins().count() != confirmed.loginCount()) {
             return;
@@ -151,9 +152,9 @@ final class SessionLocator {
         }
         PendingLogin login = session.pendingLogin();
         if (login != null) {
-            login.onTakeoverConfirmed(session, confirmed);
+            login.onTransferConfirmed(session, confirmed);
         }
-        SessionTakeover.Location location = confirmed.location();
+        SessionTransfer.Location location = confirmed.location();
         if (location != null) {
             presence.continueAfter(session, location.epoch());
             Set<Integer> stillUncertain = Set.copyOf(location.uncertainShards());

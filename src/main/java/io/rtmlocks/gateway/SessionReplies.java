@@ -74,7 +74,7 @@ final class SessionReplies {
         PendingLogin login = session.pendingLogin();
         if (pending != null) {
             onReply(session, shard, pending, effect.stampedReply());
-        } else if (login != null && login.isTakeover() && effect.isDeferred()) {
+        } else if (login != null && login.isTransfer() && effect.isDeferred()) {
             session.delivery().send(FrameWriter.reply(effect.requestId(), effect.stampedReply()));
         }
     }

@@ -217,8 +217,8 @@ final class ShardCalls {
             Shortage shortage = Shortage.of(refusal);
             admission.onNotAccepted(senderOf(refusal.sessionId()), shortage);
             onNotApplied(refusal.sessionId(), refusal.requestId(), shortage.reason, shortage.name());
-        } else if (effect instanceof Effect.SessionTakenOver takenOver) {
-            onTakenOver(takenOver);
+        } else if (effect instanceof Effect.SessionTransferred transferred) {
+            onTransferred(transferred);
         } else if (effect instanceof Effect.OfflineApplied applied) {
             onOfflineApplied(applied);
         }
@@ -270,7 +270,7 @@ final class ShardCalls {
     }
 
     /** The outcome is unknown rather than a failure, because the displacing attempt may be an abandoned one that was delayed. */
-    private void onTakenOver(Effect.SessionTakenOver effect) {
+    private void onTransferred(Effect.SessionTransferred effect) {
         String reason =
                 "another request with the same Idempotency-Key waits in the place of this one: send it again to learn the outcome";
         findEpoch(effect.sessionId(), effect.epoch())

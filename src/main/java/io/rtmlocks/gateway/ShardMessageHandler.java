@@ -9,7 +9,7 @@ import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.time.TimerWheel;
@@ -52,7 +52,7 @@ record ShardMessageHandler(
 
     @Override
     public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
-        bus.onVersionUsed(announcement.version());
+        bus.shared().onVersionUsed(announcement.version());
         // A leader of the previous release announces itself also while its table has an older format.
         if (announcement.version() >= FormatVersion.PREVIOUS) {
             inStream(announcement.shard(), stream -> {
@@ -83,8 +83,8 @@ record ShardMessageHandler(
     }
 
     @Override
-    public void onSessionTakeover(SessionTakeover takeover) {
-        locator.onTakeover(takeover);
+    public void onSessionTransfer(SessionTransfer transfer) {
+        locator.onTransfer(transfer);
     }
 
     @Override
@@ -93,7 +93,7 @@ record ShardMessageHandler(
     }
 
     @Override
-    public void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {
+    public void onTransferConfirmed(SessionTransfer.Confirmed confirmed) {
         locator.onConfirmed(confirmed);
     }
 }

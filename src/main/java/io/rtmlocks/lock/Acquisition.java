@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * one is busy, or somebody waits for it | the same               | rejected: busy
  *   the same, with retry                | one more waiter in all | SET of new ones, queues changed
  *   the same, take over of one lock     | see TakeOver           |
- *   the same, a lease takes its user's  | see Handover           |
+ *   the same, a lease takes its user's  | see LeaseConversion           |
  * </pre>
  *
  * <p>A request for a list waits in the queues of all its locks, and is granted when it is the first online waiter in each of them and each
@@ -98,11 +98,11 @@ final class Acquisition {
 
     /** Only new requests are checked: a waiter gets its locks even if its user has reached a limit meanwhile. */
     private @Nullable Rejection checkLimitsOfUser() {
-        boolean isKept = !request.hasList() && locks.get(0).owners.keptFor(session, false) != null;
+        boolean isKept = !request.hasList() && locks.get(0).grants.keptFor(session, false) != null;
         long added = isKept ? 0 : locks.size();
-        if (Handover.isAskedBy(request, context)) {
+        if (LeaseConversion.isAskedBy(request, context)) {
             added = locks.stream()
-                    .filter(lock -> !isHandedOver(lock) && lock.owners.keptFor(session, false) == null)
+                    .filter(lock -> !isConverted(lock) && lock.grants.keptFor(session, false) == null)
                     .count();
         }
         // Counted per shard, because a global count would need several Raft groups to decide each acquire. It is not
@@ -154,22 +154,22 @@ final class Acquisition {
 
     /** Whether the request renews a grant, reclaims a kept lock, or moves a lock from another session or lease of its user. */
     private boolean isHeldByCaller(Lock lock) {
-        Owner owner = lock.owner();
+        Grant grant = lock.grant();
         boolean isMove = request.takeOver() != null && !request.revokes();
         return lock.grantOf(session) != null
-                || lock.owners.keptFor(session, false) != null
-                || (isMove && owner != null && owner.session.userId.equals(session.userId));
+                || lock.grants.keptFor(session, false) != null
+                || (isMove && grant != null && grant.session.userId.equals(session.userId));
     }
 
     /** The session owns one of the locks already. */
     private void renew() {
-        List<Owner> owners = locks.stream()
+        List<Grant> grants = locks.stream()
                 .map(lock -> lock.grantOf(session))
                 .filter(Objects::nonNull)
                 .toList();
-        for (Owner owner : owners) {
-            if (owner.terms.isShared() != request.terms().isShared()) {
-                reject(owner.lock, Rejections.otherMode(owner));
+        for (Grant grant : grants) {
+            if (grant.terms.isShared() != request.terms().isShared()) {
+                reject(grant.lock, Rejections.otherMode(grant));
                 return;
             }
         }
@@ -177,18 +177,17 @@ final class Acquisition {
         if (notOwned != null) {
             reject(notOwned, Rejections.partlyOwned(notOwned));
         } else {
-            owners.forEach(owner -> owner.renew(request.terms(), context.requestId(), context));
+            grants.forEach(grant -> grant.renew(request.terms(), context.requestId(), context));
             Reply reply = request.hasList()
-                    ? grantedReply(owners, true, 0, context)
-                    : owners.get(0).repeatedReply(context);
+                    ? grantedReply(grants, true, 0, context)
+                    : grants.get(0).repeatedReply(context);
             context.reply(session, reply);
         }
     }
 
     /** A new lock that the request does not get stays free, so its countdown to removal starts. */
     private void grantOrWait() {
-        Lock busy =
-                find(lock -> !lock.isAvailable(session, request.terms().isShared(), context) && !isHandedOver(lock));
+        Lock busy = find(lock -> !lock.isAvailable(session, request.terms().isShared(), context) && !isConverted(lock));
         boolean isAdmitted = busy == null || admitWaiter(busy);
         if (isAdmitted && (!request.hasList() || setLocks())) {
             if (busy == null) {
@@ -204,9 +203,9 @@ final class Acquisition {
         }
     }
 
-    private boolean isHandedOver(Lock lock) {
-        return Handover.isAskedBy(request, context)
-                && Handover.mayTake(
+    private boolean isConverted(Lock lock) {
+        return LeaseConversion.isAskedBy(request, context)
+                && LeaseConversion.mayTake(
                         lock, session, Objects.requireNonNull(request.terms().lease()));
     }
 
@@ -214,7 +213,7 @@ final class Acquisition {
     private boolean admitWaiter(Lock busy) {
         Lock full = find(lock -> lock.queue.size() >= context.limits.waitersPerLockMax());
         Lock crowded = find(lock -> Places.crowdsQueue(lock, session, context.limits));
-        if (Handover.isAskedBy(request, context)) {
+        if (LeaseConversion.isAskedBy(request, context)) {
             reject(busy, Rejections.busy(busy));
         } else if (!TakeOver.isAllowed(busy, session, request.takeOver())) {
             reject(busy, Rejections.notMovable(busy));
@@ -236,44 +235,44 @@ final class Acquisition {
 
     private void grant() {
         for (Lock lock : locks) {
-            if (isHandedOver(lock)) {
+            if (isConverted(lock)) {
                 String reason = Objects.requireNonNull(request.takeOver()).reason();
-                Handover.toLease(Objects.requireNonNull(lock.owner()), reason, context);
+                LeaseConversion.toLease(Objects.requireNonNull(lock.grant()), reason, context);
             }
         }
-        List<Owner> owners = grantAll(session, locks, request.terms(), context.requestId(), context);
-        context.reply(session, grantedReply(owners, request.hasList(), 0, context));
-        for (Owner owner : owners) {
-            owner.lock.publishAcquired(owner, Lock.FormerOwner.NONE, context);
+        List<Grant> grants = grantAll(session, locks, request.terms(), context.requestId(), context);
+        context.reply(session, grantedReply(grants, request.hasList(), 0, context));
+        for (Grant grant : grants) {
+            grant.lock.publishAcquired(grant, Lock.FormerOwner.NONE, context);
         }
     }
 
-    static List<Owner> grantAll(
+    static List<Grant> grantAll(
             Session session, List<Lock> locks, GrantTerms terms, long acquireId, ApplyContext context) {
-        List<Owner> owners = new ArrayList<>(locks.size());
+        List<Grant> grants = new ArrayList<>(locks.size());
         for (Lock lock : locks) {
-            owners.add(lock.grantTo(session, terms, acquireId, context));
+            grants.add(lock.grantTo(session, terms, acquireId, context));
         }
-        return owners;
+        return grants;
     }
 
-    static Reply grantedReply(List<Owner> owners, boolean hasList, long waitedMillis, ApplyContext context) {
-        Owner first = owners.get(0);
+    static Reply grantedReply(List<Grant> grants, boolean hasList, long waitedMillis, ApplyContext context) {
+        Grant first = grants.get(0);
         if (first.tenure == Tenure.LEASED) {
-            return new Leases(context).view(owners);
+            return new Leases(context).view(grants);
         }
         if (!hasList) {
             return first.grantedReply(waitedMillis, false, context);
         }
-        List<Reply.GrantedLock> granted = owners.stream()
-                .map(owner -> new Reply.GrantedLock(
-                        owner.lock.name(),
-                        owner.fencingToken,
-                        owner.ttlSeconds,
-                        owner.keptMillis(context),
-                        owner.endsInMillis(context),
-                        owner.previousToken,
-                        owner.lock.limits.isFixed()))
+        List<Reply.GrantedLock> granted = grants.stream()
+                .map(grant -> new Reply.GrantedLock(
+                        grant.lock.name(),
+                        grant.fencingToken,
+                        grant.ttlSeconds,
+                        grant.keptMillis(context),
+                        grant.endsInMillis(context),
+                        grant.previousToken,
+                        grant.lock.limits.isFixed()))
                 .toList();
         return new Reply.LocksGranted(
                 first.lock.channelKey(), first.session.userId, granted, waitedMillis, context.modeOf(first.terms));

@@ -193,7 +193,7 @@ final class ApplyContext {
 
     /** @return the grant that has ended in this command so that the user goes on with it in this session, null for none */
     @Nullable
-    Owner grantMovedTo(Lock lock, Session session) {
+    Grant grantMovedTo(Lock lock, Session session) {
         return settlement == null ? null : settlement.takeMovedGrant(lock, session);
     }
 

@@ -40,9 +40,9 @@ final class AttentionSearch implements Search {
     }
 
     private void offer(Lock lock, Predicate<Waiter> isStuck) {
-        Owner owner = lock.owner();
-        if (owner != null) {
-            holds.offer(-owner.sinceUtcMillis, entry("holds", lock));
+        Grant grant = lock.grant();
+        if (grant != null) {
+            holds.offer(-grant.sinceUtcMillis, entry("holds", lock));
         }
         if (!lock.queue.isEmpty()) {
             queues.offer(lock.queue.size(), entry("queues", lock));

@@ -52,11 +52,11 @@ final class CallEnds {
     }
 
     /** @param owner of the session of a call; leased, or kept after its lease */
-    void onGrantEnded(Owner owner) {
-        changed.add(owner.session);
-        Lease lease = owner.terms.lease();
+    void onGrantEnded(Grant grant) {
+        changed.add(grant.session);
+        Lease lease = grant.terms.lease();
         if (lease != null) {
-            endedGrants.put(owner.session, new EndedGrant(owner.lock.channelKey(), lease, owner.acquireId));
+            endedGrants.put(grant.session, new EndedGrant(grant.lock.channelKey(), lease, grant.acquireId));
         }
     }
 

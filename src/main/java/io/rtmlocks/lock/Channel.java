@@ -108,12 +108,12 @@ final class Channel {
         Lock lock = locks.get(guard.lockName());
         String reason = guard.ticketUserId().isEmpty()
                 ? problemOfOwner(lock == null ? null : lock.grantOf(session), guard)
-                : problemOfTicket(lock == null ? null : lock.owner(), guard);
+                : problemOfTicket(lock == null ? null : lock.grant(), guard);
         return reason == null ? null : Rejection.of(Rejection.Kind.LOCK_GUARD, reason);
     }
 
     /** @param own the grant that the session has, null for none */
-    private static @Nullable String problemOfOwner(@Nullable Owner own, Request.LockGuard guard) {
+    private static @Nullable String problemOfOwner(@Nullable Grant own, Request.LockGuard guard) {
         String lock = "the lock '" + guard.lockName() + "'";
         if (own == null) {
             return "you do not own " + lock;
@@ -125,10 +125,10 @@ final class Channel {
     }
 
     /** A ticket is about one grant. */
-    private static @Nullable String problemOfTicket(@Nullable Owner owner, Request.LockGuard guard) {
-        boolean isOwned = owner != null
-                && owner.fencingToken == guard.fencingToken()
-                && owner.session.userId.equals(guard.ticketUserId());
+    private static @Nullable String problemOfTicket(@Nullable Grant grant, Request.LockGuard guard) {
+        boolean isOwned = grant != null
+                && grant.fencingToken == guard.fencingToken()
+                && grant.session.userId.equals(guard.ticketUserId());
         return isOwned
                 ? null
                 : "the ticket is outdated: '" + guard.ticketUserId() + "' does not own the lock '" + guard.lockName()

@@ -67,7 +67,7 @@ final class Channels {
 
     /** @return null unless the session owns the lock */
     @Nullable
-    Owner findGrant(ChannelKey key, String lockName, Session session) {
+    Grant findGrant(ChannelKey key, String lockName, Session session) {
         Lock lock = findLock(key, lockName);
         return lock == null ? null : lock.grantOf(session);
     }

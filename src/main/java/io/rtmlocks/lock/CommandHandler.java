@@ -97,7 +97,7 @@ final class CommandHandler implements Command.Visitor {
     /** @return the answer to a request whose reply may have been dropped; null for a release that is plainly not executed yet */
     private @Nullable StampedReply substituteFor(Command.ClientRequest command, Session session) {
         Request request = command.request();
-        Owner own = context.channels.findGrant(request.channel(), request.lockName(), session);
+        Grant own = context.channels.findGrant(request.channel(), request.lockName(), session);
         if (own != null
                 && request instanceof Request.ReleaseLock release
                 && own.isNewRelease(release, context.requestId())) {

@@ -20,10 +20,10 @@ final class Commits {
      * @param grants of one session in one channel. Its user is the author
      * @param caller gets the reply
      */
-    static void apply(Commit commit, List<Owner> grants, Session caller, ApplyContext context) {
+    static void apply(Commit commit, List<Grant> grants, Session caller, ApplyContext context) {
         Session author = grants.get(0).session;
         Channel channel = grants.get(0).lock.channel();
-        Owner shared =
+        Grant shared =
                 grants.stream().filter(own -> own.terms.isShared()).findFirst().orElse(null);
         Rejection illegalKey = Metadata.checkKeys(commit.items());
         if (shared != null) {
@@ -38,7 +38,7 @@ final class Commits {
         }
     }
 
-    private static void end(Owner own, boolean removes, ApplyContext context) {
+    private static void end(Grant own, boolean removes, ApplyContext context) {
         if (removes) {
             own.lock.remove(own.session, () -> {}, context);
         } else {

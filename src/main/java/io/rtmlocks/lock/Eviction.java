@@ -42,10 +42,10 @@ final class Eviction {
         for (Waiter waiter : List.copyOf(session.waiters.values())) {
             waiter.reject(Rejection.Cause.LOGOUT, "your session was ended by an operator or the application", context);
         }
-        List<Owner> owners = List.copyOf(session.ownedLocks.values());
+        List<Grant> grants = List.copyOf(session.ownedLocks.values());
         context.revocation = revocation.by().isEmpty() ? new Revocation(OPERATOR, revocation.reason()) : revocation;
-        owners.forEach(owner -> owner.sendLoss(LockEvent.Cause.REVOKED, context));
-        owners.forEach(owner -> owner.lock.endOwnership(owner, null, LockEvent.Cause.REVOKED, OPERATOR, context));
+        grants.forEach(grant -> grant.sendLoss(LockEvent.Cause.REVOKED, context));
+        grants.forEach(grant -> grant.lock.endOwnership(grant, null, LockEvent.Cause.REVOKED, OPERATOR, context));
         context.revocation = null;
     }
 }

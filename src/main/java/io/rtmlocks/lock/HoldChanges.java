@@ -24,13 +24,13 @@ final class HoldChanges {
     }
 
     /** @param former the grant of the user that this one goes on with, null for none */
-    void onGranted(Owner owner, @Nullable Owner former) {
+    void onGranted(Grant grant, @Nullable Grant former) {
         if (former == null) {
-            if (context.journal.covers(owner.lock.channelKey())) {
-                changes.add(Views.hold(owner, null));
+            if (context.journal.covers(grant.lock.channelKey())) {
+                changes.add(Views.hold(grant, null));
             }
         } else if (context.knows(FormatVersion.JOURNAL)) {
-            owner.holdStart = Views.holdStart(former);
+            grant.holdStart = Views.holdStart(former);
             changes.removeIf(hold -> hold.end() != null
                     && hold.fencingToken() == former.fencingToken
                     && hold.channel().equals(former.lock.channelKey()));
@@ -41,8 +41,8 @@ final class HoldChanges {
     }
 
     /** The lock does not stay with the owner. */
-    void onEnded(Owner owner, LockEvent.Cause cause) {
-        changes.add(Views.hold(owner, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation)));
+    void onEnded(Grant grant, LockEvent.Cause cause) {
+        changes.add(Views.hold(grant, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation)));
     }
 
     /** The holds that these steps end are committed. */

@@ -27,16 +27,16 @@ final class HoldRemainder {
      *
      * @param heir the waiter to whom the owner has released the lock, null for none
      */
-    static void begin(Owner owner, @Nullable Waiter heir, ApplyContext context) {
-        Lock lock = owner.lock;
+    static void begin(Grant grant, @Nullable Waiter heir, ApplyContext context) {
+        Lock lock = grant.lock;
         boolean staysWithUser = heir != null
-                && heir.session.userId.equals(owner.session.userId)
+                && heir.session.userId.equals(grant.session.userId)
                 && lock.limits.maxHoldSeconds() != 0
                 && context.knows(FormatVersion.RELEASE_TO_OWN_USER);
-        if ((lock.limits.isFixed() || staysWithUser) && owner.holdEnd != null) {
+        if ((lock.limits.isFixed() || staysWithUser) && grant.holdEnd != null) {
             cancel(lock, context);
-            long leftMillis = Math.max(0, owner.holdLeftMillis(context.moment.monotonicMillis()));
-            set(lock, new HoldRemainder(owner.session.userId, context.scheduleAfter(leftMillis, endAction(lock))));
+            long leftMillis = Math.max(0, grant.holdLeftMillis(context.moment.monotonicMillis()));
+            set(lock, new HoldRemainder(grant.session.userId, context.scheduleAfter(leftMillis, endAction(lock))));
         }
     }
 

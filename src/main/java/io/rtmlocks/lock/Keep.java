@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Keep {
 
-    private final Owner owner;
+    private final Grant grant;
 
     /** Whether the next session of the user has the lock before all others; else nobody has it. */
     final boolean isForUser;
@@ -41,34 +41,34 @@ final class Keep {
     @Nullable
     Deadline end;
 
-    Keep(Owner owner, boolean isForUser) {
-        this.owner = owner;
+    Keep(Grant grant, boolean isForUser) {
+        this.grant = grant;
         this.isForUser = isForUser;
     }
 
     /** @return null for a grant that ends with its session, as nearly all do */
-    static @Nullable Keep of(Owner owner, GrantTerms terms, ApplyContext context) {
+    static @Nullable Keep of(Grant grant, GrantTerms terms, ApplyContext context) {
         long seconds = context.limits.keepSecondsOf(terms);
-        if (seconds == 0 || owner.terms.isShared()) {
+        if (seconds == 0 || grant.terms.isShared()) {
             return null;
         }
-        Keep keep = new Keep(owner, terms.keepSeconds() > 0);
+        Keep keep = new Keep(grant, terms.keepSeconds() > 0);
         keep.end = context.scheduleAfter(SECONDS.toMillis(seconds), keep.endAction());
         return keep;
     }
 
     /** The same for the next session of the user, until the same time. */
-    Keep passTo(Owner next, ApplyContext context) {
+    Keep passTo(Grant next, ApplyContext context) {
         Keep keep = new Keep(next, isForUser);
         keep.end = end == null ? null : context.deadlines.schedule(end.dueMillis(), keep.endAction());
         return keep;
     }
 
     Deadline.Action endAction() {
-        return new Deadline.Action(owner.lock, context -> {
+        return new Deadline.Action(grant.lock, context -> {
             end = null;
-            if (owner.isKept()) {
-                owner.lock.expire(owner, LockEvent.Cause.OFFLINE, context);
+            if (grant.isKept()) {
+                grant.lock.expire(grant, LockEvent.Cause.OFFLINE, context);
             }
         });
     }
@@ -77,13 +77,13 @@ final class Keep {
     boolean outlasts(LockEvent.Cause cause, ApplyContext context) {
         return end != null
                 && end.dueMillis() > context.moment.monotonicMillis()
-                && (owner.lock.takeOver == null || owner.lock.takeOver.isOwn)
+                && (grant.lock.takeOver == null || grant.lock.takeOver.isOwn)
                 && (cause == LockEvent.Cause.LOGOUT
                         || cause == (isForUser ? LockEvent.Cause.OFFLINE : LockEvent.Cause.RELEASED));
     }
 
     /** @return for how long from now, 0 when the time has passed; not beyond the longest time to hold */
     long leftMillis(long nowMillis) {
-        return end == null ? 0 : Math.max(1, Math.min(end.dueMillis() - nowMillis, owner.holdLeftMillis(nowMillis)));
+        return end == null ? 0 : Math.max(1, Math.min(end.dueMillis() - nowMillis, grant.holdLeftMillis(nowMillis)));
     }
 }

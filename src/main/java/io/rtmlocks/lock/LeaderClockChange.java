@@ -46,12 +46,12 @@ final class LeaderClockChange {
     private void shiftLock(Lock lock) {
         long announcementMillis = announcementMillis(lock.ttlSeconds);
         lock.removal = shift(lock.removal, announcementMillis);
-        for (Owner owner : lock.owners.toList()) {
-            owner.expiry = shift(owner.expiry, announcementMillis);
-            owner.holdEnd = shift(owner.holdEnd, 0);
-            owner.leaseEnd = shift(owner.leaseEnd, 0);
-            if (owner.keep != null) {
-                owner.keep.end = shift(owner.keep.end, 0);
+        for (Grant grant : lock.grants.toList()) {
+            grant.expiry = shift(grant.expiry, announcementMillis);
+            grant.holdEnd = shift(grant.holdEnd, 0);
+            grant.leaseEnd = shift(grant.leaseEnd, 0);
+            if (grant.keep != null) {
+                grant.keep.end = shift(grant.keep.end, 0);
             }
         }
         if (lock.remainder != null) {

@@ -19,80 +19,80 @@ import java.util.Objects;
  *
  * <p>Neither input brings the end of a grant forward, so a lease never expires before an end that a reply has stated.
  *
- * <p>Before {@link FormatVersion#HANDOVER} the lock's timer stands for both. Such a lease gets its own timer when one of them changes.
+ * <p>Before {@link FormatVersion#LEASE_CONVERSION} the lock's timer stands for both. Such a lease gets its own timer when one of them changes.
  */
 final class LeaseTimes {
 
     private LeaseTimes() {}
 
     /** @param holdMillisMax what the user has left of the lock's limit */
-    static void start(Owner owner, long holdMillisMax, ApplyContext context) {
-        long holdMillis = Math.min(limitMillis(owner), holdMillisMax);
+    static void start(Grant grant, long holdMillisMax, ApplyContext context) {
+        long holdMillis = Math.min(limitMillis(grant), holdMillisMax);
         // Nobody could be warned.
-        owner.isEnding = true;
-        if (context.knows(FormatVersion.HANDOVER)) {
-            owner.leaseEnd = context.scheduleAfter(leaseMillis(owner, context), owner.holdEndAction());
-            setHoldEnd(owner, holdMillis, context);
+        grant.isEnding = true;
+        if (context.knows(FormatVersion.LEASE_CONVERSION)) {
+            grant.leaseEnd = context.scheduleAfter(leaseMillis(grant, context), grant.holdEndAction());
+            setHoldEnd(grant, holdMillis, context);
         } else {
-            owner.holdEnd =
-                    context.scheduleAfter(Math.min(holdMillis, leaseMillis(owner, context)), owner.holdEndAction());
+            grant.holdEnd =
+                    context.scheduleAfter(Math.min(holdMillis, leaseMillis(grant, context)), grant.holdEndAction());
         }
     }
 
     /** Whether an extension could give the grant more time. */
-    static boolean canExtend(Owner owner, ApplyContext context) {
+    static boolean canExtend(Grant grant, ApplyContext context) {
         long nowMillis = context.moment.monotonicMillis();
-        return !hasLimit(owner)
-                || owner.mayRestartHold(context)
-                || owner.ownLeftMillis(nowMillis) < owner.holdLeftMillis(nowMillis);
+        return !hasLimit(grant)
+                || grant.mayRestartHold(context)
+                || grant.ownLeftMillis(nowMillis) < grant.holdLeftMillis(nowMillis);
     }
 
     /** The grant lasts for this time from now, as far as the lock's limit allows. */
-    static void extend(Owner owner, long seconds, ApplyContext context) {
-        owner.setTerms(owner.terms.asLease(seconds, owner.terms.lease()));
-        if (!context.knows(FormatVersion.HANDOVER)) {
-            owner.holdEnd = context.extend(owner.holdEnd, Math.min(limitMillis(owner), leaseMillis(owner, context)));
+    static void extend(Grant grant, long seconds, ApplyContext context) {
+        grant.setTerms(grant.terms.asLease(seconds, grant.terms.lease()));
+        if (!context.knows(FormatVersion.LEASE_CONVERSION)) {
+            grant.holdEnd = context.extend(grant.holdEnd, Math.min(limitMillis(grant), leaseMillis(grant, context)));
             return;
         }
-        separate(owner, context);
-        owner.leaseEnd = context.extend(owner.leaseEnd, leaseMillis(owner, context));
-        if (!hasLimit(owner) || owner.mayRestartHold(context)) {
-            restartHold(owner, owner.holdLeftMillis(context.moment.monotonicMillis()), context);
+        separate(grant, context);
+        grant.leaseEnd = context.extend(grant.leaseEnd, leaseMillis(grant, context));
+        if (!hasLimit(grant) || grant.mayRestartHold(context)) {
+            restartHold(grant, grant.holdLeftMillis(context.moment.monotonicMillis()), context);
         }
     }
 
-    static void limitChanged(Owner owner, ApplyContext context) {
-        if (context.knows(FormatVersion.HANDOVER)) {
-            separate(owner, context);
-            restartHold(owner, owner.ownLeftMillis(context.moment.monotonicMillis()), context);
+    static void limitChanged(Grant grant, ApplyContext context) {
+        if (context.knows(FormatVersion.LEASE_CONVERSION)) {
+            separate(grant, context);
+            restartHold(grant, grant.ownLeftMillis(context.moment.monotonicMillis()), context);
         }
     }
 
-    private static void separate(Owner owner, ApplyContext context) {
-        if (owner.leaseEnd == null) {
-            long dueMillis = Objects.requireNonNull(owner.holdEnd).dueMillis();
-            owner.leaseEnd = context.deadlines.schedule(dueMillis, owner.holdEndAction());
+    private static void separate(Grant grant, ApplyContext context) {
+        if (grant.leaseEnd == null) {
+            long dueMillis = Objects.requireNonNull(grant.holdEnd).dueMillis();
+            grant.leaseEnd = context.deadlines.schedule(dueMillis, grant.holdEndAction());
         }
     }
 
-    private static void restartHold(Owner owner, long millisMin, ApplyContext context) {
-        setHoldEnd(owner, Math.max(limitMillis(owner), millisMin), context);
+    private static void restartHold(Grant grant, long millisMin, ApplyContext context) {
+        setHoldEnd(grant, Math.max(limitMillis(grant), millisMin), context);
     }
 
-    private static void setHoldEnd(Owner owner, long millis, ApplyContext context) {
-        context.deadlines.cancel(owner.holdEnd);
-        owner.holdEnd = hasLimit(owner) ? context.scheduleAfter(millis, owner.holdEndAction()) : null;
+    private static void setHoldEnd(Grant grant, long millis, ApplyContext context) {
+        context.deadlines.cancel(grant.holdEnd);
+        grant.holdEnd = hasLimit(grant) ? context.scheduleAfter(millis, grant.holdEndAction()) : null;
     }
 
-    private static boolean hasLimit(Owner owner) {
-        return owner.lock.limits.maxHoldSeconds() > 0;
+    private static boolean hasLimit(Grant grant) {
+        return grant.lock.limits.maxHoldSeconds() > 0;
     }
 
-    private static long limitMillis(Owner owner) {
-        return hasLimit(owner) ? SECONDS.toMillis(owner.lock.limits.maxHoldSeconds()) : Long.MAX_VALUE;
+    private static long limitMillis(Grant grant) {
+        return hasLimit(grant) ? SECONDS.toMillis(grant.lock.limits.maxHoldSeconds()) : Long.MAX_VALUE;
     }
 
-    private static long leaseMillis(Owner owner, ApplyContext context) {
-        return Math.min(SECONDS.toMillis(owner.terms.maxHoldSeconds()), context.limits.keepMillisMax());
+    private static long leaseMillis(Grant grant, ApplyContext context) {
+        return Math.min(SECONDS.toMillis(grant.terms.maxHoldSeconds()), context.limits.keepMillisMax());
     }
 }

@@ -42,7 +42,7 @@ final class Leases {
     /** @param caller gets the reply */
     void execute(Request.OfLease request, Session caller) {
         Session holder = holderOf(request);
-        List<Owner> grants = grantsOf(holder, request);
+        List<Grant> grants = grantsOf(holder, request);
         boolean needsAll = request instanceof Lease.Extend || request instanceof Lease.Finish;
         if (grants.isEmpty() || (needsAll && !isIntact(grants))) {
             context.reject(caller, ended(request, holder, grants));
@@ -58,7 +58,7 @@ final class Leases {
         }
     }
 
-    private void commit(List<Owner> grants, Commit commit, Session caller) {
+    private void commit(List<Grant> grants, Commit commit, Session caller) {
         Session holder = grants.get(0).session;
         Commits.apply(commit, grants, caller, context);
         // It had lost nothing before, and a lock that it has removed itself is not lost.
@@ -68,18 +68,18 @@ final class Leases {
         }
     }
 
-    private void release(Owner own, long keepSeconds) {
-        if (keepSeconds == 0 || !Handover.toUser(own, keepSeconds, context)) {
+    private void release(Grant own, long keepSeconds) {
+        if (keepSeconds == 0 || !LeaseConversion.toUser(own, keepSeconds, context)) {
             own.lock.endOwnership(own, null, LockEvent.Cause.RELEASED, own.session.userId, context);
         }
     }
 
-    private void extend(List<Owner> grants, long seconds, Session caller) {
+    private void extend(List<Grant> grants, long seconds, Session caller) {
         long nowMillis = context.moment.monotonicMillis();
-        List<Owner> tooShort = grants.stream()
+        List<Grant> tooShort = grants.stream()
                 .filter(own -> own.ownLeftMillis(nowMillis) < SECONDS.toMillis(seconds))
                 .toList();
-        for (Owner own : tooShort) {
+        for (Grant own : tooShort) {
             if (!LeaseTimes.canExtend(own, context)) {
                 String reason = "the lock '" + own.lock.name() + "' has a maximum hold time, and "
                         + (own.lock.limits.isFixed() ? "is not renewable" : "others are waiting for it");
@@ -100,7 +100,7 @@ final class Leases {
      */
     Reply repeat(Request request, @Nullable Session session) {
         Session holder = request instanceof Request.OfLease ofLease ? holderOf(ofLease) : session;
-        List<Owner> grants = grantsOf(holder, request);
+        List<Grant> grants = grantsOf(holder, request);
         return isIntact(grants) ? view(grants) : Reply.Rejected.of(request, ended(request, holder, grants));
     }
 
@@ -110,8 +110,8 @@ final class Leases {
     }
 
     /** @return the grants of the lease that the request names, or that it has begun */
-    private static List<Owner> grantsOf(@Nullable Session holder, Request request) {
-        List<Owner> grants = holder == null ? List.of() : holder.presentGrants();
+    private static List<Grant> grantsOf(@Nullable Session holder, Request request) {
+        List<Grant> grants = holder == null ? List.of() : holder.presentGrants();
         boolean isMeant = !grants.isEmpty()
                 && grants.get(0).lock.channelKey().equals(request.channel())
                 && (!(request instanceof Request.OfLease named)
@@ -119,16 +119,16 @@ final class Leases {
         return isMeant ? grants : List.of();
     }
 
-    private static boolean isIntact(List<Owner> grants) {
+    private static boolean isIntact(List<Grant> grants) {
         return !grants.isEmpty() && grants.size() == leaseOf(grants).lockCount();
     }
 
-    private static Lease leaseOf(List<Owner> grants) {
+    private static Lease leaseOf(List<Grant> grants) {
         return Objects.requireNonNull(grants.get(0).terms.lease());
     }
 
-    Lease.View view(List<Owner> grants) {
-        Owner first = grants.get(0);
+    Lease.View view(List<Grant> grants) {
+        Grant first = grants.get(0);
         return new Lease.View(
                 first.lock.channelKey(),
                 first.session.userId,
@@ -148,7 +148,7 @@ final class Leases {
      *
      * @param grants those that the lease still has
      */
-    private Rejection ended(Request request, @Nullable Session holder, List<Owner> grants) {
+    private Rejection ended(Request request, @Nullable Session holder, List<Grant> grants) {
         CallOutcome.LeaseEnded recorded = request instanceof Request.OfLease named ? recordedEndOf(named) : null;
         if (recorded != null) {
             return recorded.toRejection();

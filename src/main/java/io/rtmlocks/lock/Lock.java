@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Acquisition} has the checks of an acquire, and the rules for a list of locks.
  * The caller of a take over waits at the head of the queue: {@link TakeOver} has the rules.
  * A lock may stay with its owner after a release, a logout or an expiry: {@link Keep} says when.
- * {@link Handover} passes it between the sessions and the leases of its user.
+ * {@link LeaseConversion} passes it between the sessions and the leases of its user.
  * </pre>
  *
  * A free lock never has an online waiter (protocol/locks.md#rules, rule 3): the next grant is the {@linkplain Settlement final step} of the
@@ -87,7 +87,7 @@ final class Lock implements Deadline.Subject {
 
     final WaitQueue queue = new WaitQueue();
 
-    final Owners owners = new Owners();
+    final Grants grants = new Grants();
 
     /** The take over that is under way, null for none. */
     @Nullable
@@ -138,35 +138,35 @@ final class Lock implements Deadline.Subject {
 
     /** @return the owner; of several, the one that has owned the lock longest; null while the lock is free */
     @Nullable
-    Owner owner() {
-        return owners.first();
+    Grant grant() {
+        return grants.first();
     }
 
     /** @return the grant of this session, null when it does not own the lock */
     @Nullable
-    Owner grantOf(Session session) {
-        return owners.grantOf(session);
+    Grant grantOf(Session session) {
+        return grants.grantOf(session);
     }
 
     /** Whether the present owners share the lock. */
     boolean isShared() {
-        Owner owner = owner();
-        return owner != null && owner.terms.isShared();
+        Grant grant = grant();
+        return grant != null && grant.terms.isShared();
     }
 
     /** @return the online owners that wait for another lock of the channel, in an order that differs between replicas */
-    List<Owner> waitingOwners() {
+    List<Grant> waitingGrants() {
         Set<Session> waiting = channel.waitCounts.keySet();
-        List<Owner> found = owners.size() <= waiting.size()
-                ? owners.toList()
+        List<Grant> found = grants.size() <= waiting.size()
+                ? grants.toList()
                 : waiting.stream().map(this::grantOf).collect(Collectors.toCollection(ArrayList::new));
-        found.removeIf(owner -> owner == null || !owner.isBlocking() || !waiting.contains(owner.session));
+        found.removeIf(grant -> grant == null || !grant.isBlocking() || !waiting.contains(grant.session));
         return found;
     }
 
     /** Whether the lock is temporary, free and without waiters. */
     boolean isUnused() {
-        return isTemporary && owner() == null && queue.size() == 0;
+        return isTemporary && grant() == null && queue.size() == 0;
     }
 
     /** Makes a temporary lock stay when it is free. */
@@ -179,14 +179,14 @@ final class Lock implements Deadline.Subject {
     void set(Session session, Request.SetLock request, ApplyContext context) {
         if (request.ttlSeconds() != 0) {
             ttlSeconds = context.limits.effectiveTtlSeconds(request.ttlSeconds());
-            owners.toList().forEach(owner -> owner.extendTtl(context));
+            grants.toList().forEach(grant -> grant.extendTtl(context));
         }
         limits = limits.changedBy(request);
         if (request.maxHoldSeconds() != 0 || !limits.isFixed()) {
             HoldRemainder.cancel(this, context);
         }
         if (request.maxHoldSeconds() != 0) {
-            owners.toList().forEach(owner -> owner.holdLimitChanged(context));
+            grants.toList().forEach(grant -> grant.holdLimitChanged(context));
         }
         context.reply(session, new Reply.LockSet(channel.key, name, ttlSeconds));
         publishSet(session, context);
@@ -200,17 +200,17 @@ final class Lock implements Deadline.Subject {
 
     /** Whether a request can be granted beside the present owners. */
     boolean hasRoom(boolean isShared) {
-        return owners.hasRoomBeside(owners.size(), isShared, limits);
+        return grants.hasRoomBeside(grants.size(), isShared, limits);
     }
 
     /** @param reply runs after the owners are told */
     void remove(Session session, Runnable reply, ApplyContext context) {
-        Owner last = owner();
+        Grant last = grant();
         leaveChannel(context);
-        for (Owner owner : owners.toList()) {
-            owner.sendLoss(LockEvent.Cause.REMOVED, context);
-            context.holds().onEnded(owner, LockEvent.Cause.REMOVED);
-            removeOwner(owner, context);
+        for (Grant grant : grants.toList()) {
+            grant.sendLoss(LockEvent.Cause.REMOVED, context);
+            context.holds().onEnded(grant, LockEvent.Cause.REMOVED);
+            removeOwner(grant, context);
         }
         reply.run();
         List<Waiter> waiters = queue.toList();
@@ -225,9 +225,9 @@ final class Lock implements Deadline.Subject {
     }
 
     /** Ends a grant whose ttl, keep period or maximum hold time has run out. */
-    void expire(Owner owner, LockEvent.Cause cause, ApplyContext context) {
-        owner.sendLoss(cause, context);
-        endOwnership(owner, null, cause, "", context);
+    void expire(Grant grant, LockEvent.Cause cause, ApplyContext context) {
+        grant.sendLoss(cause, context);
+        endOwnership(grant, null, cause, "", context);
     }
 
     /**
@@ -236,23 +236,23 @@ final class Lock implements Deadline.Subject {
      * @param heir the waiter that comes before all others, null for none
      */
     void endOwnership(
-            Owner owner, @Nullable Waiter heir, LockEvent.Cause cause, String publisher, ApplyContext context) {
-        FormerOwner former = new FormerOwner(owner.session.userId, cause);
+            Grant grant, @Nullable Waiter heir, LockEvent.Cause cause, String publisher, ApplyContext context) {
+        FormerOwner former = new FormerOwner(grant.session.userId, cause);
         boolean isMoved = takeOver != null && takeOver.movesGrant(heir, cause, publisher);
-        if (heir == null && !isMoved && owner.outlasts(cause, context)) {
-            keepAfter(owner, cause, publisher, context);
+        if (heir == null && !isMoved && grant.outlasts(cause, context)) {
+            keepAfter(grant, cause, publisher, context);
             return;
         }
-        context.holds().onEnded(owner, cause);
-        removeOwner(owner, context);
-        publish(typeOf(cause), owner.isKept() ? null : owner, publisher, former, context);
+        context.holds().onEnded(grant, cause);
+        removeOwner(grant, context);
+        publish(typeOf(cause), grant.isKept() ? null : grant, publisher, former, context);
         if (cause == LockEvent.Cause.DEADLINE) {
-            endWaitsOf(owner.session.userId, context);
+            endWaitsOf(grant.session.userId, context);
         } else {
-            HoldRemainder.begin(owner, heir, context);
+            HoldRemainder.begin(grant, heir, context);
         }
         if (isMoved) {
-            context.settlement().onGrantMoved(owner);
+            context.settlement().onGrantMoved(grant);
         } else {
             TakeOver.endMove(this, context);
         }
@@ -263,9 +263,9 @@ final class Lock implements Deadline.Subject {
     }
 
     /** The session of the owner loses the lock, which stays taken for as long as its {@link Keep} says. */
-    void keepAfter(Owner owner, LockEvent.Cause cause, String publisher, ApplyContext context) {
-        owner.leave(context);
-        publish(typeOf(cause), owner, publisher, new FormerOwner(owner.session.userId, cause), context);
+    void keepAfter(Grant grant, LockEvent.Cause cause, String publisher, ApplyContext context) {
+        grant.leave(context);
+        publish(typeOf(cause), grant, publisher, new FormerOwner(grant.session.userId, cause), context);
         ownersChanged(context);
         TakeOver.endMove(this, context);
         context.touch(this);
@@ -286,7 +286,7 @@ final class Lock implements Deadline.Subject {
 
     /** Starts the countdown to the removal of a temporary lock, if the lock is free. */
     void removeWhenUnused(ApplyContext context) {
-        if (isTemporary && owner() == null) {
+        if (isTemporary && grant() == null) {
             scheduleRemoval(context);
         }
     }
@@ -323,15 +323,15 @@ final class Lock implements Deadline.Subject {
         });
     }
 
-    private void removeOwner(Owner owner, ApplyContext context) {
-        owner.cancelDeadlines(context);
-        owner.reportGrant(false, context);
-        owner.session.removeGrant(owner);
-        if (context.keepsRecordOf(owner.session)) {
-            context.callEnds().onGrantEnded(owner);
+    private void removeOwner(Grant grant, ApplyContext context) {
+        grant.cancelDeadlines(context);
+        grant.reportGrant(false, context);
+        grant.session.removeGrant(grant);
+        if (context.keepsRecordOf(grant.session)) {
+            context.callEnds().onGrantEnded(grant);
         }
-        owners.remove(owner);
-        channel.totals.held -= owner() == null ? 1 : 0;
+        grants.remove(grant);
+        channel.totals.held -= grant() == null ? 1 : 0;
     }
 
     /** Grants the lock to the online waiters that have waited longest, as long as they have room. Only {@link Settlement} calls this. */
@@ -343,7 +343,7 @@ final class Lock implements Deadline.Subject {
 
     private @Nullable Waiter nextWithRoom(ApplyContext context) {
         if (!hasRoom(true)) {
-            return owners.nextOfUser(queue, context);
+            return grants.nextOfUser(queue, context);
         }
         Waiter next = context.grantsPaused ? null : context.rules.nextWaiter(queue);
         if (next == null || !next.hasList) {
@@ -353,21 +353,21 @@ final class Lock implements Deadline.Subject {
     }
 
     /** @param acquireId the id of the request */
-    Owner grantTo(Session session, GrantTerms terms, long acquireId, ApplyContext context) {
-        Owner kept = owners.keptFor(session, terms.isShared());
+    Grant grantTo(Session session, GrantTerms terms, long acquireId, ApplyContext context) {
+        Grant kept = grants.keptFor(session, terms.isShared());
         if (kept != null) {
             removeOwner(kept, context);
             ownersChanged(context);
         }
         cancelRemoval(context);
         long fencingToken = channel.nextToken(context);
-        Owner owner = new Owner(this, session, fencingToken, context.moment.utcMillis(), ttlSeconds, terms);
-        owner.previousToken = lastToken;
+        Grant grant = new Grant(this, session, fencingToken, context.moment.utcMillis(), ttlSeconds, terms);
+        grant.previousToken = lastToken;
         lastToken = context.knows(FormatVersion.GRANT_HISTORY) ? fencingToken : 0;
-        addOwner(owner);
-        owner.acquiredBy(acquireId, context);
-        owner.noteAnswered(session.replyCache.highestCachedRequestId(), context);
-        owner.reportGrant(true, context);
+        addOwner(grant);
+        grant.acquiredBy(acquireId, context);
+        grant.noteAnswered(session.replyCache.highestCachedRequestId(), context);
+        grant.reportGrant(true, context);
         if (!session.waiters.isEmpty() || !queue.isEmpty()) {
             Settlement settlement = context.settlement();
             session.waiters.values().forEach(waiter -> waiter.locks.forEach(settlement::grantLater));
@@ -375,36 +375,36 @@ final class Lock implements Deadline.Subject {
             settlement.scheduleCycleCheck(this);
         }
         long remainderMillis = HoldRemainder.take(this, session, context);
-        Owner former = kept == null ? context.grantMovedTo(this, session) : kept;
+        Grant former = kept == null ? context.grantMovedTo(this, session) : kept;
         if (former == null) {
-            owner.startHold(remainderMillis, context);
-            owner.keep = Keep.of(owner, terms, context);
+            grant.startHold(remainderMillis, context);
+            grant.keep = Keep.of(grant, terms, context);
         } else {
-            owner.inheritFrom(former, context);
+            grant.inheritFrom(former, context);
         }
-        context.holds().onGranted(owner, former);
-        owner.presenceChanged(context);
-        return owner;
+        context.holds().onGranted(grant, former);
+        grant.presenceChanged(context);
+        return grant;
     }
 
     /** Adds an owner to the lock and to its session. */
-    void addOwner(Owner owner) {
-        channel.totals.held += owner() == null ? 1 : 0;
-        owners.add(owner);
-        owner.session.addGrant(owner);
+    void addOwner(Grant grant) {
+        channel.totals.held += grant() == null ? 1 : 0;
+        grants.add(grant);
+        grant.session.addGrant(grant);
     }
 
     void publishSet(Session publisher, ApplyContext context) {
         publish(LockEvent.Type.SET, null, publisher.userId, FormerOwner.NONE, context);
     }
 
-    void publishAcquired(Owner owner, FormerOwner former, ApplyContext context) {
-        publish(LockEvent.Type.ACQUIRED, owner, owner.session.userId, former, context);
-        owner.warn(context);
+    void publishAcquired(Grant grant, FormerOwner former, ApplyContext context) {
+        publish(LockEvent.Type.ACQUIRED, grant, grant.session.userId, former, context);
+        grant.warn(context);
     }
 
     private void publish(
-            LockEvent.Type type, @Nullable Owner changed, String publisher, FormerOwner former, ApplyContext context) {
+            LockEvent.Type type, @Nullable Grant changed, String publisher, FormerOwner former, ApplyContext context) {
         channel.seq = context.rules.nextSeq(channel.seq);
         context.effects.add(
                 new Effect.LockEventPublished(Views.event(type, this, changed, publisher, former, context)));
@@ -416,6 +416,6 @@ final class Lock implements Deadline.Subject {
     }
 
     void queueChanged(ApplyContext context) {
-        context.effects.add(new Effect.QueueChanged(channel.key, name, owners.areToldOfWaiters()));
+        context.effects.add(new Effect.QueueChanged(channel.key, name, grants.areToldOfWaiters()));
     }
 }

@@ -34,7 +34,7 @@ class LockRules {
      */
     boolean isAvailable(Lock lock, Session session, boolean isShared) {
         if (!lock.hasRoom(isShared)) {
-            return lock.owners.keptFor(session, isShared) != null;
+            return lock.grants.keptFor(session, isShared) != null;
         }
         Waiter next = nextWaiter(lock.queue);
         return next == null || next.session == session || next.isBlockedBy(session);

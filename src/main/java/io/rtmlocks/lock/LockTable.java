@@ -391,17 +391,17 @@ public final class LockTable {
     /** @return {@code LOCK_WANTED} for each online owner of a lock that asked for it */
     public List<Effect.LockWanted> lockWanted(ChannelKey channelKey, String lockName) {
         Lock lock = channels.findLock(channelKey, lockName);
-        if (lock == null || !lock.owners.areToldOfWaiters()) {
+        if (lock == null || !lock.grants.areToldOfWaiters()) {
             return List.of();
         }
         Waiter next = lock.queue.firstOnline();
         QueueView queue = Views.queue(lock, QueueView.WAITERS_MAX, null);
-        return lock.owners.firstOnes().stream()
-                .filter(owner -> owner.terms.withWaiters() && owner.session.online)
-                .map(owner -> new Effect.LockWanted(
-                        owner.session.gateway,
-                        owner.session.id,
-                        owner.fencingToken,
+        return lock.grants.firstOnes().stream()
+                .filter(grant -> grant.terms.withWaiters() && grant.session.online)
+                .map(grant -> new Effect.LockWanted(
+                        grant.session.gateway,
+                        grant.session.id,
+                        grant.fencingToken,
                         next == null ? "" : next.session.userId,
                         queue))
                 .toList();

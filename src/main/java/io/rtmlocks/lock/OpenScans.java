@@ -93,7 +93,7 @@ final class OpenScans {
         Channel channel = channels.getNonEmpty(key);
         if (channel != null) {
             channel.waitCounts.keySet().forEach(this::beforeChange);
-            channel.locks.values().forEach(lock -> lock.owners.toList().forEach(owner -> beforeChange(owner.session)));
+            channel.locks.values().forEach(lock -> lock.grants.toList().forEach(grant -> beforeChange(grant.session)));
         }
     }
 }

@@ -85,11 +85,11 @@ public final class OperatorView {
 
         /** @param nowMillis the monotonic time, null to leave out countdowns */
         static LockSummary of(Lock lock, @Nullable Long nowMillis) {
-            Owner owner = lock.owner();
+            Grant grant = lock.grant();
             return new LockSummary(
                     lock.channelKey(),
                     Views.lock(lock, null, null, nowMillis),
-                    owner == null ? "" : takerOf(owner.terms));
+                    grant == null ? "" : takerOf(grant.terms));
         }
 
         @Override
@@ -218,7 +218,7 @@ public final class OperatorView {
         int held = 0;
         int waiters = 0;
         for (Lock lock : channel.locks.values()) {
-            held += lock.owner() == null ? 0 : 1;
+            held += lock.grant() == null ? 0 : 1;
             waiters += lock.queue.size();
         }
         return new ChannelSummary(
@@ -233,7 +233,7 @@ public final class OperatorView {
     public Listing locks(ListQuery query) {
         return new Listing(query, (channel, listing) -> {
             for (Lock lock : channel.locks.values()) {
-                if ((lock.owner() != null || !query.heldOnly) && matchesText(lock, query.text)) {
+                if ((lock.grant() != null || !query.heldOnly) && matchesText(lock, query.text)) {
                     listing.offer(new Cursor(channel.key, lock.name()), () -> LockSummary.of(lock, null));
                 }
             }
@@ -287,9 +287,9 @@ public final class OperatorView {
         return text.isEmpty()
                 || lock.channelKey().name().contains(text)
                 || lock.name().contains(text)
-                || lock.owners.toList().stream()
-                        .anyMatch(owner -> owner.session.userId.contains(text)
-                                || takerOf(owner.terms).contains(text));
+                || lock.grants.toList().stream()
+                        .anyMatch(grant -> grant.session.userId.contains(text)
+                                || takerOf(grant.terms).contains(text));
     }
 
     /**
@@ -310,13 +310,13 @@ public final class OperatorView {
                         each.since().utcMillis(),
                         each.message))
                 .toList();
-        Owner owner = lock.owner();
-        Deadline removal = owner == null ? lock.removal : null;
+        Grant grant = lock.grant();
+        Deadline removal = grant == null ? lock.removal : null;
         return new LockDetail(
                 LockSummary.of(lock, nowMillis),
-                owner == null
+                grant == null
                         ? null
-                        : sessionSummary(owner.session, owner.terms, owner.isOnline(), owner.sinceUtcMillis, ""),
+                        : sessionSummary(grant.session, grant.terms, grant.isOnline(), grant.sinceUtcMillis, ""),
                 removal == null ? -1 : Math.max(0, removal.dueMillis() - nowMillis),
                 queue);
     }
@@ -326,8 +326,8 @@ public final class OperatorView {
         Lock lock = table.channels.findLock(key, lockName);
         return lock == null
                 ? List.of()
-                : lock.owners.firstOnes().stream()
-                        .map(owner -> Views.hold(owner, null))
+                : lock.grants.firstOnes().stream()
+                        .map(grant -> Views.hold(grant, null))
                         .toList();
     }
 

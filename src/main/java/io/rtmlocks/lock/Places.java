@@ -24,9 +24,9 @@ final class Places {
         long maxHolders = lock.limits.maxHolders();
         return mayHaveTooMany(session, limits)
                 && maxHolders > limits.placesPerUserMax()
-                && 2L * (lock.owners.size() + lock.queue.size()) >= maxHolders
+                && 2L * (lock.grants.size() + lock.queue.size()) >= maxHolders
                 && hasTooMany(
-                        Stream.concat(lock.owners.toList().stream().map(owner -> owner.session), waitingSessions(lock)),
+                        Stream.concat(lock.grants.toList().stream().map(grant -> grant.session), waitingSessions(lock)),
                         session,
                         limits);
     }

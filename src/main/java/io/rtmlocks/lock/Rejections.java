@@ -37,7 +37,7 @@ final class Rejections {
     }
 
     static Rejection busy(Lock lock) {
-        String reason = lock.owner() == null && lock.queue.isEmpty()
+        String reason = lock.grant() == null && lock.queue.isEmpty()
                 ? "the node has restarted, and a client from before the restart may still hold the lock"
                 : ownerText(lock);
         return notAcquired(lock, Cause.BUSY, reason);
@@ -55,12 +55,12 @@ final class Rejections {
      *
      * @param own the grant that the session has
      */
-    static Rejection otherMode(Owner own) {
+    static Rejection otherMode(Grant own) {
         String mode = own.terms.isShared() ? "shared" : "exclusive";
         return notAcquired(own.lock, Cause.OTHER_MODE, "you own the lock in '" + mode + "' mode: release it first");
     }
 
-    static Rejection notCommittable(Owner shared) {
+    static Rejection notCommittable(Grant shared) {
         return notAcquired(shared.lock, Cause.OTHER_MODE, "only a lock in 'exclusive' mode can be committed");
     }
 
@@ -116,21 +116,21 @@ final class Rejections {
     }
 
     static Rejection notOwner(Lock lock, Session session) {
-        Owner owner = lock.owner();
-        if (owner == null) {
+        Grant grant = lock.grant();
+        if (grant == null) {
             return notOwner(lock, "nobody owns the lock");
         }
-        if (owner.isKeptFor(session.userId)) {
+        if (grant.isKeptFor(session.userId)) {
             return notOwner(lock, "none of your sessions holds the lock; it is already being kept for you");
         }
-        boolean isOfSameUser = owner.session.userId.equals(session.userId) && !owner.isKept();
+        boolean isOfSameUser = grant.session.userId.equals(session.userId) && !grant.isKept();
         return notOwner(lock, isOfSameUser ? "another session of yours owns the lock" : ownerText(lock));
     }
 
     /** @param userId the user who should lose the lock, null for any */
     static Rejection nothingToRevoke(Lock lock, @Nullable String userId) {
         return notOwner(
-                lock, lock.owner() == null ? "nobody owns the lock" : ownerText(lock) + ", not by '" + userId + "'");
+                lock, lock.grant() == null ? "nobody owns the lock" : ownerText(lock) + ", not by '" + userId + "'");
     }
 
     static Rejection notOwner(Lock lock, String reason) {
@@ -138,29 +138,29 @@ final class Rejections {
     }
 
     static String ownerText(Lock lock) {
-        Owner owner = lock.owner();
-        if (owner == null) {
+        Grant grant = lock.grant();
+        if (grant == null) {
             Waiter next = lock.queue.firstOnline();
             return next == null
                     ? "the lock is free"
                     : "'" + next.session.userId + "' is waiting for this lock together with other locks";
         }
-        if (owner.isKept()) {
-            return owner.isKeptFor(owner.session.userId)
-                    ? "the lock is kept for '" + owner.session.userId + "'"
-                    : "'" + owner.session.userId
+        if (grant.isKept()) {
+            return grant.isKeptFor(grant.session.userId)
+                    ? "the lock is kept for '" + grant.session.userId + "'"
+                    : "'" + grant.session.userId
                             + "' has released the lock, but its minimum hold time has not passed yet";
         }
-        int others = lock.owners.size() - 1;
-        return "the lock is owned by '" + owner.session.userId + "'" + (others == 0 ? "" : " and " + others + " more");
+        int others = lock.grants.size() - 1;
+        return "the lock is owned by '" + grant.session.userId + "'" + (others == 0 ? "" : " and " + others + " more");
     }
 
     private static Detail detailOf(Lock lock, @Nullable Cause cause) {
-        Owner owner = lock.owner();
-        CurrentOwner current = owner == null
+        Grant grant = lock.grant();
+        CurrentOwner current = grant == null
                 ? new CurrentOwner("", 0, lock.queue.size(), null)
                 : new CurrentOwner(
-                        owner.session.userId, owner.sinceUtcMillis, lock.queue.size(), owner.terms.profile());
+                        grant.session.userId, grant.sinceUtcMillis, lock.queue.size(), grant.terms.profile());
         return new Detail(cause, current, null);
     }
 }

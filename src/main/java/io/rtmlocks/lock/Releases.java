@@ -20,8 +20,8 @@ final class Releases {
     private Releases() {}
 
     static void release(Lock lock, Session session, Request.ReleaseLock request, ApplyContext context) {
-        Owner own = lock.owners.releasedBy(session, request);
-        Waiter heir = request.to().isEmpty() ? null : lock.owners.heir(request.to(), lock);
+        Grant own = lock.grants.releasedBy(session, request);
+        Waiter heir = request.to().isEmpty() ? null : lock.grants.heir(request.to(), lock);
         if (own == null) {
             context.reject(session, Rejections.notOwner(lock, session));
         } else if (request.fencingToken() != 0 && request.fencingToken() != own.fencingToken) {
@@ -36,17 +36,17 @@ final class Releases {
         }
     }
 
-    private static Rejection otherToken(Owner own, long fencingToken) {
+    private static Rejection otherToken(Grant own, long fencingToken) {
         return Rejections.notOwner(
                 own.lock, "you own the lock with token " + own.fencingToken + ", not " + fencingToken);
     }
 
     /** Commits all locks of the request, or none because the session does not own one of them. */
     static void commit(Request.CommitLock request, Session session, ApplyContext context) {
-        List<Owner> grants = new ArrayList<>();
+        List<Grant> grants = new ArrayList<>();
         for (String name : request.hasList() ? request.lockNames() : List.of(request.lockName())) {
             Lock lock = context.channels.findLock(request.channel(), name);
-            Owner own = lock == null ? null : lock.grantOf(session);
+            Grant own = lock == null ? null : lock.grantOf(session);
             if (own == null || (request.fencingToken() != 0 && request.fencingToken() != own.fencingToken)) {
                 Rejection rejection = lock == null
                         ? Rejection.noSuchLock(name)
@@ -61,29 +61,29 @@ final class Releases {
 
     /** Takes the lock from all its owners, or from those with the user that the request names. */
     static void revoke(Lock lock, Session session, Request.RevokeLock request, ApplyContext context) {
-        List<Owner> revoked = lock.owners.toList();
-        revoked.removeIf(owner -> request.owner() != null && !request.owner().equals(owner.session.userId));
+        List<Grant> revoked = lock.grants.toList();
+        revoked.removeIf(grant -> request.owner() != null && !request.owner().equals(grant.session.userId));
         if (revoked.isEmpty()) {
             context.reject(session, Rejections.nothingToRevoke(lock, request.owner()));
         } else {
             Revocation revocation = request.revocation();
             context.revocation =
                     revocation.by().isEmpty() ? new Revocation(session.userId, revocation.reason()) : revocation;
-            revoked.forEach(owner -> owner.sendLoss(LockEvent.Cause.REVOKED, context));
+            revoked.forEach(grant -> grant.sendLoss(LockEvent.Cause.REVOKED, context));
             context.reply(
                     session,
                     new Reply.Revoked(lock.channelKey(), lock.name(), revoked.get(0).session.userId, revoked.size()));
-            revoked.forEach(owner -> lock.endOwnership(owner, null, LockEvent.Cause.REVOKED, session.userId, context));
+            revoked.forEach(grant -> lock.endOwnership(grant, null, LockEvent.Cause.REVOKED, session.userId, context));
         }
     }
 
     /** Whether the owner has asked for the lock after the acquire that its release means. The ids of other sessions say nothing. */
-    static boolean isOutdated(Request.ReleaseLock request, Session sender, Owner own) {
+    static boolean isOutdated(Request.ReleaseLock request, Session sender, Grant own) {
         return own.session == sender && Request.isLater(own.acquireId, request.acquireId());
     }
 
     /** A release that leaves the lock to the user counts as a logout. */
-    static LockEvent.Cause causeOf(Request.ReleaseLock request, Owner own, ApplyContext context) {
+    static LockEvent.Cause causeOf(Request.ReleaseLock request, Grant own, ApplyContext context) {
         return request.keep() && request.to().isEmpty() && own.outlasts(LockEvent.Cause.LOGOUT, context)
                 ? LockEvent.Cause.LOGOUT
                 : LockEvent.Cause.RELEASED;

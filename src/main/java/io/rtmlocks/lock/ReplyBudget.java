@@ -86,7 +86,7 @@ final class ReplyBudget {
     }
 
     private static void passToGrant(Snapshot.CachedReply cached, Session session, ApplyContext context) {
-        Owner own = context.channels.findGrant(cached.stampedReply().reply().channel(), cached.lockName(), session);
+        Grant own = context.channels.findGrant(cached.stampedReply().reply().channel(), cached.lockName(), session);
         if (own != null && own.acquireId == cached.requestId()) {
             context.openScans.beforeChange(own.lock);
             own.setAcquireReply(cached.stampedReply());

@@ -168,7 +168,7 @@ final class RequestExecution {
     }
 
     private void releaseLock(Request.ReleaseLock request) {
-        Owner own = channels.findGrant(request.channel(), request.lockName(), session);
+        Grant own = channels.findGrant(request.channel(), request.lockName(), session);
         if (own != null) {
             own.noteAnswered(context.requestId(), context);
         }
@@ -181,10 +181,10 @@ final class RequestExecution {
 
     /** Releases all locks of a list, or none because the session does not own one of them. */
     private void releaseAll(Request.ReleaseLock request) {
-        List<Owner> owners = new ArrayList<>();
+        List<Grant> grants = new ArrayList<>();
         for (String name : request.lockNames()) {
             Lock lock = channels.findLock(request.channel(), name);
-            Owner own = lock == null ? null : lock.owners.releasedBy(session, request);
+            Grant own = lock == null ? null : lock.grants.releasedBy(session, request);
             if (own == null || Releases.isOutdated(request, session, own)) {
                 Rejection rejection = lock == null
                         ? Rejection.noSuchLock(name)
@@ -192,10 +192,10 @@ final class RequestExecution {
                 context.reply(session, new Reply.Rejected(request.operation(), request.channel(), name, rejection));
                 return;
             }
-            owners.add(own);
+            grants.add(own);
         }
         context.reply(session, new Reply.LocksReleased(request.channel()));
-        owners.forEach(own ->
+        grants.forEach(own ->
                 own.lock.endOwnership(own, null, Releases.causeOf(request, own, context), session.userId, context));
     }
 
@@ -205,7 +205,7 @@ final class RequestExecution {
 
     private void removeLock(Request.RemoveLock request) {
         withLock(request, lock -> {
-            if (request.onlyIfFree() && (lock.owner() != null || context.grantsPaused)) {
+            if (request.onlyIfFree() && (lock.grant() != null || context.grantsPaused)) {
                 context.reject(session, Rejections.busy(lock));
             } else {
                 lock.remove(
@@ -276,9 +276,9 @@ final class RequestExecution {
     }
 
     private void subscriptionChanged(ChannelKey channel, boolean isSubscribed) {
-        for (Owner owner : session.ownedLocks.values()) {
-            if (owner.lock.channelKey().equals(channel)) {
-                owner.subscriptionChanged(isSubscribed, context);
+        for (Grant grant : session.ownedLocks.values()) {
+            if (grant.lock.channelKey().equals(channel)) {
+                grant.subscriptionChanged(isSubscribed, context);
             }
         }
     }
@@ -287,7 +287,7 @@ final class RequestExecution {
         Map<String, Lock> locks = channels.getOrNew(query.channel()).locks;
         String lockName = query.lockName();
         return (lockName.isEmpty() ? locks.values().stream() : Stream.ofNullable(locks.get(lockName)))
-                .flatMap(lock -> lock.owners.toList().stream())
-                .map(owner -> Views.hold(owner, null));
+                .flatMap(lock -> lock.grants.toList().stream())
+                .map(grant -> Views.hold(grant, null));
     }
 }

@@ -38,7 +38,7 @@ final class Session implements Deadline.Subject {
     final ReplyCache replyCache;
 
     /** The locks that the session owns, or has left before their time, with its grants, in the order in which they were granted. */
-    final Map<Lock, Owner> ownedLocks = new LinkedHashMap<>();
+    final Map<Lock, Grant> ownedLocks = new LinkedHashMap<>();
 
     /** The waits of the session by request id, in the order in which they began. */
     final Map<Long, Waiter> waiters = new LinkedHashMap<>();
@@ -98,18 +98,18 @@ final class Session implements Deadline.Subject {
         return StateBytes.of(pending.stampedReply());
     }
 
-    void addGrant(Owner owner) {
-        ownedLocks.put(owner.lock, owner);
+    void addGrant(Grant grant) {
+        ownedLocks.put(grant.lock, grant);
         usage.locks++;
-        usage.delegated.count(this, owner.terms, 1);
-        charge(StateBytes.of(owner));
+        usage.delegated.count(this, grant.terms, 1);
+        charge(StateBytes.of(grant));
     }
 
-    void removeGrant(Owner owner) {
-        ownedLocks.remove(owner.lock);
+    void removeGrant(Grant grant) {
+        ownedLocks.remove(grant.lock);
         usage.locks--;
-        usage.delegated.count(this, owner.terms, -1);
-        charge(-StateBytes.of(owner));
+        usage.delegated.count(this, grant.terms, -1);
+        charge(-StateBytes.of(grant));
     }
 
     /** Whether this is the session of one {@link Call}. */
@@ -135,8 +135,8 @@ final class Session implements Deadline.Subject {
     }
 
     /** @return a copy of its grants, without those that it has left */
-    List<Owner> presentGrants() {
-        return ownedLocks.values().stream().filter(owner -> !owner.isKept()).toList();
+    List<Grant> presentGrants() {
+        return ownedLocks.values().stream().filter(grant -> !grant.isKept()).toList();
     }
 
     /** @return the waiter of this request, null when the request does not wait */

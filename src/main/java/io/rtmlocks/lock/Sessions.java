@@ -204,7 +204,7 @@ final class Sessions {
             }
         }
         context.effects.add(resumed(session, known != null, context));
-        session.ownedLocks.values().forEach(owner -> owner.resumed(context));
+        session.ownedLocks.values().forEach(grant -> grant.resumed(context));
         if (!wasOnline) {
             presenceChanged(session, context);
         }
@@ -220,7 +220,7 @@ final class Sessions {
         }
         if (session.online && !session.gateway.equals(command.gateway())) {
             context.effects.add(
-                    new Effect.SessionTakenOver(session.gateway, session.id, session.epoch, command.epoch()));
+                    new Effect.SessionTransferred(session.gateway, session.id, session.epoch, command.epoch()));
             keepFor(Times.RETURN_MILLIS, session, context);
         }
         goOnline(session, command.epoch(), command.gateway(), context);
@@ -237,7 +237,8 @@ final class Sessions {
             others.add(new Call.Attempt(session.gateway, session.epoch));
             if (others.size() > (context.knows(FormatVersion.CALL_RECORDS) ? OTHER_ATTEMPTS_MAX : 0)) {
                 Call.Attempt oldest = others.remove(0);
-                context.effects.add(new Effect.SessionTakenOver(oldest.gateway(), session.id, oldest.epoch(), attempt));
+                context.effects.add(
+                        new Effect.SessionTransferred(oldest.gateway(), session.id, oldest.epoch(), attempt));
             }
             session.otherAttempts = List.copyOf(others);
         }
@@ -312,7 +313,7 @@ final class Sessions {
     private static void keepFor(long millis, Session session, ApplyContext context) {
         if (millis > 0 && context.knows(Command.SessionOffline.RETURN_SINCE)) {
             session.keepFor(millis, context.moment.monotonicMillis());
-            session.ownedLocks.values().forEach(owner -> owner.extendAbsence(context));
+            session.ownedLocks.values().forEach(grant -> grant.extendAbsence(context));
             session.waiters.values().forEach(waiter -> waiter.extendAbsence(context));
         }
     }
@@ -332,24 +333,24 @@ final class Sessions {
         if (session.replyEnd == null && context.knows(REPLY_END_SINCE)) {
             session.replyEnd = context.scheduleAfter(context.limits.replyRetentionMillis(), replyEndAction(session));
         }
-        for (Owner owner : session.presentGrants()) {
-            owner.lock.endOwnership(owner, null, LockEvent.Cause.LOGOUT, session.userId, context);
+        for (Grant grant : session.presentGrants()) {
+            grant.lock.endOwnership(grant, null, LockEvent.Cause.LOGOUT, session.userId, context);
         }
         context.effects.add(new Effect.SessionLoggedOut(session.gateway, session.id, session.epoch));
     }
 
     private static Effect resumed(Session session, boolean wasKnown, ApplyContext context) {
         List<LockView.HeldLock> heldLocks = new ArrayList<>();
-        for (Owner owner : session.presentGrants()) {
+        for (Grant grant : session.presentGrants()) {
             heldLocks.add(new LockView.HeldLock(
-                    owner.lock.channelKey(),
-                    owner.lock.name(),
-                    owner.fencingToken,
-                    owner.keptMillis(context),
-                    context.modeOf(owner.terms),
-                    owner.endsInMillis(context),
-                    owner.previousToken,
-                    owner.lock.limits.isFixed()));
+                    grant.lock.channelKey(),
+                    grant.lock.name(),
+                    grant.fencingToken,
+                    grant.keptMillis(context),
+                    context.modeOf(grant.terms),
+                    grant.endsInMillis(context),
+                    grant.previousToken,
+                    grant.lock.limits.isFixed()));
         }
         List<LockView.QueuedRequest> queuedRequests = new ArrayList<>();
         for (Waiter waiter : session.waiters.values()) {
@@ -363,7 +364,7 @@ final class Sessions {
     }
 
     private static void presenceChanged(Session session, ApplyContext context) {
-        session.ownedLocks.values().forEach(owner -> owner.presenceChanged(context));
+        session.ownedLocks.values().forEach(grant -> grant.presenceChanged(context));
         List.copyOf(session.waiters.values()).forEach(waiter -> waiter.presenceChanged(context));
     }
 

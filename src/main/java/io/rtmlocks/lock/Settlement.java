@@ -34,7 +34,7 @@ sealed class Settlement permits LegacySettlement {
     final ApplyContext context;
     private final Deque<Lock> locksToGrant = new ArrayDeque<>();
     private final Map<Lock, Lock.FormerOwner> formerOwners = new HashMap<>();
-    private final Map<Lock, Owner> movedGrants = new HashMap<>();
+    private final Map<Lock, Grant> movedGrants = new HashMap<>();
 
     // Where a new cycle of waits may be
     private final Set<Lock> changedLocks = new LinkedHashSet<>();
@@ -75,13 +75,13 @@ sealed class Settlement permits LegacySettlement {
     }
 
     /** An owner has left the lock to another session of its user, which waits at the head of the queue. */
-    void onGrantMoved(Owner owner) {
-        movedGrants.put(owner.lock, owner);
+    void onGrantMoved(Grant grant) {
+        movedGrants.put(grant.lock, grant);
     }
 
     @Nullable
-    Owner takeMovedGrant(Lock lock, Session session) {
-        Owner moved = movedGrants.remove(lock);
+    Grant takeMovedGrant(Lock lock, Session session) {
+        Grant moved = movedGrants.remove(lock);
         return moved != null && moved.session.userId.equals(session.userId) && !lock.isShared() ? moved : null;
     }
 
@@ -149,16 +149,16 @@ sealed class Settlement permits LegacySettlement {
 
     final void reportCycles(WaitGraph graph) {
         List<Effect.Deadlocked> events = new ArrayList<>();
-        graph.deadlocks().forEach((waiter, owner) -> {
+        graph.deadlocks().forEach((waiter, grant) -> {
             if (!waiter.isToldOfDeadlock) {
                 waiter.isToldOfDeadlock = true;
                 events.add(new Effect.Deadlocked(
                         waiter.session.gateway,
                         waiter.session.id,
-                        owner.lock.channelKey(),
-                        owner.lock.name(),
+                        grant.lock.channelKey(),
+                        grant.lock.name(),
                         waiter.requestId,
-                        owner.session.userId,
+                        grant.session.userId,
                         context.moment.utcMillis()));
             }
         });

@@ -103,7 +103,7 @@ public record Snapshot(
     /** See {@link HoldRemainder}. */
     public record RemainderState(String userId, DeadlineState end) {}
 
-    /** An owner of a lock, see {@link Owner}. */
+    /** An owner of a lock, see {@link Grant}. */
     public record OwnerState(
             String sessionId,
             long fencingToken,
@@ -295,36 +295,36 @@ public record Snapshot(
                 lock.limits,
                 lock.isTemporary(),
                 deadlineState(lock.removal),
-                map(lock.owners.toList(), Snapshot::stateOf),
+                map(lock.grants.toList(), Snapshot::stateOf),
                 map(lock.queue, Snapshot::stateOf),
                 lock.lastToken,
                 lock.remainder == null ? null : new RemainderState(lock.remainder.userId, lock.remainder.end.state()),
                 lock.creator);
     }
 
-    private static OwnerState stateOf(Owner owner) {
+    private static OwnerState stateOf(Grant grant) {
         return new OwnerState(
-                owner.session.id,
-                owner.fencingToken,
-                owner.sinceUtcMillis,
-                owner.ttlSeconds,
-                owner.leftChannel,
-                deadlineState(owner.expiry),
-                owner.terms,
-                deadlineState(owner.holdEnd),
-                owner.isEnding,
-                keepOf(owner),
-                owner.acquireId,
-                owner.previousToken,
-                owner.holdStart,
-                owner.acquireReply,
-                owner.answeredUpToId,
-                deadlineState(owner.leaseEnd));
+                grant.session.id,
+                grant.fencingToken,
+                grant.sinceUtcMillis,
+                grant.ttlSeconds,
+                grant.leftChannel,
+                deadlineState(grant.expiry),
+                grant.terms,
+                deadlineState(grant.holdEnd),
+                grant.isEnding,
+                keepOf(grant),
+                grant.acquireId,
+                grant.previousToken,
+                grant.holdStart,
+                grant.acquireReply,
+                grant.answeredUpToId,
+                deadlineState(grant.leaseEnd));
     }
 
-    private static @Nullable KeepState keepOf(Owner owner) {
-        Keep keep = owner.keep;
-        return keep == null ? null : new KeepState(keep.isForUser, owner.isKept(), deadlineState(keep.end));
+    private static @Nullable KeepState keepOf(Grant grant) {
+        Keep keep = grant.keep;
+        return keep == null ? null : new KeepState(keep.isForUser, grant.isKept(), deadlineState(keep.end));
     }
 
     private static WaiterState stateOf(Waiter waiter) {

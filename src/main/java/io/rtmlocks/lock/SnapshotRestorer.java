@@ -71,30 +71,30 @@ final class SnapshotRestorer {
             HoldRemainder.set(lock, new HoldRemainder(state.remainder().userId(), Objects.requireNonNull(end)));
         }
         lock.removal = restoreDeadline(state.removal(), lock.removalAction());
-        state.owners().forEach(owner -> lock.addOwner(restoreOwner(lock, owner)));
+        state.owners().forEach(owner -> lock.addOwner(restoreGrant(lock, owner)));
         return lock;
     }
 
-    private Owner restoreOwner(Lock lock, Snapshot.OwnerState state) {
+    private Grant restoreGrant(Lock lock, Snapshot.OwnerState state) {
         Session session = require(table.sessions::get, state.sessionId());
-        Owner owner = new Owner(
+        Grant grant = new Grant(
                 lock, session, state.fencingToken(), state.sinceUtcMillis(), state.ttlSeconds(), state.terms());
-        owner.leftChannel = state.leftChannel();
-        owner.expiry = restoreDeadline(state.expiry(), owner.expiryAction());
-        owner.holdEnd = restoreDeadline(state.holdEnd(), owner.holdEndAction());
-        owner.leaseEnd = restoreDeadline(state.leaseEnd(), owner.holdEndAction());
-        owner.isEnding = state.isEnding();
-        owner.acquireId = state.acquireId();
-        owner.acquireReply = state.acquireReply();
-        owner.answeredUpToId = state.answeredUpToId();
-        owner.previousToken = state.previousToken();
-        owner.holdStart = state.holdStart();
+        grant.leftChannel = state.leftChannel();
+        grant.expiry = restoreDeadline(state.expiry(), grant.expiryAction());
+        grant.holdEnd = restoreDeadline(state.holdEnd(), grant.holdEndAction());
+        grant.leaseEnd = restoreDeadline(state.leaseEnd(), grant.holdEndAction());
+        grant.isEnding = state.isEnding();
+        grant.acquireId = state.acquireId();
+        grant.acquireReply = state.acquireReply();
+        grant.answeredUpToId = state.answeredUpToId();
+        grant.previousToken = state.previousToken();
+        grant.holdStart = state.holdStart();
         if (state.keep() != null) {
-            owner.keep = new Keep(owner, state.keep().isForUser());
-            owner.tenure = state.keep().isLeft() ? Tenure.KEPT : Tenure.CONNECTED;
-            owner.keep.end = restoreDeadline(state.keep().end(), owner.keep.endAction());
+            grant.keep = new Keep(grant, state.keep().isForUser());
+            grant.tenure = state.keep().isLeft() ? Tenure.KEPT : Tenure.CONNECTED;
+            grant.keep.end = restoreDeadline(state.keep().end(), grant.keep.endAction());
         }
-        return owner;
+        return grant;
     }
 
     /** @return the waiter, which the queue of another lock may have already */

@@ -66,13 +66,13 @@ final class StateAdmission {
 
     /** A user may renew a grant, or go on with it in another session, as long as its note does not grow. */
     private static boolean addsGrant(Request.AcquireLock request, Lock lock, Session session) {
-        Owner present = lock.grantOf(session);
+        Grant present = lock.grantOf(session);
         if (present == null && !request.hasList()) {
             Request.TakeOverTerms takeOver = request.takeOver();
             boolean isMove = takeOver != null && takeOver.isOwn() && lock.takeOver == null && !hasReason(takeOver);
             present = isMove
-                    ? lock.owner()
-                    : lock.owners.keptFor(session, request.terms().isShared());
+                    ? lock.grant()
+                    : lock.grants.keptFor(session, request.terms().isShared());
         }
         String note = request.terms().note();
         return present == null

@@ -110,13 +110,13 @@ public final class StateBytes {
         return SESSION + TextBytes.of(session.id) + TextBytes.of(session.userId);
     }
 
-    static long of(Owner owner) {
+    static long of(Grant grant) {
         return OWNER
-                + TextBytes.of(owner.session.id)
-                + TextBytes.of(owner.lock.channelKey().name())
-                + TextBytes.of(owner.lock.name())
-                + of(owner.terms)
-                + of(owner.acquireReply);
+                + TextBytes.of(grant.session.id)
+                + TextBytes.of(grant.lock.channelKey().name())
+                + TextBytes.of(grant.lock.name())
+                + of(grant.terms)
+                + of(grant.acquireReply);
     }
 
     /** A reply that is kept outside the cache. */

@@ -68,11 +68,11 @@ final class TakeOver {
         if (terms == null || !terms.isOwn()) {
             return true;
         }
-        Owner owner = lock.owner();
-        return owner != null
-                && owner.session.userId.equals(session.userId)
-                && !owner.terms.isShared()
-                && owner.tenure == Tenure.CONNECTED
+        Grant grant = lock.grant();
+        return grant != null
+                && grant.session.userId.equals(session.userId)
+                && !grant.terms.isShared()
+                && grant.tenure == Tenure.CONNECTED
                 && (lock.takeOver == null || lock.takeOver.isOwn);
     }
 
@@ -107,11 +107,11 @@ final class TakeOver {
         if (former != null && former.isOwn && former.caller != caller) {
             former.caller.demote(context);
         }
-        if (noticeMillis <= 0 || lock.owner() == null) {
+        if (noticeMillis <= 0 || lock.grant() == null) {
             context.settlement().onTakeOverDue(takeOver);
         } else {
             takeOver.noticeEnd = context.scheduleAfter(noticeMillis, takeOver.noticeEndAction());
-            lock.owners.toList().forEach(owner -> owner.reportEnd(context));
+            lock.grants.toList().forEach(grant -> grant.reportEnd(context));
         }
     }
 
@@ -132,11 +132,11 @@ final class TakeOver {
             return false;
         }
         Lock lock = caller.lock;
-        List<Owner> owners = lock.owners.toList();
+        List<Grant> grants = lock.grants.toList();
         context.revocation = revocation();
-        owners.forEach(owner -> owner.sendLoss(LockEvent.Cause.REVOKED, context));
-        owners.forEach(
-                owner -> lock.endOwnership(owner, null, LockEvent.Cause.REVOKED, caller.session.userId, context));
+        grants.forEach(grant -> grant.sendLoss(LockEvent.Cause.REVOKED, context));
+        grants.forEach(
+                grant -> lock.endOwnership(grant, null, LockEvent.Cause.REVOKED, caller.session.userId, context));
         context.revocation = null;
         return true;
     }
@@ -145,7 +145,7 @@ final class TakeOver {
     void end(ApplyContext context) {
         context.deadlines.cancel(noticeEnd);
         set(caller.lock, null);
-        caller.lock.owners.toList().forEach(owner -> owner.reportEnd(context));
+        caller.lock.grants.toList().forEach(grant -> grant.reportEnd(context));
     }
 
     Revocation revocation() {

@@ -4,14 +4,14 @@ package io.rtmlocks.lock;
 import io.rtmlocks.lock.model.Lease;
 
 /**
- * On what the grant of an {@link Owner} rests.
+ * What keeps a {@link Grant} alive.
  *
  * <pre>
  * tenure    | input                                                    | next
  * ----------+----------------------------------------------------------+------
  * CONNECTED | its session leaves, and the lock has a {@link Keep}      | KEPT
- * CONNECTED | a {@link Handover} to a lease                            | KEPT
- * LEASED    | a {@link Handover} to another lease, or back to the user | KEPT
+ * CONNECTED | a {@link LeaseConversion} to a lease                            | KEPT
+ * LEASED    | a {@link LeaseConversion} to another lease, or back to the user | KEPT
  * </pre>
  *
  * <p>A grant never leaves KEPT: whoever goes on with the lock gets a grant of their own.

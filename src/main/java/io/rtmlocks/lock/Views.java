@@ -23,43 +23,43 @@ final class Views {
      */
     static LockView lock(
             Lock lock, @Nullable Session viewer, @Nullable List<LockView.WaiterView> queue, @Nullable Long nowMillis) {
-        Owner owner = lock.owner();
+        Grant grant = lock.grant();
         boolean isShared = lock.isShared();
         return new LockView(
                 lock.name(),
-                owner == null ? OwnerView.NONE : owner(owner, true, nowMillis),
+                grant == null ? OwnerView.NONE : owner(grant, true, nowMillis),
                 lock.ttlSeconds,
                 lock.queue.size(),
                 queue,
                 lock.limits,
-                owner == null || nowMillis == null ? 0 : owner.leftMillis(nowMillis),
-                isShared ? lock.owners.size() : 0,
+                grant == null || nowMillis == null ? 0 : grant.leftMillis(nowMillis),
+                isShared ? lock.grants.size() : 0,
                 isShared ? ownersSeenBy(lock, viewer, nowMillis) : List.of());
     }
 
     /** @param nowMillis the monotonic time, null to leave out countdowns */
-    private static OwnerView owner(Owner owner, boolean withProfile, @Nullable Long nowMillis) {
+    private static OwnerView owner(Grant grant, boolean withProfile, @Nullable Long nowMillis) {
         return new OwnerView(
-                owner.session.userId,
-                owner.sinceUtcMillis,
-                owner.isOnline(),
-                owner.fencingToken,
-                nowMillis == null ? 0 : owner.expiresInMillis(nowMillis),
-                owner.note(),
-                nowMillis == null ? 0 : owner.leftMillis(nowMillis),
-                withProfile ? owner.terms.profile() : null);
+                grant.session.userId,
+                grant.sinceUtcMillis,
+                grant.isOnline(),
+                grant.fencingToken,
+                nowMillis == null ? 0 : grant.expiresInMillis(nowMillis),
+                grant.note(),
+                nowMillis == null ? 0 : grant.leftMillis(nowMillis),
+                withProfile ? grant.terms.profile() : null);
     }
 
     private static List<OwnerView> ownersSeenBy(Lock lock, @Nullable Session viewer, @Nullable Long nowMillis) {
-        List<Owner> holders = lock.owners.firstOnes();
-        Owner own = viewer == null ? null : lock.grantOf(viewer);
+        List<Grant> holders = lock.grants.firstOnes();
+        Grant own = viewer == null ? null : lock.grantOf(viewer);
         if (own != null && !own.isShown) {
             holders.add(own);
         }
         return owners(holders, nowMillis);
     }
 
-    static List<OwnerView> owners(List<Owner> holders, @Nullable Long nowMillis) {
+    static List<OwnerView> owners(List<Grant> holders, @Nullable Long nowMillis) {
         return IntStream.range(0, holders.size())
                 .mapToObj(i -> owner(holders.get(i), i < Profile.LISTED_MAX, nowMillis))
                 .toList();
@@ -67,13 +67,13 @@ final class Views {
 
     /** @param nowMillis the monotonic time, null to leave out the owners */
     static QueueView queue(Lock lock, int waitersMax, @Nullable Long nowMillis) {
-        List<Owner> owners = nowMillis == null ? List.of() : lock.owners.firstOnes();
+        List<Grant> grants = nowMillis == null ? List.of() : lock.grants.firstOnes();
         return new QueueView(
                 lock.channelKey(),
                 lock.name(),
                 lock.queue.size(),
                 lock.queue.views(waitersMax, waiter -> false),
-                owners(owners.subList(0, Math.min(owners.size(), QueueView.WAITERS_MAX)), nowMillis));
+                owners(grants.subList(0, Math.min(grants.size(), QueueView.WAITERS_MAX)), nowMillis));
     }
 
     static WaiterPosition position(Waiter waiter, Lock lock, int position) {
@@ -98,19 +98,19 @@ final class Views {
     static LockEvent event(
             LockEvent.Type type,
             Lock lock,
-            @Nullable Owner changed,
+            @Nullable Grant changed,
             String publisher,
             Lock.FormerOwner former,
             ApplyContext context) {
-        Owner owner = lock.owner();
-        Owner described = changed == null ? owner : changed;
+        Grant grant = lock.grant();
+        Grant described = changed == null ? grant : changed;
         boolean changesList = changed != null && changed.terms.isShared() && changed.isShown;
         long nowMillis = context.moment.monotonicMillis();
         return new LockEvent(
                 type,
                 lock.channelKey(),
                 lock.name(),
-                owner == null ? "" : owner.session.userId,
+                grant == null ? "" : grant.session.userId,
                 lock.ttlSeconds,
                 changed == null ? 0 : changed.fencingToken,
                 publisher,
@@ -119,29 +119,29 @@ final class Views {
                 lock.channel().seq,
                 context.moment.utcMillis(),
                 described != null && described.terms.isShared(),
-                lock.owners.size(),
-                changesList ? owners(lock.owners.firstOnes(), nowMillis) : List.of(),
+                lock.grants.size(),
+                changesList ? owners(lock.grants.firstOnes(), nowMillis) : List.of(),
                 type == LockEvent.Type.RELEASED ? context.revocation : null,
                 type == LockEvent.Type.SET ? lock.limits : null,
-                owner != null && owner.isKept() ? owner.expiresInMillis(nowMillis) : 0,
+                grant != null && grant.isKept() ? grant.expiresInMillis(nowMillis) : 0,
                 type == LockEvent.Type.ACQUIRED && changed != null ? changed.note() : "",
-                owner == null ? null : owner.terms.profile());
+                grant == null ? null : grant.terms.profile());
     }
 
-    static Hold hold(Owner owner, Hold.@Nullable End end) {
+    static Hold hold(Grant grant, Hold.@Nullable End end) {
         return new Hold(
-                owner.lock.channelKey(),
-                owner.lock.name(),
-                owner.session.userId,
-                holdStart(owner),
-                owner.fencingToken,
-                owner.terms.isShared(),
-                owner.note(),
-                owner.terms.lease(),
+                grant.lock.channelKey(),
+                grant.lock.name(),
+                grant.session.userId,
+                holdStart(grant),
+                grant.fencingToken,
+                grant.terms.isShared(),
+                grant.note(),
+                grant.terms.lease(),
                 end);
     }
 
-    static Hold.Start holdStart(Owner owner) {
-        return owner.holdStart == null ? new Hold.Start(owner.fencingToken, owner.sinceUtcMillis) : owner.holdStart;
+    static Hold.Start holdStart(Grant grant) {
+        return grant.holdStart == null ? new Hold.Start(grant.fencingToken, grant.sinceUtcMillis) : grant.holdStart;
     }
 }

@@ -83,9 +83,9 @@ final class WaitGraph {
             if (first.hasList) {
                 starts.add(new Wait(first));
             }
-            lock.waitingOwners().forEach(owner -> starts.add(new Waits(owner.session, lock.channel())));
-            Owner owner = lock.owner();
-            if (owner != null && owner.isKept()) {
+            lock.waitingGrants().forEach(grant -> starts.add(new Waits(grant.session, lock.channel())));
+            Grant grant = lock.grant();
+            if (grant != null && grant.isKept()) {
                 lock.queue.stream()
                         .filter(waiter -> waiter.isKeptFor(lock))
                         .forEach(waiter -> starts.add(new Wait(waiter)));
@@ -97,7 +97,7 @@ final class WaitGraph {
     /** @return tells whether a wait of the channel is in a deadlock, or behind one */
     static Predicate<Waiter> stuckIn(Channel channel) {
         if (channel.locks.values().stream()
-                .allMatch(lock -> lock.queue.isEmpty() || lock.waitingOwners().isEmpty())) {
+                .allMatch(lock -> lock.queue.isEmpty() || lock.waitingGrants().isEmpty())) {
             return waiter -> false;
         }
         List<Node> waits = channel.locks.values().stream()
@@ -116,9 +116,9 @@ final class WaitGraph {
             return needsOf(wait.waiter);
         }
         if (node instanceof Room room) {
-            return room.lock.waitingOwners().stream()
-                    .filter(owner -> isComplete || !owner.terms.isShared())
-                    .<Node>map(owner -> new Waits(owner.session, room.lock.channel()))
+            return room.lock.waitingGrants().stream()
+                    .filter(grant -> isComplete || !grant.terms.isShared())
+                    .<Node>map(grant -> new Waits(grant.session, room.lock.channel()))
                     .toList();
         }
         Waits waits = (Waits) node;
@@ -181,7 +181,7 @@ final class WaitGraph {
     }
 
     /** @return the waits in cycles of owners that cannot open by themselves, each with the first such owner that it waits for */
-    Map<Waiter, Owner> deadlocks() {
+    Map<Waiter, Grant> deadlocks() {
         if (graph.nodes().isEmpty()) {
             return Map.of();
         }
@@ -190,8 +190,8 @@ final class WaitGraph {
         Set<Node> stuck = ownership.filter(isOnOwnersCycle).stuck(WaitGraph::spareOf);
         BiPredicate<Node, Node> isStuckOn =
                 (node, needed) -> stuck.contains(needed) && isOnOwnersCycle.test(node, needed);
-        Map<Room, Owner> firstOwners = new HashMap<>();
-        Map<Waiter, Owner> deadlocks = new HashMap<>();
+        Map<Room, Grant> firstGrants = new HashMap<>();
+        Map<Waiter, Grant> deadlocks = new HashMap<>();
         waiters().forEach(waiter -> {
             Wait wait = new Wait(waiter);
             if (stuck.contains(wait)
@@ -200,16 +200,16 @@ final class WaitGraph {
                         .filter(needed -> needed instanceof Room && isStuckOn.test(wait, needed))
                         .findFirst()
                         .orElseThrow();
-                deadlocks.put(waiter, firstOwners.computeIfAbsent(room, key -> firstOwner(room, isStuckOn)));
+                deadlocks.put(waiter, firstGrants.computeIfAbsent(room, key -> firstGrant(room, isStuckOn)));
             }
         });
         return deadlocks;
     }
 
-    private static Owner firstOwner(Room room, BiPredicate<Node, Node> isStuckOn) {
-        return room.lock.waitingOwners().stream()
-                .filter(owner -> isStuckOn.test(room, new Waits(owner.session, room.lock.channel())))
-                .min(Comparator.comparingLong(owner -> owner.fencingToken))
+    private static Grant firstGrant(Room room, BiPredicate<Node, Node> isStuckOn) {
+        return room.lock.waitingGrants().stream()
+                .filter(grant -> isStuckOn.test(room, new Waits(grant.session, room.lock.channel())))
+                .min(Comparator.comparingLong(grant -> grant.fencingToken))
                 .orElseThrow();
     }
 }

@@ -153,14 +153,14 @@ final class Waiter {
      */
     void grant(@Nullable Lock granting, ApplyContext context) {
         leaveQueues(context);
-        List<Owner> owners = Acquisition.grantAll(session, locks, terms, requestId, context);
+        List<Grant> grants = Acquisition.grantAll(session, locks, terms, requestId, context);
         long waitedMillis = Math.max(0, context.moment.monotonicMillis() - since().monotonicMillis());
-        context.reply(this, Acquisition.grantedReply(owners, hasList, waitedMillis, context));
-        for (Owner owner : owners) {
-            owner.lock.publishAcquired(owner, context.settlement().formerOwnerOf(owner.lock), context);
-            owner.lock.queueChanged(context);
-            if (terms.isShared() && owner.lock != granting) {
-                context.settlement().grantLater(owner.lock);
+        context.reply(this, Acquisition.grantedReply(grants, hasList, waitedMillis, context));
+        for (Grant grant : grants) {
+            grant.lock.publishAcquired(grant, context.settlement().formerOwnerOf(grant.lock), context);
+            grant.lock.queueChanged(context);
+            if (terms.isShared() && grant.lock != granting) {
+                context.settlement().grantLater(grant.lock);
             }
         }
     }
@@ -177,7 +177,7 @@ final class Waiter {
 
     /** Whether the lock is kept for the user of this wait, who then has it before all others. */
     boolean isKeptFor(Lock each) {
-        return each.owners.keptFor(session, terms.isShared()) != null;
+        return each.grants.keptFor(session, terms.isShared()) != null;
     }
 
     /** Whether this session owns a lock of the list, so that the request cannot begin before it. */
@@ -284,7 +284,7 @@ final class Waiter {
 
     /** @return the first of its locks that has an owner, else the first */
     private Lock busyLock() {
-        return locks.stream().filter(each -> each.owner() != null).findFirst().orElse(lock);
+        return locks.stream().filter(each -> each.grant() != null).findFirst().orElse(lock);
     }
 
     private void leaveQueues(ApplyContext context) {

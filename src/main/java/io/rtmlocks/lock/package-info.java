@@ -16,7 +16,7 @@
  *   <li>Why does a deadline outlast a release? {@link HoldRemainder}
  *   <li>How does a lock outlive its session? {@link Keep}
  *   <li>What can happen to a lease, and when is a commit refused? {@link Leases}, {@link LeaseTimes}, {@link Commits}
- *   <li>How does a lock pass from a page to a lease and back? {@link Handover}, {@link Tenure}
+ *   <li>How does a lock pass from a page to a lease and back? {@link LeaseConversion}, {@link Tenure}
  *   <li>Why does a repeated HTTP request take effect once? {@link Calls}, {@link CallRecords}, and outside this package {@code api.Callers}
  *       and {@code gateway.ShardCalls}
  *   <li>What happens to locks and waiters when a session goes offline and comes back? {@link Sessions}

@@ -18,10 +18,10 @@ import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.time.Slices;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryReader;
-import io.rtmlocks.wire.BinaryWriter;
-import io.rtmlocks.wire.EncodedSnapshot;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.BinaryWriter;
+import io.rtmlocks.wire.binary.EncodedSnapshot;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
 

@@ -3,10 +3,10 @@ package io.rtmlocks.log;
 
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.EncodedSnapshot;
-import io.rtmlocks.wire.SnapshotCodec;
-import io.rtmlocks.wire.SnapshotPart;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.EncodedSnapshot;
+import io.rtmlocks.wire.binary.SnapshotCodec;
+import io.rtmlocks.wire.binary.SnapshotPart;
 import java.util.List;
 
 /**

@@ -3,11 +3,11 @@ package io.rtmlocks.log;
 
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryCodec;
-import io.rtmlocks.wire.BinaryCodecs;
-import io.rtmlocks.wire.BinaryReader;
-import io.rtmlocks.wire.BinaryWriter;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryCodec;
+import io.rtmlocks.wire.binary.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.BinaryWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

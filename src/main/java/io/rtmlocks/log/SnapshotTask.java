@@ -3,8 +3,8 @@ package io.rtmlocks.log;
 
 import io.rtmlocks.lock.SnapshotScan;
 import io.rtmlocks.time.Slices;
-import io.rtmlocks.wire.EncodedSnapshot;
-import io.rtmlocks.wire.SnapshotWriter;
+import io.rtmlocks.wire.binary.EncodedSnapshot;
+import io.rtmlocks.wire.binary.SnapshotWriter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

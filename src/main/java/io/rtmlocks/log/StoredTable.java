@@ -8,11 +8,11 @@ import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardContents.LogEntry;
 import io.rtmlocks.storage.ShardStorage;
 import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryReader;
-import io.rtmlocks.wire.SnapshotCodec;
-import io.rtmlocks.wire.SnapshotPart;
-import io.rtmlocks.wire.SnapshotWriter;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.SnapshotCodec;
+import io.rtmlocks.wire.binary.SnapshotPart;
+import io.rtmlocks.wire.binary.SnapshotWriter;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -92,7 +92,7 @@ final class ClusterTasks {
                 bootstrap.encode());
         bootstrappedShards.stream().forEach(shard -> {
             pauseGrants(shard, bootstrap);
-            node.bus().setBootstrapId(shard, bootstrap.id());
+            node.bus().shared().setBootstrapId(shard, bootstrap.id());
         });
         hosting = hosting.transform(earlier -> keepState(bootstrap, bootstrappedShards))
                 .compose(v -> node.shards().host(bootstrappedShards.stream(), logFactory))
@@ -129,7 +129,7 @@ final class ClusterTasks {
 
     /** A client that is cut off trusts its lock for the ttl. The copy from which a shard goes on may not know the lock. */
     private void pauseGrants(int shard, ShardBootstrap bootstrap) {
-        node.bus().setGrantsPaused(shard, grantPauseMillis(bootstrap) > 0);
+        node.bus().shared().setGrantsPaused(shard, grantPauseMillis(bootstrap) > 0);
     }
 
     private long grantPauseMillis(ShardBootstrap bootstrap) {

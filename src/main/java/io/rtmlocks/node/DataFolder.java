@@ -25,7 +25,7 @@ import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.Slices;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;

@@ -22,7 +22,7 @@ record LeaderBalancer(
 
     static final int REBALANCE_INTERVAL_MILLIS = 5_000;
 
-    private static final int HAND_OVER_TIMEOUT_MILLIS = 10_000;
+    private static final int TRANSFER_TIMEOUT_MILLIS = 10_000;
     private static final int CLIENT_DISCONNECT_MILLIS = 500;
     private static final int RETRY_MILLIS = 100;
 
@@ -36,26 +36,27 @@ record LeaderBalancer(
     }
 
     /**
-     * Hands over leadership, disconnects the clients, and hands over the shards that this node has started to lead meanwhile. Fails if this
-     * node still leads a shard that another node could lead. Call it once the node is marked as draining.
+     * Transfers the leadership of all shards, disconnects the clients, and then transfers any leadership that this node has gained
+     * meanwhile. Fails if this node still leads a shard that another node could lead. Call it once the node is marked as
+     * draining.
      */
     Future<Void> drain() {
-        return handOver(HAND_OVER_TIMEOUT_MILLIS)
+        return transferLeadership(TRANSFER_TIMEOUT_MILLIS)
                 .transform(any -> node.gateways().drain())
-                .compose(v -> handOverAfter(CLIENT_DISCONNECT_MILLIS, CLIENT_DISCONNECT_MILLIS));
+                .compose(v -> transferLeadershipAfter(CLIENT_DISCONNECT_MILLIS, CLIENT_DISCONNECT_MILLIS));
     }
 
-    private Future<Void> handOverAfter(long delayMillis, long timeoutMillis) {
-        return node.vertx().timer(delayMillis, TimeUnit.MILLISECONDS).compose(v -> handOver(timeoutMillis));
+    private Future<Void> transferLeadershipAfter(long delayMillis, long timeoutMillis) {
+        return node.vertx().timer(delayMillis, TimeUnit.MILLISECONDS).compose(v -> transferLeadership(timeoutMillis));
     }
 
-    private Future<Void> handOver(long timeoutMillis) {
+    private Future<Void> transferLeadership(long timeoutMillis) {
         return rebalance().compose(remaining -> {
             if (remaining == 0) {
                 return Future.succeededFuture();
             }
             return timeoutMillis > 0
-                    ? handOverAfter(RETRY_MILLIS, timeoutMillis - RETRY_MILLIS)
+                    ? transferLeadershipAfter(RETRY_MILLIS, timeoutMillis - RETRY_MILLIS)
                     : Future.failedFuture("the node still leads " + remaining + " shards");
         });
     }

@@ -241,7 +241,7 @@ public final class Node {
         if (data != null) {
             parts.every(
                     VERSION_NOTE_INTERVAL_MILLIS,
-                    () -> data.noteUsedVersion(parts.bus().usedVersion()));
+                    () -> data.noteUsedVersion(parts.bus().shared().usedVersion()));
         }
         return vertx().deployVerticle(management)
                 .compose(id -> parts.gateways().deploy())
@@ -307,16 +307,16 @@ public final class Node {
     }
 
     /**
-     * Hands over the leadership of all shards, disconnects the clients so that they reconnect to other nodes, and stays not ready. The
+     * Transfers the leadership of all shards, disconnects the clients so that they reconnect to other nodes, and stays not ready. The
      * management port keeps answering. Fails when this node still leads a shard that another node could lead. Call it just before the node
      * stops.
      */
     public Future<Void> drain() {
-        return handOver().compose(v -> clearNote());
+        return transferLeadership().compose(v -> clearNote());
     }
 
     /** Keeps the note of the longest ttl, because the replicas on this node go on applying grants. */
-    private Future<Void> handOver() {
+    private Future<Void> transferLeadership() {
         service.onDrain();
         return clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain();
     }
@@ -395,7 +395,7 @@ public final class Node {
         @Override
         public Future<Void> drain() {
             LogEvent.DRAINING.log(LOG);
-            return handOver();
+            return transferLeadership();
         }
     }
 }

@@ -56,7 +56,7 @@ final class NodeGauges {
         observeCluster(node.bus(), cluster);
         observeClients();
         observeShards();
-        observeState(node.bus().stateBudget());
+        observeState(node.bus().shared().stateBudget());
         observeDisk(node.data());
     }
 

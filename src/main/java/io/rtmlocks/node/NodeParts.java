@@ -58,9 +58,10 @@ record NodeParts(
         PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Meters meters = new Meters(metrics);
         NodeBus bus = new NodeBus(vertx, threads.busContext(), self.id());
-        bus.setLimits(config.lockTable());
-        bus.setStateBudget(
-                new StateBudget(config.state().bytes(), config.state().percentPerUser()));
+        bus.shared().setLimits(config.lockTable());
+        bus.shared()
+                .setStateBudget(
+                        new StateBudget(config.state().bytes(), config.state().percentPerUser()));
         FileWatcher files = new FileWatcher(vertx, meters);
         Webhooks endpoints = webhooks.apply(meters);
         endpoints.watch(files);

@@ -9,7 +9,7 @@ import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.raft.StoredReplica;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.rtmlocks.raft.StoredReplica;
 import io.rtmlocks.storage.FolderCheck;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.rtmlocks.log.ShardLog.ShardStateMachine;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.log.ShardLogEntry.Proposal;
 import io.rtmlocks.time.Slices;
-import io.rtmlocks.wire.SnapshotPart;
+import io.rtmlocks.wire.binary.SnapshotPart;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the state machine of a replica up to what its log has committed, without a long turn of the event loop. MicroRaft hands over a
+ * Brings the state machine of a replica up to what its log has committed, without a long turn of the event loop. MicroRaft delivers a
  * whole snapshot, or all entries that a restarted replica has stored, in one call. The replica goes on voting and storing entries while its
  * table catches up.
  *

@@ -7,7 +7,7 @@ import io.rtmlocks.log.ShardLog.ShardStateMachine;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.log.SnapshotTask;
 import io.rtmlocks.time.Slices;
-import io.rtmlocks.wire.SnapshotWriter;
+import io.rtmlocks.wire.binary.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
 /**

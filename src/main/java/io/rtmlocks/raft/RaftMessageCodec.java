@@ -17,10 +17,10 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryReader;
-import io.rtmlocks.wire.BinaryWriter;
-import io.rtmlocks.wire.TaggedCodec;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.BinaryWriter;
+import io.rtmlocks.wire.binary.TaggedCodec;
 
 /**
  * Binary form of the Raft messages. {@link ReplicaEnvelope} adds the receiver and a checksum.

@@ -2,11 +2,11 @@
 package io.rtmlocks.raft;
 
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryCodec;
-import io.rtmlocks.wire.BinaryCodecs;
-import io.rtmlocks.wire.BinaryReader;
-import io.rtmlocks.wire.MessageHeader;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryCodec;
+import io.rtmlocks.wire.binary.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.MessageHeader;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import io.rtmlocks.log.StoredTable;
 import io.rtmlocks.storage.ShardContents;
 import io.rtmlocks.storage.ShardContents.LogEntry;
 import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

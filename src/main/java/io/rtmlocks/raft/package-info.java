@@ -11,7 +11,8 @@
  * gives up its leader or a follower. A leader whose node refuses a connection is given up at once, and logins stop waiting for that node,
  * but the time for which its owners are protected is not shortened. Both followers must have been refused for one of them to win. While a
  * leader's node sends pulses, a gateway waits 3 s longer for its announcement. An election that fails twice waits longer for each further
- * attempt, up to 1.5 s, so that it ends even if votes are slow. A leader never hands over to a follower that it has given up.
+ * attempt, up to 1.5 s, so that it ends even if votes are slow. A leader never transfers its leadership to a follower that it has given
+ * up.
  *
  * <p><b>Snapshots.</b> A snapshot is due after 2 MiB of entries or 8,000 entries, but not before the log takes half as much memory as the
  * last snapshot. Entries are discarded only when the snapshot is complete. When MicroRaft installs a leader's snapshot, it asks the store

@@ -49,7 +49,7 @@ final class SettingsKeeper {
 
     /** Applies this node's limits and journal settings as soon as the table's format supports them, without waiting for other nodes. */
     void applyOwnLimits() {
-        TableLimits own = bus.limits();
+        TableLimits own = bus.shared().limits();
         if (own != null) {
             changeLimits(TableLimits.strictest(table.limits(), own));
         }

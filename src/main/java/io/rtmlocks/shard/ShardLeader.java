@@ -92,7 +92,7 @@ final class ShardLeader {
         this.queue = new CommandQueue(table, log, clock::millis);
         this.waitRights = new WaitRights(table, gatewayStreams);
         this.blockPublisher = new BlockPublisher(shard, table, gatewayStreams, bus);
-        this.quota = new QuotaKeeper(shard, bus.stateBudget());
+        this.quota = new QuotaKeeper(shard, bus.shared().stateBudget());
         this.effectRouter =
                 new EffectRouter(table, history, clock::nanos, () -> clock.now().utcMillis(), gatewayStreams::send);
         this.lostGateways = new LostGateways(

@@ -88,8 +88,8 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         this.webhooks = webhooks;
         this.replicaTable = new ReplicaTable(limits, LockTable::apply, clock::millis, new TableHost());
         this.failures = new ReplicaFailures(shard, meters);
-        this.history = new LockHistory(bus.stateBudget()::historyBytesPerShard);
-        this.usage = new UsageReporter(shard, bus.stateBudget());
+        this.history = new LockHistory(bus.shared().stateBudget()::historyBytesPerShard);
+        this.usage = new UsageReporter(shard, bus.shared().stateBudget());
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index of an entry; for {@link Kind#STATE} the key
  */
-@SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
 record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
     /** In place of a shard, in records about all of them. */
     static final int ALL_SHARDS = -1;

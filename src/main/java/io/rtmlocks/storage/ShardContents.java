@@ -31,9 +31,9 @@ public record ShardContents(
     /**
      * An entry of a shard's log.
      *
-     * @param payload must not change after it was handed over
+     * @param payload must not change afterwards
      */
-    @SuppressWarnings("ArrayRecordComponent") // handed over, and never compared
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
     public record LogEntry(long term, long index, byte[] payload) {}
 
     static ShardContents nothing(@Nullable String damage) {

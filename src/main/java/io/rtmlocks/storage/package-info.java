@@ -88,7 +88,7 @@
  *   <li>2,048 + shard: in a cluster, how the shard was bootstrapped, how often the replica has restarted, and whether it votes.
  * </ul>
  *
- * <p>Entries, snapshots and values are Java records in the encoding of {@code wire.BinaryCodec}, in which new components are appended at
+ * <p>Entries, snapshots and values are Java records in the encoding of {@code wire.binary.BinaryCodec}, in which new components are appended at
  * the end. {@code add-a-field.md} explains how that keeps stored data readable.
  */
 @NullMarked

@@ -55,7 +55,7 @@ public final class FormatVersion {
     public static final int CALL_RECORDS = 16;
 
     /** The version since which a lease has a timer of its own, and locks pass between a user's sessions and leases. */
-    public static final int HANDOVER = 16;
+    public static final int LEASE_CONVERSION = 16;
 
     /** The version since which a temporary lock stays temporary when its holder acquires it again. */
     public static final int TEMPORARY_RENEWAL = 17;

@@ -112,8 +112,8 @@ public final class CallFields {
         values.put(RETRY.name(), true);
         fields.check(LEASE_TAKE_OVER);
         Request.TakeOverTerms takeOver = as(Operation.ACQUIRE_LOCK).takeOver();
-        boolean isHandover = takeOver != null && takeOver.isOwn() && takeOver.noticeSeconds() == 0;
-        if (isHandover && !"shared".equals(values.get(MODE.name()))) {
+        boolean isConversion = takeOver != null && takeOver.isOwn() && takeOver.noticeSeconds() == 0;
+        if (isConversion && !"shared".equals(values.get(MODE.name()))) {
             // Unlike a session, a lease can take a list of locks from its own user.
             values.remove(TAKE_OVER.name());
         }

@@ -4,7 +4,7 @@ package io.rtmlocks.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.Socket;

@@ -4,8 +4,8 @@ package io.rtmlocks.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.cli.Commands;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.webhook.Receiver;
 import io.vertx.core.json.JsonObject;
 import java.io.StringWriter;

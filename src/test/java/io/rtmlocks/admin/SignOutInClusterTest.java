@@ -6,8 +6,8 @@ import static io.rtmlocks.admin.SignOutApiTest.signed;
 import static io.rtmlocks.admin.SignOutApiTest.token;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.gateway.TestClient;
-import io.rtmlocks.sim.SimulatedCluster;
+import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;

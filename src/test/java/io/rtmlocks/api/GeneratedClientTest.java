@@ -4,7 +4,7 @@ package io.rtmlocks.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.InputStream;
 import java.net.URI;

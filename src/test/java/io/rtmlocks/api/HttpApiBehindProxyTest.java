@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient.Answer;
 import io.rtmlocks.browser.ReverseProxy;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.tls.TestCertificate;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;

@@ -3,7 +3,7 @@ package io.rtmlocks.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.Stream;

@@ -4,7 +4,7 @@ package io.rtmlocks.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser;
 
-import static io.rtmlocks.gateway.RunningNode.await;
+import static io.rtmlocks.harness.RunningNode.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rtmlocks.browser.StoredRecord.Outcome;
 import io.rtmlocks.browser.lifecycle.AppSite;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.vertx.core.MultiMap;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;

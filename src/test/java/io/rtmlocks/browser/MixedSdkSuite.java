@@ -9,7 +9,7 @@ import com.microsoft.playwright.Route;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

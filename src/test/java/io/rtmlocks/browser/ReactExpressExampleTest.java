@@ -8,7 +8,7 @@ import com.microsoft.playwright.Page;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Programs;
 import io.rtmlocks.api.ApiClient;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.tls.TestCertificate;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -11,7 +11,7 @@ import io.rtmlocks.FreePorts;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.ops.Scrape;
 import io.vertx.core.Future;

@@ -4,8 +4,8 @@ package io.rtmlocks.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.sim.InjectedFailure;
-import io.rtmlocks.sim.Stub;
+import io.rtmlocks.sim.runtime.InjectedFailure;
+import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.version.FormatVersion;

@@ -14,8 +14,8 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.RandomValues;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.RandomValues;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -59,14 +59,14 @@ class NodeMessageCodecTest {
                         11),
                 new Pulse("node.b", true, "node.c", 7),
                 new NodeUrl("node.b", "b", "wss://b.example.com/rtm"),
-                new SessionTakeover("s", 2, "node.b", 3, 4),
-                new SessionTakeover.Confirmed(
+                new SessionTransfer("s", 2, "node.b", 3, 4),
+                new SessionTransfer.Confirmed(
                         "s",
                         2,
                         true,
                         List.of(new RandomValues(1).of(Effect.Loss.class)),
                         List.of("{}"),
-                        new SessionTakeover.Location(7, List.of(1, 5), List.of(2)),
+                        new SessionTransfer.Location(7, List.of(1, 5), List.of(2)),
                         "node.c"));
     }
 
@@ -79,7 +79,7 @@ class NodeMessageCodecTest {
     @ParameterizedTest
     @MethodSource("messages")
     void anyMessage_isDecodedAsEncoded(NodeMessage message) throws Exception {
-        List<NodeMessage> sentTogether = List.of(message, new SessionTakeover("ß", 2, "node.\u20ac", 0, 1));
+        List<NodeMessage> sentTogether = List.of(message, new SessionTransfer("ß", 2, "node.\u20ac", 0, 1));
 
         assertThat(NodeMessageCodec.decode(NodeMessageCodec.encode(sentTogether, FormatVersion.CURRENT)))
                 .isEqualTo(sentTogether);

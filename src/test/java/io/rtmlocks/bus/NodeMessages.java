@@ -2,8 +2,8 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.BadMessageException;
-import io.rtmlocks.wire.BinaryReader;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryReader;
 import java.util.List;
 import java.util.Map;
 

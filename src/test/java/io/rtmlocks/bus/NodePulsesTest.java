@@ -4,8 +4,8 @@ package io.rtmlocks.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ConnectTimeoutException;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.sim.Stub;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.sim.runtime.Stub;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.EventBus;

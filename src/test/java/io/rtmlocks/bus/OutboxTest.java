@@ -3,7 +3,7 @@ package io.rtmlocks.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.sim.Stub;
+import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

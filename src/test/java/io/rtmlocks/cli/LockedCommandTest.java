@@ -9,7 +9,7 @@ import io.rtmlocks.cli.process.Watchdog;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.time.BootClock;
 import java.time.Duration;
 import java.util.List;

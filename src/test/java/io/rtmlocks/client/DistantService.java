@@ -2,7 +2,7 @@
 package io.rtmlocks.client;
 
 import io.rtmlocks.cluster.DelayProxy;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.vertx.core.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;

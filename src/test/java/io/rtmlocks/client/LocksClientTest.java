@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.Stopwatch;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
 import java.net.http.HttpClient;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

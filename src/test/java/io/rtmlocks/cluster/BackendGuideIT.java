@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.docs.JavaExamples;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.RealTime;
 import io.rtmlocks.Tags;
 import io.rtmlocks.cli.Commands;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.StringWriter;
 import java.nio.file.Path;

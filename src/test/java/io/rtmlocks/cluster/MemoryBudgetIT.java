@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.HeapShares;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

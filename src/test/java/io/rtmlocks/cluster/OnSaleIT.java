@@ -13,7 +13,7 @@ import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.browser.Browsers;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.docs.JavaExamples;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

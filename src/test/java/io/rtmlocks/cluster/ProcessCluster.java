@@ -2,7 +2,7 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.PackagedJar;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;

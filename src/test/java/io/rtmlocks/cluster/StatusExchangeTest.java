@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.cluster.MemberReport.Changes;
 import io.rtmlocks.cluster.MemberReport.ShardStatus;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

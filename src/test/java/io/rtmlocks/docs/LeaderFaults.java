@@ -4,7 +4,7 @@ package io.rtmlocks.docs;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeMessages;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.version.FormatVersion;
 import java.util.List;

@@ -4,7 +4,7 @@ package io.rtmlocks.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -13,7 +13,7 @@ import io.rtmlocks.gateway.session.NodeSessions;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.Signatures;
 import io.rtmlocks.lock.model.Operation;
-import io.rtmlocks.sim.MisbehaviourSimulation;
+import io.rtmlocks.sim.scripted.MisbehaviourSimulation;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.Envelope;
 import io.rtmlocks.wire.RequestFrame;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.gateway.MisbehaviourScenario;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.telemetry.UnexpectedFailures;
 import java.io.IOException;
 import java.io.UncheckedIOException;

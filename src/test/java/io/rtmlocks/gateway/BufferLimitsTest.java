@@ -4,6 +4,10 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
+import io.rtmlocks.harness.MetadataItems;
+import io.rtmlocks.harness.RawClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.ops.Scrape;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;

@@ -10,10 +10,13 @@ import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeMessages;
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.fanout.FanOutLimits;
+import io.rtmlocks.harness.HttpLink;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
@@ -72,7 +75,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
     private final NodeBus bus;
     private final Queue<Command> receivedCommands = new ConcurrentLinkedQueue<>();
     private final Map<Integer, Command.FindSessions> searches = new ConcurrentHashMap<>();
-    private final Promise<SessionTakeover.Confirmed> confirmation = Promise.promise();
+    private final Promise<SessionTransfer.Confirmed> confirmation = Promise.promise();
     private final AtomicLong skippedNanos = new AtomicLong();
     private final GatewayVerticle gateway;
     private boolean hasLeaders;
@@ -170,7 +173,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
             }
             if (each instanceof CommandBatch batch && batch.shard() == SHARD) {
                 receivedCommands.addAll(batch.commands());
-            } else if (each instanceof SessionTakeover.Confirmed confirmed) {
+            } else if (each instanceof SessionTransfer.Confirmed confirmed) {
                 confirmation.complete(confirmed);
             }
         }
@@ -222,7 +225,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
 
     /** That shard starts over, and its first leader announces itself. */
     void bootstrap(String bootstrapId) {
-        bus.setBootstrapId(SHARD, bootstrapId);
+        bus.shared().setBootstrapId(SHARD, bootstrapId);
         bus.send(
                 bus.address(), new LeaderAnnouncement(SHARD, bootstrapId, 1, LEADER, List.of(), FormatVersion.CURRENT));
         awaitProcessed();
@@ -237,8 +240,8 @@ public final class GatewayWithFakeShards implements AutoCloseable {
     }
 
     /** Another gateway takes the session over. Returns what it gets from this one. */
-    SessionTakeover.Confirmed takeOver(String sessionId) {
-        bus.send(bus.address(), new SessionTakeover(sessionId, Integer.MAX_VALUE, LEADER, 0, 1));
+    SessionTransfer.Confirmed takeOver(String sessionId) {
+        bus.send(bus.address(), new SessionTransfer(sessionId, Integer.MAX_VALUE, LEADER, 0, 1));
         return RunningNode.await(confirmation.future());
     }
 

@@ -3,7 +3,8 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.sim.SimulatedCluster;
+import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

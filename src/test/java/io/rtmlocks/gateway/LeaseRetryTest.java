@@ -93,7 +93,7 @@ class LeaseRetryTest {
         CompletableFuture<Answer> retry = backend.start("POST", LEASES, TERMS);
         Caller caller = awaitAttempt(1);
 
-        gateway.deliver(1, 0, new Effect.SessionTakenOver("node.n", caller.sessionId(), caller.epoch(), 1));
+        gateway.deliver(1, 0, new Effect.SessionTransferred("node.n", caller.sessionId(), caller.epoch(), 1));
 
         retry.join().expect(504);
     }

@@ -8,6 +8,8 @@ import static io.rtmlocks.gateway.LoadGenerators.requestsToGateway;
 import static io.rtmlocks.gateway.LoadGenerators.requestsToShard;
 import static io.rtmlocks.gateway.LoadGenerators.withHeldLocks;
 
+import io.rtmlocks.harness.MetadataItems;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.telemetry.Limit;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -3,6 +3,8 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.Limit;
@@ -85,7 +87,7 @@ class LimitScenarioTest {
 
     /**
      * {@link OverloadTest}, {@link AdmissionTest} and {@link TransportTest} have the limits that depend on time, {@link
-     * AllowanceLimitsTest} and {@link BufferLimitsTest} and {@code sim.UserFootprintTest} the budgets.
+     * AllowanceLimitsTest} and {@link BufferLimitsTest} and {@code sim.scripted.UserFootprintTest} the budgets.
      */
     @Test
     void everyLimit_hasAScenario() {

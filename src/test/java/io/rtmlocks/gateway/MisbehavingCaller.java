@@ -7,8 +7,9 @@ import static io.rtmlocks.gateway.MisbehavingUser.SECRET;
 import static io.rtmlocks.gateway.MisbehavingUser.SHARED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.gateway.HttpRequests.Request;
-import io.rtmlocks.gateway.HttpRequests.Response;
+import io.rtmlocks.harness.HttpRequests;
+import io.rtmlocks.harness.HttpRequests.Request;
+import io.rtmlocks.harness.HttpRequests.Response;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;

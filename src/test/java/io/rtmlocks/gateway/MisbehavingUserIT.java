@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.Seeds;
 import io.rtmlocks.Tags;
 import io.rtmlocks.TestSize;
+import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.telemetry.UnexpectedFailures;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;

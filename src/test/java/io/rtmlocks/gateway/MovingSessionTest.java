@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
-import io.rtmlocks.sim.SimulatedCluster;
+import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;

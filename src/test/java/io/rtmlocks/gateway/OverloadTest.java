@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import static io.rtmlocks.gateway.RawClient.frame;
+import static io.rtmlocks.harness.RawClient.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.RawClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.ops.Scrape;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;

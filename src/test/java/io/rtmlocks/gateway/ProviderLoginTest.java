@@ -11,6 +11,8 @@ import io.rtmlocks.auth.FakeProvider;
 import io.rtmlocks.auth.KeyPairs;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.ops.Scrape;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

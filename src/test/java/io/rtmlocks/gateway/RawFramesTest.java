@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import static io.rtmlocks.gateway.RawClient.frame;
-import static io.rtmlocks.gateway.RawClient.text;
+import static io.rtmlocks.harness.RawClient.frame;
+import static io.rtmlocks.harness.RawClient.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.RawClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

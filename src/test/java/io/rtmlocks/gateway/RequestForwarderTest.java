@@ -8,6 +8,7 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.session.NodeSessions;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.Signatures;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.version.FormatVersion;

@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import static io.rtmlocks.gateway.GatewayWithFakeShards.CHANNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockLimits;

@@ -3,8 +3,10 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.session.FrameDelivery;
+import io.rtmlocks.harness.RawClient;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.GrantRef;
@@ -83,10 +85,10 @@ class SessionResumeTest {
 
     /** This gateway has missed a login elsewhere, after which the session may have used other shards. */
     @Test
-    void takeoverWithAMuchLaterToken_isNotToldTheShards() {
+    void transferWithAMuchLaterToken_isNotToldTheShards() {
         TestClient alice = gateway.login("alice");
 
-        SessionTakeover.Confirmed confirmed = gateway.takeOver(alice.sessionId);
+        SessionTransfer.Confirmed confirmed = gateway.takeOver(alice.sessionId);
 
         assertThat(confirmed.wasKnown()).isTrue();
         assertThat(confirmed.location()).isNull();
@@ -109,9 +111,9 @@ class SessionResumeTest {
         FrameDelivery atNextGateway = new FrameDelivery();
         atNextGateway.continueAfter(gateway.takeOver(alice.sessionId));
 
-        SessionTakeover nextTakeover = new SessionTakeover(alice.sessionId, 3, "node.third", 0, 1);
+        SessionTransfer nextTransfer = new SessionTransfer(alice.sessionId, 3, "node.third", 0, 1);
         assertThat(atNextGateway
-                        .handOver(nextTakeover, new SessionTakeover.Location(1, List.of(), List.of()))
+                        .transferOut(nextTransfer, new SessionTransfer.Location(1, List.of(), List.of()))
                         .queuedFrames())
                 .extracting(frame -> new JsonObject(frame).getLong("id"))
                 .containsExactly(acquireId);

@@ -3,6 +3,9 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.RawClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -139,7 +142,7 @@ class SessionTest {
     }
 
     @Test
-    void takeover_closesTheOldConnection4409AndKeepsTheLocks() {
+    void transfer_closesTheOldConnection4409AndKeepsTheLocks() {
         TestClient alice = node.login("alice");
         alice.subscribe();
         alice.callLock("acquireLock", "l", "create", true, "ttl", 1);

@@ -4,6 +4,8 @@ package io.rtmlocks.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Base64;

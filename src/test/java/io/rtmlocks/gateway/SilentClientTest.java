@@ -3,6 +3,9 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.RawClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
@@ -72,7 +75,7 @@ class SilentClientTest {
 
     /** Frames on the former connection do not keep the session online, and its silence does not take the session offline. */
     @Test
-    void framesOnTakenOverConnection_doNotAffectTheSession() {
+    void framesOnTransferredConnection_doNotAffectTheSession() {
         TestClient bob = node.login("bob");
         try (RawClient frozen = RawClient.upgraded(node.port())) {
             frozen.write(RawClient.text("{\"id\":1,\"op\":\"login\",\"userId\":\"alice\"}"));

@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import static io.rtmlocks.gateway.GatewayWithFakeShards.CHANNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.LockEvents;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
@@ -197,7 +198,7 @@ class SubscriptionsTest {
 
     /** The next gateway would not know that the session uses the shard. */
     @Test
-    void requestHeldBackAtATakeover_isNeverSent() {
+    void requestHeldBackAtATransfer_isNeverSent() {
         subscribe(alice);
         alice.sendLock("acquireLock", "l", "retry", true);
         alice.awaitReplies();

@@ -3,6 +3,8 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;

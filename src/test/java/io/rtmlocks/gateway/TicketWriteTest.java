@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
+import io.rtmlocks.harness.MetadataItems;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import java.util.List;

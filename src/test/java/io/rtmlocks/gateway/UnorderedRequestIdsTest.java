@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.sim.SimulatedCluster;
+import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -4,6 +4,8 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.bus.CommandBatch;
+import io.rtmlocks.harness.MetadataItems;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Request;
 import io.vertx.core.json.JsonArray;

@@ -7,7 +7,7 @@ import io.rtmlocks.FreePorts;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.docs.JavaExamples;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;

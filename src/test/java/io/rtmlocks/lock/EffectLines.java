@@ -166,7 +166,7 @@ final class EffectLines implements EffectVisitor {
     }
 
     @Override
-    public void sessionTakenOver(Effect.SessionTakenOver effect) {
+    public void sessionTakenOver(Effect.SessionTransferred effect) {
         lines.addAll(toSession(effect.gateway(), effect.sessionId(), "taken over")
                 .number("epoch", effect.epoch())
                 .number("later", effect.newEpoch())

@@ -33,7 +33,7 @@ public interface EffectVisitor {
             offlineApplied(it);
         } else if (effect instanceof Effect.SessionNotOnline it) {
             sessionNotOnline(it);
-        } else if (effect instanceof Effect.SessionTakenOver it) {
+        } else if (effect instanceof Effect.SessionTransferred it) {
             sessionTakenOver(it);
         } else if (effect instanceof Effect.ChannelEvent it) {
             eventPublished(it);
@@ -74,7 +74,7 @@ public interface EffectVisitor {
 
     void sessionNotOnline(Effect.SessionNotOnline effect);
 
-    void sessionTakenOver(Effect.SessionTakenOver effect);
+    void sessionTakenOver(Effect.SessionTransferred effect);
 
     void eventPublished(Effect.ChannelEvent effect);
 

@@ -287,7 +287,7 @@ final class Oracle implements Command.Visitor {
     private @Nullable Revocation eviction;
 
     /** Set while a lease takes a lock from its own user. */
-    private @Nullable Revocation handover;
+    private @Nullable Revocation conversion;
 
     /** The grants that have ended in this command for another session of their user, with the timers that they had. */
     private final Map<ModelHolder, List<Timer>> movedGrants = new HashMap<>();
@@ -718,8 +718,8 @@ final class Oracle implements Command.Visitor {
         if (eviction != null) {
             return new Revocation(eviction.by().isEmpty() ? "_admin" : eviction.by(), eviction.reason());
         }
-        if (handover != null) {
-            return handover;
+        if (conversion != null) {
+            return conversion;
         }
         if (!(command instanceof Command.ClientRequest client
                 && client.request() instanceof Request.RevokeLock revoke)) {
@@ -1052,7 +1052,7 @@ final class Oracle implements Command.Visitor {
         touch(holder.lock);
     }
 
-    private static boolean asksForHandover(Request.AcquireLock request) {
+    private static boolean asksForConversion(Request.AcquireLock request) {
         Request.TakeOverTerms takeOver = request.takeOver();
         return request.terms().lease() != null && takeOver != null && takeOver.isOwn() && takeOver.noticeSeconds() == 0;
     }
@@ -1060,7 +1060,7 @@ final class Oracle implements Command.Visitor {
     /** Whether the lease of this request may take the lock from a session or a lease of its user. */
     private boolean isHandedOver(@Nullable ModelLock lock, ModelSession session, Request.AcquireLock request) {
         ModelHolder owner = owner(lock);
-        return asksForHandover(request)
+        return asksForConversion(request)
                 && owner != null
                 && !owner.isShared
                 && !owner.isLeft
@@ -1069,16 +1069,16 @@ final class Oracle implements Command.Visitor {
                 && (lock.takeOver == null || lock.takeOver.isOwn);
     }
 
-    private void handOverAll(List<ModelLock> wanted, ModelSession session, Request.AcquireLock request) {
+    private void convertAll(List<ModelLock> wanted, ModelSession session, Request.AcquireLock request) {
         for (ModelLock lock : wanted) {
             if (isHandedOver(lock, session, request)) {
                 ModelHolder owner = owner(lock);
-                handover = new Revocation(session.userId, request.takeOver().reason());
+                conversion = new Revocation(session.userId, request.takeOver().reason());
                 sendLoss(owner, LockEvent.Cause.REVOKED);
                 cancelTimer("keep", owner);
                 owner.isForUser = true;
                 leave(owner, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, session.userId);
-                handover = null;
+                conversion = null;
             }
         }
     }
@@ -1891,7 +1891,7 @@ final class Oracle implements Command.Visitor {
                             own.previousToken,
                             lock.isFixed));
         } else if (isAvailable(lock, session, command.terms().isShared()) || isHandedOver(lock, session, command)) {
-            handOverAll(List.of(lock), session, command);
+            convertAll(List.of(lock), session, command);
             ModelHolder holder = grant(lock, session, command.terms(), caller().requestId());
             reply(session, command, granted(List.of(holder), false, moment.monotonicMillis()));
             publish(LockEvent.Type.ACQUIRED, lock, holder, session.userId, null, null);
@@ -1972,7 +1972,7 @@ final class Oracle implements Command.Visitor {
                 .toList();
         long added = wanted.stream()
                 .filter(lock -> !isHandedOver(lock, session, command))
-                .filter(lock -> !asksForHandover(command) || keptFor(lock, session, false) == null)
+                .filter(lock -> !asksForConversion(command) || keptFor(lock, session, false) == null)
                 .count();
         if (awaited != null) {
             rejectFor(awaited, session, command, Rejection.Kind.ALREADY_WAITING, null);
@@ -2029,7 +2029,7 @@ final class Oracle implements Command.Visitor {
                 lock -> !isAvailable(lock, session, command.terms().isShared())
                         && !isHandedOver(lock, session, command));
         ModelLock full = first(wanted, lock -> queue(lock).size() >= limits.waitersPerLockMax());
-        if (busy != null && (!command.waiting().retry() || asksForHandover(command))) {
+        if (busy != null && (!command.waiting().retry() || asksForConversion(command))) {
             rejectFor(busy, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY);
         } else if (busy != null && full != null) {
             rejectFor(full, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.QUEUE_FULL);
@@ -2044,7 +2044,7 @@ final class Oracle implements Command.Visitor {
                     Rejection.Cause.TOO_MANY_PLACES);
         } else if (addMissing(session, wanted, command)) {
             if (busy == null) {
-                handOverAll(wanted, session, command);
+                convertAll(wanted, session, command);
                 List<ModelHolder> granted = wanted.stream()
                         .map(lock -> grant(lock, session, command.terms(), caller().requestId()))
                         .toList();
@@ -2791,7 +2791,7 @@ final class Oracle implements Command.Visitor {
         boolean wasAway = !session.online;
         if (session.online && isMoved) {
             keep(session, 30_000);
-            effects.add(new Effect.SessionTakenOver(session.gateway, session.id, session.epoch, command.epoch()));
+            effects.add(new Effect.SessionTransferred(session.gateway, session.id, session.epoch, command.epoch()));
         }
         session.online = true;
         session.epoch = command.epoch();

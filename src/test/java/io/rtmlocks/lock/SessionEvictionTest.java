@@ -10,7 +10,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.SnapshotWriter;
+import io.rtmlocks.wire.binary.SnapshotWriter;
 import org.junit.jupiter.api.Test;
 
 /** A table evicts sessions that have ended or stayed offline. */

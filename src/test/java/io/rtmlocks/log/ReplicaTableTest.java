@@ -20,7 +20,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.time.Slices;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

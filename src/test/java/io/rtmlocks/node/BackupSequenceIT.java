@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.rtmlocks.Seeds;
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningCluster;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.storage.FolderBackup;
 import io.rtmlocks.storage.StorageException;
 import io.vertx.core.json.JsonArray;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.gateway.RunningCluster;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.storage.Disk;
 import io.rtmlocks.storage.FolderDisk;
 import io.vertx.core.VertxOptions;

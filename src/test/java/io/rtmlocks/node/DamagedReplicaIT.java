@@ -4,8 +4,8 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningCluster;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.storage.StorageException;
 import java.io.IOException;

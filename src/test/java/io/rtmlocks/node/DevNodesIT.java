@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.DevCluster;
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.WebSocketConnectOptions;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.storage.SmallDisk;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageSettings;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodePulses;
-import io.rtmlocks.gateway.RunningCluster;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import java.time.Duration;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.gateway.RunningCluster;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.admin.AdminClient;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.storage.SmallDisk;
 import io.rtmlocks.storage.StorageException;

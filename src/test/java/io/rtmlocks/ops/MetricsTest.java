@@ -4,8 +4,8 @@ package io.rtmlocks.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Stopwatch;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;

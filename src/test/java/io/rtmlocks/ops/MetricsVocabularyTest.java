@@ -3,8 +3,8 @@ package io.rtmlocks.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.telemetry.Label;
 import io.rtmlocks.telemetry.Metric;
 import io.rtmlocks.telemetry.ProcessMetric;

@@ -14,7 +14,7 @@ import io.rtmlocks.storage.SimulatedThreads;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener;
 import io.rtmlocks.storage.StorageSettings;
-import io.rtmlocks.wire.SnapshotPart;
+import io.rtmlocks.wire.binary.SnapshotPart;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

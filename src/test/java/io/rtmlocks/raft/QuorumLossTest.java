@@ -4,10 +4,10 @@ package io.rtmlocks.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.bus.ShardMap;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
-import io.rtmlocks.sim.SimulatedCluster;
+import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -16,7 +16,7 @@ import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.wire.SnapshotWriter;
+import io.rtmlocks.wire.binary.SnapshotWriter;
 import java.util.List;
 import java.util.stream.LongStream;
 

@@ -3,8 +3,8 @@ package io.rtmlocks.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.wire.BadMessageException;
 import io.rtmlocks.wire.DecoderFuzzer;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.Arrays;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

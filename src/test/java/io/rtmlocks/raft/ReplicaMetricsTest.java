@@ -3,8 +3,8 @@ package io.rtmlocks.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.gateway.TestClient;
-import io.rtmlocks.sim.SimulatedCluster;
+import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.sim.scripted.SimulatedCluster;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package io.rtmlocks.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.sim.VirtualScheduler;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -3,8 +3,8 @@ package io.rtmlocks.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.sim.InjectedFailure;
-import io.rtmlocks.sim.VirtualScheduler;
+import io.rtmlocks.sim.runtime.InjectedFailure;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -2,7 +2,7 @@
 package io.rtmlocks.raft;
 
 import io.rtmlocks.bus.NodePulses;
-import io.rtmlocks.sim.VirtualScheduler;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import io.rtmlocks.time.ShardClock;
 import io.rtmlocks.version.FormatVersion;
 import java.util.Random;

@@ -5,7 +5,7 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.rtmlocks.bus.ReplicaMessage;
-import io.rtmlocks.wire.BadMessageException;
+import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

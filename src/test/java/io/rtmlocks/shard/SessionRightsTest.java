@@ -13,7 +13,7 @@ import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
@@ -165,13 +165,13 @@ class SessionRightsTest implements GatewayEndpoint {
     public void onLeaderAnnouncement(LeaderAnnouncement announcement) {}
 
     @Override
-    public void onSessionTakeover(SessionTakeover takeover) {}
+    public void onSessionTransfer(SessionTransfer transfer) {}
 
     @Override
     public void onNodeGone(String node) {}
 
     @Override
-    public void onTakeoverConfirmed(SessionTakeover.Confirmed confirmed) {}
+    public void onTransferConfirmed(SessionTransfer.Confirmed confirmed) {}
 
     @Override
     public void onForwardedRequest(ForwardedRequest request) {}

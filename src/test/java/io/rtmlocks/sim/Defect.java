@@ -11,7 +11,7 @@ import java.util.Set;
  * A defect that a mutation test plants in a simulation. Each method is a seam between the real code and its simulated surroundings, and
  * by default passes on what it gets. A defect overrides one of them, so that the system appears to have a bug.
  */
-interface Defect {
+public interface Defect {
 
     Defect NONE = new Defect() {};
 

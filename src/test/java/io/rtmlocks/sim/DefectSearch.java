@@ -4,12 +4,13 @@ package io.rtmlocks.sim;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.sim.invariant.InvariantViolation;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /** Runs a simulation with a {@link Defect} on one seed after another, until the expected invariant fails. */
-final class DefectSearch {
+public final class DefectSearch {
 
     private DefectSearch() {}
 
@@ -17,7 +18,7 @@ final class DefectSearch {
      * @param seeds those of the test that runs this simulation without a defect, which would therefore detect this one
      * @param simulation runs one seed
      */
-    static void assertViolates(String invariant, Seeds seeds, LongConsumer simulation) {
+    public static void assertViolates(String invariant, Seeds seeds, LongConsumer simulation) {
         Map<String, Integer> others = new TreeMap<>();
         for (long seed : seeds.fixed()) {
             try {

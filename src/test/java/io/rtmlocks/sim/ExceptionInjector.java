@@ -2,7 +2,8 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.log.ShardLog;
-import io.rtmlocks.sim.FailurePoints.Site;
+import io.rtmlocks.sim.runtime.FailurePoints.Site;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;

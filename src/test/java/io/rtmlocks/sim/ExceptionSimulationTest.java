@@ -4,7 +4,7 @@ package io.rtmlocks.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
-import io.rtmlocks.sim.FailurePoints.Site;
+import io.rtmlocks.sim.runtime.FailurePoints.Site;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

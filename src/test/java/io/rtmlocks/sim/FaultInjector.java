@@ -2,6 +2,10 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.raft.ReplicatedLog;
+import io.rtmlocks.sim.runtime.LoadFault;
+import io.rtmlocks.sim.runtime.Network;
+import io.rtmlocks.sim.runtime.SimulatedProcess;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import java.util.List;
 import java.util.SplittableRandom;
 

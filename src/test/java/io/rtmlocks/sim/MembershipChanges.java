@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

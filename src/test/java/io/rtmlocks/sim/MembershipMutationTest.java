@@ -2,6 +2,7 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.Tags;
+import io.rtmlocks.sim.replica.GroupSimulation;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;

@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /** A circumstance that lasts for a whole run of {@link Simulation}. Each is drawn independently, so that any of them can meet. */
-enum Mode {
+public enum Mode {
     /** The faults last twice as long. */
     LONG_RUN(8),
 

@@ -9,6 +9,10 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
+import io.rtmlocks.sim.client.Client;
+import io.rtmlocks.sim.invariant.GrantLedger;
+import io.rtmlocks.sim.invariant.Invariant;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +25,7 @@ import java.util.function.Consumer;
  * An operator who signs users out and lifts their blocks at any node, and what must hold then: a shard that has applied a block grants
  * nothing to a client whose tokens are all older, and in the end all shards have the same blocks.
  */
-final class SignOuts implements Invariant {
+public final class SignOuts implements Invariant {
 
     private static final int INTERVAL_MILLIS_MAX = 8_000;
     private static final int BAN_MILLIS_MAX = 10_000;
@@ -89,12 +93,12 @@ final class SignOuts implements Invariant {
     }
 
     /** Whether the user has been signed out at some time. */
-    boolean includes(String user) {
+    public boolean includes(String user) {
         return !signOutsByUser.getOrDefault(user, Set.of()).isEmpty();
     }
 
     /** Whether a gateway may have ended a session of this user, by a sign-out that has not taken effect in the shard. */
-    boolean isAheadOf(int shard, String user) {
+    public boolean isAheadOf(int shard, String user) {
         return !signOutsByShard.getOrDefault(shard, Set.of()).containsAll(signOutsByUser.getOrDefault(user, Set.of()));
     }
 

@@ -25,6 +25,10 @@ import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.ReplicatedLogFactory;
 import io.rtmlocks.shard.ShardMeters;
 import io.rtmlocks.shard.ShardVerticle;
+import io.rtmlocks.sim.client.ClientLogins;
+import io.rtmlocks.sim.runtime.SimulatedMembership;
+import io.rtmlocks.sim.runtime.SimulatedProcess;
+import io.rtmlocks.sim.runtime.SimulatedVertx;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.time.NodeClocks;
@@ -42,10 +46,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** One run of a node: the real gateway and shards with their real logs, on a simulated Vert.x. */
-final class SimulatedNode {
+public final class SimulatedNode {
 
-    static final int HEARTBEAT_MILLIS = 2_000;
-    static final int OFFLINE_AFTER_MILLIS = 6_000;
+    public static final int HEARTBEAT_MILLIS = 2_000;
+    public static final int OFFLINE_AFTER_MILLIS = 6_000;
     static final int SESSION_RETENTION_MILLIS = 300_000;
 
     private static final Meters METERS = Meters.unexported();
@@ -113,12 +117,12 @@ final class SimulatedNode {
                 Simulation.BOOTSTRAP.encode());
         TableLimits limits = limits(nodeId).withJournal(simulation.receiver().settingsOf(nodeId));
         Webhooks webhooks = new Webhooks(simulation.receiver().endpointsFor(process), METERS, clocks);
-        bus.setLimits(limits);
-        bus.setStateBudget(new StateBudget(simulation.stateBytesMax(nodeId), STATE_PERCENT_PER_USER));
+        bus.shared().setLimits(limits);
+        bus.shared().setStateBudget(new StateBudget(simulation.stateBytesMax(nodeId), STATE_PERCENT_PER_USER));
         NodeClocks shardClocks =
                 new NodeClocks(process::utcMillis, () -> simulation.defect().shardNanos(process.nanos()), random);
         for (int i = 0; i < Simulation.SHARDS; i++) {
-            bus.setBootstrapId(i, Simulation.BOOTSTRAP.id());
+            bus.shared().setBootstrapId(i, Simulation.BOOTSTRAP.id());
             shards.add(new ShardVerticle(
                     i,
                     limits,
@@ -283,20 +287,20 @@ final class SimulatedNode {
     }
 
     /** With which it is configured. */
-    TableLimits limits() {
-        return Objects.requireNonNull(bus.limits());
+    public TableLimits limits() {
+        return Objects.requireNonNull(bus.shared().limits());
     }
 
     /** The highest version that any shard uses, as far as this node knows. */
     int usedVersion() {
-        return bus.usedVersion();
+        return bus.shared().usedVersion();
     }
 
-    SimulatedVertx platform() {
+    public SimulatedVertx platform() {
         return platform;
     }
 
-    SimulatedProcess process() {
+    public SimulatedProcess process() {
         return process;
     }
 
@@ -310,7 +314,7 @@ final class SimulatedNode {
     }
 
     /** The state machines of the voting replicas on this node. */
-    Map<Integer, ShardLog.ShardStateMachine> votingStateMachines() {
+    public Map<Integer, ShardLog.ShardStateMachine> votingStateMachines() {
         Map<Integer, ShardLog.ShardStateMachine> voting = new TreeMap<>(stateMachinesByShard);
         logsByShard.forEach((shard, log) -> {
             if (!log.isVoter()) {

@@ -20,6 +20,27 @@ import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.raft.EffectiveGroup;
 import io.rtmlocks.raft.ReplicaStorage;
+import io.rtmlocks.sim.client.Client;
+import io.rtmlocks.sim.client.ClientLogins;
+import io.rtmlocks.sim.client.ClientWorkload;
+import io.rtmlocks.sim.client.MisbehavingWorkload;
+import io.rtmlocks.sim.client.ProtocolFields;
+import io.rtmlocks.sim.client.Worker;
+import io.rtmlocks.sim.invariant.CommittedHistory;
+import io.rtmlocks.sim.invariant.ConsensusFailures;
+import io.rtmlocks.sim.invariant.GrantLedger;
+import io.rtmlocks.sim.invariant.Invariant;
+import io.rtmlocks.sim.invariant.InvariantViolation;
+import io.rtmlocks.sim.invariant.Invariants;
+import io.rtmlocks.sim.invariant.OneVotePerTerm;
+import io.rtmlocks.sim.runtime.InjectedFailure;
+import io.rtmlocks.sim.runtime.LoadFault;
+import io.rtmlocks.sim.runtime.Network;
+import io.rtmlocks.sim.runtime.SimulatedConnection;
+import io.rtmlocks.sim.runtime.SimulatedDataFolder;
+import io.rtmlocks.sim.runtime.SimulatedProcess;
+import io.rtmlocks.sim.runtime.SimulatedVertx;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
@@ -44,23 +65,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>First many faults happen. Then they end, and every request must get its reply.
  */
-final class Simulation {
+public final class Simulation {
 
     static final int SHARDS = 2;
 
     /** Three, or as many as {@code -Drtm.sim.nodes} says, of which three have a replica of each shard. */
-    static final List<String> NODES = IntStream.range(0, Integer.getInteger("rtm.sim.nodes", 3))
+    public static final List<String> NODES = IntStream.range(0, Integer.getInteger("rtm.sim.nodes", 3))
             .mapToObj(i -> "n" + i)
             .toList();
 
-    static final ShardBootstrap BOOTSTRAP = new ShardBootstrap(
+    public static final ShardBootstrap BOOTSTRAP = new ShardBootstrap(
             "bootstrap", NODES.stream().map(each -> new Member(each, "i1")).toList());
 
-    static final List<ChannelKey> CHANNELS =
+    public static final List<ChannelKey> CHANNELS =
             List.of(new ChannelKey(ChannelType.MESSAGE, "c"), new ChannelKey(ChannelType.STREAM, "e"));
 
     /** Fewer than clients, so that some users have several sessions. */
-    static final List<String> USERS = List.of("u0", "u1", "u2", "u3", "u4");
+    public static final List<String> USERS = List.of("u0", "u1", "u2", "u3", "u4");
 
     static final int DEFAULT_WORK_PER_SECOND = 1_500;
 
@@ -118,12 +139,12 @@ final class Simulation {
     private long recoveredFromMillis = Long.MAX_VALUE;
 
     /** A simulation whose nodes keep everything in memory. */
-    Simulation(long seed) {
+    public Simulation(long seed) {
         this(seed, false);
     }
 
     /** @param hasDisks whether the nodes have disks, and the power fails */
-    Simulation(long seed, boolean hasDisks) {
+    public Simulation(long seed, boolean hasDisks) {
         this(seed, hasDisks, false);
     }
 
@@ -158,12 +179,12 @@ final class Simulation {
         defect = planted;
     }
 
-    Defect defect() {
+    public Defect defect() {
         return defect;
     }
 
     /** @throws InvariantViolation if the run breaks an invariant */
-    void run() {
+    public void run() {
         ConsensusFailures.reset();
         trace(() -> "modes: " + modes);
         NODES.forEach(this::start);
@@ -248,7 +269,7 @@ final class Simulation {
         return node != null && (versionOf(name) < FormatVersion.CURRENT || node.isDraining());
     }
 
-    boolean has(Mode mode) {
+    public boolean has(Mode mode) {
         return modes.contains(mode);
     }
 
@@ -264,7 +285,7 @@ final class Simulation {
     }
 
     /** Whether all shards used the present release at that time. A new shard begins with the oldest one. */
-    boolean wasUpgradedAt(long millis) {
+    public boolean wasUpgradedAt(long millis) {
         return millis > upgradedMillis;
     }
 
@@ -282,12 +303,12 @@ final class Simulation {
     }
 
     /** Whether clients send no new requests and release their locks. */
-    boolean isWindingDown() {
+    public boolean isWindingDown() {
         return isWindingDown;
     }
 
     /** Whether the nodes and the network have recovered from all faults. */
-    boolean hasRecovered() {
+    public boolean hasRecovered() {
         return nowMillis() >= recoveredFromMillis;
     }
 
@@ -322,7 +343,7 @@ final class Simulation {
     }
 
     /** Starts a node unless it runs. */
-    void start(String name) {
+    public void start(String name) {
         SimulatedNode former = nodesByName.get(name);
         if (former != null && !former.process().isDead()) {
             return;
@@ -405,57 +426,57 @@ final class Simulation {
     }
 
     /** Whether this run of a node has not ended: the node was neither killed nor removed since. */
-    boolean isRunning(SimulatedNode node) {
+    public boolean isRunning(SimulatedNode node) {
         return nodesByName.get(node.process().name()) == node && !node.process().isDead();
     }
 
-    SimulatedNode node(String name) {
+    public SimulatedNode node(String name) {
         return Objects.requireNonNull(nodesByName.get(name));
     }
 
-    List<Client> clients() {
+    public List<Client> clients() {
         return clients;
     }
 
-    List<Worker> workers() {
+    public List<Worker> workers() {
         return workers;
     }
 
-    SignOuts signOuts() {
+    public SignOuts signOuts() {
         return signOuts;
     }
 
     /** The true time, which the clocks of the nodes do not show. */
-    long utcMillis() {
+    public long utcMillis() {
         return START_UTC_MILLIS + nowMillis();
     }
 
-    WebhookReceiver receiver() {
+    public WebhookReceiver receiver() {
         return receiver;
     }
 
-    GrantLedger grants() {
+    public GrantLedger grants() {
         return grants;
     }
 
-    ProtocolFields fields() {
+    public ProtocolFields fields() {
         return fields;
     }
 
-    List<CommittedHistory> histories() {
+    public List<CommittedHistory> histories() {
         return histories;
     }
 
-    CommittedHistory historyOf(ChannelKey channel) {
+    public CommittedHistory historyOf(ChannelKey channel) {
         return histories.get(new ShardMap(SHARDS).shardOf(channel));
     }
 
-    long nowMillis() {
+    public long nowMillis() {
         return scheduler.nowMillis();
     }
 
     /** The nodes that run, or are to run again. */
-    List<String> nodeNames() {
+    public List<String> nodeNames() {
         return List.copyOf(nodesByName.keySet());
     }
 
@@ -480,7 +501,7 @@ final class Simulation {
     }
 
     /** Whether all nodes run and all replicas vote, each shard has as many as it needs, and so one node can fail. */
-    boolean isHealthy() {
+    public boolean isHealthy() {
         return canLoseNode()
                 && IntStream.range(0, SHARDS)
                         .allMatch(shard -> groupOf(shard).nodes().size() == replicasNeeded());
@@ -523,7 +544,7 @@ final class Simulation {
     }
 
     /** The groups of the shards, and the nodes that run. */
-    String describeReplicas() {
+    public String describeReplicas() {
         return IntStream.range(0, SHARDS).mapToObj(this::groupOf).toList() + " of "
                 + nodesByName.values().stream()
                         .map(each -> each.process().processId()
@@ -739,26 +760,26 @@ final class Simulation {
      * Whether a login at another node, given up there, has just taken the session offline. Its losses wait until the shard hears from the
      * node that has it.
      */
-    boolean isSuperseded(String sessionId) {
+    public boolean isSuperseded(String sessionId) {
         return nowMillis() - supersededMillis.getOrDefault(sessionId, -LOSS_DELAY_MILLIS) < LOSS_DELAY_MILLIS;
     }
 
-    void notifyInvariants(Consumer<Invariant> action) {
+    public void notifyInvariants(Consumer<Invariant> action) {
         invariants.forEach(action);
     }
 
     /** Prints an event if {@code -Drtm.trace=true} is set. */
-    void trace(Supplier<Object> what) {
+    public void trace(Supplier<Object> what) {
         if (TRACE) {
             System.out.println(nowMillis() + " " + what.get());
         }
     }
 
-    void count(String what) {
+    public void count(String what) {
         counts.merge(what, 1L, Long::sum);
     }
 
-    Map<String, Long> counts() {
+    public Map<String, Long> counts() {
         return counts;
     }
 

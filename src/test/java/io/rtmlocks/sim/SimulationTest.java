@@ -7,6 +7,8 @@ import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Seeds;
 import io.rtmlocks.Tags;
+import io.rtmlocks.sim.client.ProtocolFields;
+import io.rtmlocks.sim.invariant.CommittedHistory;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;

@@ -7,6 +7,10 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.sim.invariant.Invariant;
+import io.rtmlocks.sim.invariant.InvariantViolation;
+import io.rtmlocks.sim.runtime.SimulatedProcess;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import io.rtmlocks.webhook.WebhookEndpoint;
 import io.rtmlocks.webhook.WebhookMessage;
 import io.rtmlocks.wire.FrameWriter;
@@ -23,7 +27,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The receiver of a webhook for all channels. While there are faults it is slow or down at times, and requests and responses get lost. */
-final class WebhookReceiver {
+public final class WebhookReceiver {
 
     private static final String NAME = "shop";
     private static final long KEEP_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -105,7 +109,7 @@ final class WebhookReceiver {
         return random.nextLong(fails() ? 3_000 : 20);
     }
 
-    Invariant invariant() {
+    public Invariant invariant() {
         return invariant;
     }
 

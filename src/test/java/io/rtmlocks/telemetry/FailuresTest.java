@@ -4,7 +4,7 @@ package io.rtmlocks.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.sim.InjectedFailure;
+import io.rtmlocks.sim.runtime.InjectedFailure;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;

@@ -52,23 +52,24 @@ class ArchitectureTest {
             lock:              lock.journal lock.model version
             client.concurrent: client
             client.shedlock:   client
-            wire:              lock lock.journal lock.model version
+            wire:              lock.journal lock.model version
+            wire.binary:       lock lock.journal lock.model version
             client.spring:     client client.concurrent
             telemetry:         lock.model wire
             testing:           client lock lock.model version wire
             gateway.web:       telemetry text
-            log:               lock lock.model storage telemetry time version wire
+            log:               lock lock.model storage telemetry time version wire.binary
             ops:               telemetry wire
             reload:            telemetry text
             tls:               reload telemetry text
             outbound:          reload telemetry text tls
             auth:              lock.model outbound reload telemetry text tls version wire
             webhook:           lock lock.journal lock.model outbound reload telemetry text time wire
-            bus:               auth lock lock.journal lock.model telemetry version wire
+            bus:               auth lock lock.journal lock.model telemetry version wire.binary
             config:            auth lock.model outbound reload telemetry text tls webhook
             budget:            auth config lock.model telemetry
-            cluster:           bus config log reload telemetry text time tls version wire
-            raft:              bus lock lock.model log storage telemetry time version wire
+            cluster:           bus config log reload telemetry text time tls version wire.binary
+            raft:              bus lock lock.model log storage telemetry time version wire.binary
             shard:             auth bus lock lock.journal lock.model log telemetry time version webhook
             api:               auth budget lock.model telemetry text wire
             gateway.socket:    api budget config lock.model telemetry time wire
@@ -79,7 +80,8 @@ class ArchitectureTest {
                                lock.model telemetry time version wire
             admin:             auth budget bus config gateway lock lock.journal lock.model shard telemetry text time wire
             node:              admin api auth budget bus cluster config gateway gateway.socket gateway.upstream gateway.web lock
-                               lock.journal lock.model log ops outbound raft reload shard storage telemetry time tls version webhook wire
+                               lock.journal lock.model log ops outbound raft reload shard storage telemetry time tls version webhook
+                               wire.binary
             cli.process:       config time
             cli:               admin auth cli.process client config gateway.web node ops outbound storage telemetry text time tls version
                                wire
@@ -171,7 +173,7 @@ class ArchitectureTest {
 
     /** A nested class counts as part of its outermost class. */
     @ParameterizedTest
-    @ValueSource(strings = {"storage", "wire"})
+    @ValueSource(strings = {"storage", "wire", "wire.binary"})
     void classes_haveNoCycle(String name) {
         SliceAssignment outermostClasses = new SliceAssignment() {
             @Override

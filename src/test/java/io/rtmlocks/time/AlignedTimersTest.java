@@ -4,7 +4,7 @@ package io.rtmlocks.time;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.sim.Stub;
+import io.rtmlocks.sim.runtime.Stub;
 import io.vertx.core.Handler;
 import io.vertx.core.Timer;
 import io.vertx.core.Vertx;

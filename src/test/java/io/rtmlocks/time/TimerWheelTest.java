@@ -3,8 +3,8 @@ package io.rtmlocks.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.sim.Stub;
-import io.rtmlocks.sim.VirtualScheduler;
+import io.rtmlocks.sim.runtime.Stub;
+import io.rtmlocks.sim.runtime.VirtualScheduler;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;

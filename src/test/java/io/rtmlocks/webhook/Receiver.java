@@ -3,7 +3,7 @@ package io.rtmlocks.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rtmlocks.gateway.RunningCluster;
+import io.rtmlocks.harness.RunningCluster;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.session;
 
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.TextFrame;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -206,13 +206,14 @@ public final class FrameDelivery {
     }
 
     /** Tells the next gateway which recent losses the client has acknowledged, and which frames it has not received. */
-    public SessionTakeover.Confirmed handOver(SessionTakeover takeover, SessionTakeover.@Nullable Location location) {
+    public SessionTransfer.Confirmed transferOut(
+            SessionTransfer transfer, SessionTransfer.@Nullable Location location) {
         List<Effect.Loss> acknowledged = new ArrayList<>(recentLosses);
         unacknowledgedLosses.forEach(each -> acknowledged.remove(each.loss));
         acknowledged.removeAll(queuedLosses);
-        return new SessionTakeover.Confirmed(
-                takeover.sessionId(),
-                takeover.loginCount(),
+        return new SessionTransfer.Confirmed(
+                transfer.sessionId(),
+                transfer.loginCount(),
                 true,
                 acknowledged,
                 List.copyOf(queuedFrames),
@@ -221,7 +222,7 @@ public final class FrameDelivery {
     }
 
     /** Sends the frames that waited at the former gateway first, and none of the losses that the client acknowledged there. */
-    public void continueAfter(SessionTakeover.Confirmed former) {
+    public void continueAfter(SessionTransfer.Confirmed former) {
         recentLosses.addAll(former.acknowledgedLosses());
         queuedLosses.removeAll(former.acknowledgedLosses());
         queuedFrames.addAll(0, former.queuedFrames());

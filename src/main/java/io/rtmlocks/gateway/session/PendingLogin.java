@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.session;
 
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.lock.model.Effect;
 
 /** A login that is resuming a session, and waits for reports of shards and other gateways. Called on the gateway's context. */
 public interface PendingLogin {
 
     /** Whether the session comes from another gateway. */
-    boolean isTakeover();
+    boolean isTransfer();
 
     /** A shard reports what the session holds and waits for. */
     void onShardResumed(ClientSession session, int shard, Effect.Resumed resumed);
 
     /** The gateway that had the session has let go of it, if it knew it. */
-    void onTakeoverConfirmed(ClientSession session, SessionTakeover.Confirmed confirmed);
+    void onTransferConfirmed(ClientSession session, SessionTransfer.Confirmed confirmed);
 
     /**
      * The session goes on at another gateway, by a later attempt with the same token.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.session;
 
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 
 /**
  * The logins of a session on all nodes, and the epoch that follows from them.
@@ -64,13 +64,13 @@ public final class SessionLogins {
     }
 
     /** Whether the login at another gateway has the token of the last one, or a later token. */
-    public boolean mayYieldTo(SessionTakeover takeover) {
-        return count <= takeover.loginCount();
+    public boolean mayYieldTo(SessionTransfer transfer) {
+        return count <= transfer.loginCount();
     }
 
     /** Whether the login at another gateway was sent before the last one. */
-    public boolean isLaterAttemptThan(SessionTakeover takeover) {
-        return count == takeover.loginCount() && takeover.attempt() > 0 && takeover.attempt() < attempt;
+    public boolean isLaterAttemptThan(SessionTransfer transfer) {
+        return count == transfer.loginCount() && transfer.attempt() > 0 && transfer.attempt() < attempt;
     }
 
     /** Numbered attempts get higher epochs than logins without an attempt number. */
@@ -105,7 +105,7 @@ public final class SessionLogins {
     }
 
     /** The session comes from another node, where it was given this token. */
-    void onTakenOver(long newCount, String usedToken, int usedAttempt) {
+    void onTransferred(long newCount, String usedToken, int usedAttempt) {
         previousResumeToken = usedToken;
         raise(newCount, usedAttempt);
     }

@@ -97,8 +97,8 @@ public final class SessionRegistry {
     }
 
     /** Adds a session that comes from another gateway with this token, which stays valid. */
-    public void addTakenOver(ClientSession session, Claims claims, String usedToken, int attempt) {
-        session.logins().onTakenOver(claims.loginCount + 1, usedToken, attempt);
+    public void addTransferred(ClientSession session, Claims claims, String usedToken, int attempt) {
+        session.logins().onTransferred(claims.loginCount + 1, usedToken, attempt);
         addToken(usedToken, session);
         add(session);
         session.logins().offsetEpoch();

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Guards connections until they are WebSockets: applies the {@link NodeLimits}, and gives each a {@link RequestTimeout}. {@link
+ * Guards connections until they are WebSockets: applies the {@link NodeLimits}, and gives each a {@link HttpConnectionTimeout}. {@link
  * AcceptThrottle} has already refused those over the accept rate.
  */
 final class HandshakeGuard {
@@ -67,7 +67,7 @@ final class HandshakeGuard {
             return;
         }
         ChannelPipeline pipeline = channel.pipeline();
-        RequestTimeout timeout = new RequestTimeout(
+        HttpConnectionTimeout timeout = new HttpConnectionTimeout(
                 address, limits, connectionLimits, timers, () -> HttpRequestGate.hasWholeRequest(channel), isLate -> {
                     if (isLate) {
                         meters.limitExceeded(Limit.HANDSHAKE_TIME, address);
@@ -108,12 +108,12 @@ final class HandshakeGuard {
 
     /** The head of a plain HTTP request has arrived. */
     void onRequest(HttpServerRequest request) {
-        ifOpen(request, RequestTimeout::awaitRequest);
+        ifOpen(request, HttpConnectionTimeout::awaitRequest);
     }
 
-    private static void ifOpen(HttpServerRequest request, Consumer<RequestTimeout> action) {
+    private static void ifOpen(HttpServerRequest request, Consumer<HttpConnectionTimeout> action) {
         Channel channel = channelOf(request.connection());
-        RequestTimeout timeout = channel.pipeline().get(RequestTimeout.class);
+        HttpConnectionTimeout timeout = channel.pipeline().get(HttpConnectionTimeout.class);
         if (timeout != null && channel.isActive()) {
             action.accept(timeout);
         }
@@ -125,8 +125,8 @@ final class HandshakeGuard {
 
     /** The response may take any time: the time for the next request begins when it ends. */
     void onRequestComplete(HttpServerRequest request) {
-        ifOpen(request, RequestTimeout::cancel);
-        request.response().endHandler(v -> ifOpen(request, RequestTimeout::awaitRequest));
+        ifOpen(request, HttpConnectionTimeout::cancel);
+        request.response().endHandler(v -> ifOpen(request, HttpConnectionTimeout::awaitRequest));
     }
 
     /** @return the HTTP status that refuses a client at this address, or null */
@@ -146,7 +146,7 @@ final class HandshakeGuard {
     void onUpgraded(ServerWebSocket webSocket, String address) {
         Channel channel =
                 ((WebSocketInternal) webSocket).channelHandlerContext().channel();
-        RequestTimeout timeout = channel.pipeline().get(RequestTimeout.class);
+        HttpConnectionTimeout timeout = channel.pipeline().get(HttpConnectionTimeout.class);
         if (timeout != null) {
             timeout.cancel();
             channel.pipeline().remove(timeout);

@@ -214,7 +214,8 @@ public final class ShardStream {
     }
 
     private void sendBatch() {
-        boolean mayRefuse = leader != null && (version < FormatVersion.CURRENT || bus.areGrantsPaused(shard));
+        boolean mayRefuse = leader != null
+                && (version < FormatVersion.CURRENT || bus.shared().areGrantsPaused(shard));
         List<Command.ClientRequest> refused = mayRefuse ? removeRefused() : List.of();
         if (leader != null && !(commands.isEmpty() && rights.isEmpty())) {
             for (PendingRequest request : pendingRequests) {
@@ -253,7 +254,7 @@ public final class ShardStream {
 
     /** Whether the request is for a lock, and the shard grants none yet. */
     public boolean isPausedAcquire(Request request) {
-        return request instanceof Request.AcquireLock && bus.areGrantsPaused(shard);
+        return request instanceof Request.AcquireLock && bus.shared().areGrantsPaused(shard);
     }
 
     private void send(String receiver, List<CommandBatch.GrantedRights> batchRights, List<Command> batchCommands) {
@@ -261,7 +262,7 @@ public final class ShardStream {
             probeNumber = sentMessages;
             probeSentMillis = monotonicMillis.getAsLong();
         }
-        TableLimits limits = sentMessages == 0 ? bus.limits() : null;
+        TableLimits limits = sentMessages == 0 ? bus.shared().limits() : null;
         bus.send(
                 receiver,
                 new CommandBatch(
@@ -272,14 +273,14 @@ public final class ShardStream {
                         batchRights,
                         batchCommands,
                         limits,
-                        bus.stateBudget().freeBytes()));
+                        bus.shared().stateBudget().freeBytes()));
     }
 
     public void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
         boolean isSameBootstrap = announcement.bootstrapId().equals(bootstrapId);
         boolean isOutdated = isSameBootstrap && announcement.term() < term;
         if (isOutdated
-                || !announcement.bootstrapId().equals(bus.bootstrapIdOf(shard))
+                || !announcement.bootstrapId().equals(bus.shared().bootstrapIdOf(shard))
                 || bus.pulses().isDeaf(announcement.leader())) {
             return;
         }

@@ -195,7 +195,7 @@ public sealed interface Effect {
     }
 
     /** Tells the former gateway of a session that the session has moved to another gateway, in a new epoch. */
-    record SessionTakenOver(String gateway, String sessionId, long epoch, long newEpoch) implements Effect {}
+    record SessionTransferred(String gateway, String sessionId, long epoch, long newEpoch) implements Effect {}
 
     /** A lock of the channel changed. */
     record LockEventPublished(LockEvent event) implements ChannelEvent {}

@@ -48,7 +48,7 @@ public record Lease(String id, String takenBy, String ref, int lockCount) {
     /**
      * Releases the locks that a lease still has.
      *
-     * @param keepSeconds for how long they are kept for the user, see {@code Handover}; 0 to free them
+     * @param keepSeconds for how long they are kept for the user, see {@code LeaseConversion}; 0 to free them
      */
     @Since(15)
     public record End(

@@ -120,7 +120,7 @@ public sealed interface Request {
     /**
      * @param lockNames the locks that the session gets in one step, or an empty list for {@code lockName} alone
      * @param takeOver takes the lock from its owner, ahead of all waiters; null for an ordinary acquire. Allowed only for a single
-     *     lock in exclusive mode, or for a {@code Handover}
+     *     lock in exclusive mode, or for a {@code LeaseConversion}
      * @param locksMax how many locks of the channel the user may have or wait for, these included; 0 for no limit. From the login token
      */
     record AcquireLock(

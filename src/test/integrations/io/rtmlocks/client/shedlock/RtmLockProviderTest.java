@@ -4,8 +4,8 @@ package io.rtmlocks.client.shedlock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.client.LocksClient;
-import io.rtmlocks.gateway.RunningNode;
-import io.rtmlocks.gateway.TestClient;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.TestClient;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -8,7 +8,7 @@ import io.rtmlocks.PackagedJar;
 import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import java.io.BufferedReader;
 import java.time.Duration;
 import java.util.ArrayList;

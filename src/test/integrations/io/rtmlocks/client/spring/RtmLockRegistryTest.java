@@ -8,7 +8,7 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
 import io.rtmlocks.client.concurrent.RtmLock;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;

@@ -3,7 +3,7 @@ package io.rtmlocks.browser.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;

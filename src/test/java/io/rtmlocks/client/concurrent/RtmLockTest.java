@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,7 +3,7 @@ package io.rtmlocks.gateway.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.bus.SessionTakeover;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Which of the frames that were queued for a session, here or at its former gateway, follow the reply to its login. */
 class FrameDeliveryTest {
 
-    private static final SessionTakeover TAKEOVER = new SessionTakeover("s", 2, "node.next", 0, 1);
+    private static final SessionTransfer TRANSFER = new SessionTransfer("s", 2, "node.next", 0, 1);
     private static final String EVENT = FrameWriter.event(out -> out.text("event", "lock"));
 
     private final FrameDelivery delivery = new FrameDelivery();
@@ -28,7 +28,7 @@ class FrameDeliveryTest {
 
     private List<String> framesWhilePending(Long... ids) {
         delivery.dropSupersededReplies(List.of(ids)::contains);
-        return delivery.handOver(TAKEOVER, null).queuedFrames();
+        return delivery.transferOut(TRANSFER, null).queuedFrames();
     }
 
     @Test
@@ -36,7 +36,7 @@ class FrameDeliveryTest {
         FrameDelivery former = new FrameDelivery();
         List.of(refusal(1), refusal(10)).forEach(former::send);
         delivery.send(grant(10));
-        delivery.continueAfter(former.handOver(TAKEOVER, null));
+        delivery.continueAfter(former.transferOut(TRANSFER, null));
 
         assertThat(framesWhilePending()).containsExactly(refusal(1), grant(10));
     }

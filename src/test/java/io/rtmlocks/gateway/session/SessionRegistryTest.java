@@ -34,7 +34,7 @@ class SessionRegistryTest {
         String token = addSession().logins().resumeToken();
         ClientSession resumed = requireNonNull(sessions.resume(token, "alice", 2));
         ClientSession late = newSession();
-        other.addTakenOver(late, requireNonNull(other.findElsewhere(token, "alice")), token, 1);
+        other.addTransferred(late, requireNonNull(other.findElsewhere(token, "alice")), token, 1);
 
         other.moveAway(late, "node.n0");
 
@@ -50,7 +50,7 @@ class SessionRegistryTest {
         ClientSession resumed = requireNonNull(sessions.resume(firstToken, "alice", 2));
         sessions.moveAway(resumed, "node.n1");
         ClientSession late = newSession();
-        other.addTakenOver(late, requireNonNull(other.findElsewhere(firstToken, "alice")), firstToken, 1);
+        other.addTransferred(late, requireNonNull(other.findElsewhere(firstToken, "alice")), firstToken, 1);
 
         other.moveAway(late, "node.n0");
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.gateway.socket.ClientSocket.Closure;
-import io.rtmlocks.sim.Stub;
+import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;

@@ -10,7 +10,7 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.bus.Pulse;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -70,11 +70,11 @@ class ShardStreamTest {
 
     @Test
     void leaderOfANewBootstrap_isFollowedAtAnyTerm() {
-        bus.setBootstrapId(SHARD, "z");
+        bus.shared().setBootstrapId(SHARD, "z");
         announceLeader("z", 7, "node.a");
         leaderTimesOut();
 
-        bus.setBootstrapId(SHARD, "b");
+        bus.shared().setBootstrapId(SHARD, "b");
         announceLeader("b", 1, "node.b");
 
         assertThat(stream.hasLeader()).isTrue();
@@ -84,18 +84,18 @@ class ShardStreamTest {
     /** The term and the leader may be the same as in the former bootstrap. */
     @Test
     void sameLeaderAfterNewBootstrap_getsAResync() {
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         announceLeader("a", 1, "node.a");
-        bus.setBootstrapId(SHARD, "b");
+        bus.shared().setBootstrapId(SHARD, "b");
         announceLeader("b", 1, "node.a");
         assertThat(resyncCount).isEqualTo(2);
     }
 
     @Test
     void leaderOfAnotherBootstrap_isIgnored() {
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         announceLeader("a", 1, "node.a");
-        bus.setBootstrapId(SHARD, "b");
+        bus.shared().setBootstrapId(SHARD, "b");
         announceLeader("b", 1, "node.b");
 
         announceLeader("a", 9, "node.a");
@@ -109,7 +109,7 @@ class ShardStreamTest {
 
     @Test
     void leaderOfAnEarlierTerm_isIgnored() {
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         announceLeader("a", 5, "node.b");
         leaderTimesOut();
 
@@ -121,7 +121,7 @@ class ShardStreamTest {
     /** Under load, several announcements wait in the gateway's queue while it sends. */
     @Test
     void announcementsThatLackRecentMessages_startNoStream() {
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         for (int i = 0; i < 4; i++) {
             announceLeader("a", 1, "node.a");
         }
@@ -133,7 +133,7 @@ class ShardStreamTest {
 
     @Test
     void announcementOutOfOrderWithEffects_startsNoStream() {
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         announceLeader("a", 1, "node.a");
 
         announcePosition(1, 1);
@@ -148,7 +148,7 @@ class ShardStreamTest {
 
     @Test
     void lastMessageOfTheLeaderIsLost_newStreamAtTheSecondAnnouncement() {
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         announceLeader("a", 1, "node.a");
         announcePosition(1, 1);
         announcePosition(1, 1);
@@ -157,7 +157,7 @@ class ShardStreamTest {
 
     @Test
     void leaderHasDroppedTheStream_newStream() {
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         announceLeader("a", 1, "node.a");
         announcePosition(1, 0);
         announceLeader("a", 1, "node.a");
@@ -170,7 +170,7 @@ class ShardStreamTest {
         RunningNode.await(vertx.eventBus()
                 .<byte[]>consumer("node.a", message -> sent.addAll(NodeMessages.decode(message.body())))
                 .completion());
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         announceLeader("a", 1, "node.a");
         sent.take();
 
@@ -199,7 +199,7 @@ class ShardStreamTest {
     void requestOfALaterFormat_isRefusedUntilTheShardKnowsIt() {
         Command.ClientRequest sinceFormat17 =
                 new Command.ClientRequest(CALLER, new Request.SetLock(CHANNEL, "l", 0, false, false, 0, 0, 0, true));
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
 
         for (int format : List.of(16, 17)) {
             stream.onLeaderAnnouncement(new LeaderAnnouncement(SHARD, "a", 1, "node.a", List.of(), format), nowMillis);
@@ -216,16 +216,16 @@ class ShardStreamTest {
     void shardHoldsGrants_onlyRequestsForLocksAreRefused() {
         Command.ClientRequest acquire = new Command.ClientRequest(CALLER, Requests.acquire(CHANNEL, "l", true, 10));
         Command release = new Command.ClientRequest(CALLER, Requests.release(CHANNEL, "l"));
-        bus.setBootstrapId(SHARD, "a");
+        bus.shared().setBootstrapId(SHARD, "a");
         announceLeader("a", 1, "node.a");
-        bus.setGrantsPaused(SHARD, true);
+        bus.shared().setGrantsPaused(SHARD, true);
 
         stream.add(acquire, null);
         stream.add(release, null);
         stream.flush();
         assertThat(refused).containsExactly(acquire);
 
-        bus.setGrantsPaused(SHARD, false);
+        bus.shared().setGrantsPaused(SHARD, false);
         stream.add(acquire, null);
         stream.flush();
         assertThat(refused).hasSize(1);
@@ -233,7 +233,7 @@ class ShardStreamTest {
 
     @Test
     void leaderIsSilent_isGivenUpLaterIfItsPulsesArrive() {
-        bus.setBootstrapId(SHARD, "first");
+        bus.shared().setBootstrapId(SHARD, "first");
         for (String leader : List.of("node.dead", "node.busy")) {
             announceLeader("first", 1, leader);
             new Pulse("node.busy", false, "").deliver(bus);

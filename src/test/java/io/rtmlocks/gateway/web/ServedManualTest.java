@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import io.rtmlocks.config.ConfigKey;
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

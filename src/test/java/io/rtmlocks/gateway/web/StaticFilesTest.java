@@ -3,7 +3,7 @@ package io.rtmlocks.gateway.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.gateway.RunningNode;
+import io.rtmlocks.harness.RunningNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;

@@ -580,7 +580,7 @@ public final class ObservedState {
         public void sessionNotOnline(Effect.SessionNotOnline effect) {}
 
         @Override
-        public void sessionTakenOver(Effect.SessionTakenOver effect) {
+        public void sessionTakenOver(Effect.SessionTransferred effect) {
             if (isCall(effect.sessionId())) {
                 sessions.get(effect.sessionId()).attempts.remove(effect.epoch());
             }

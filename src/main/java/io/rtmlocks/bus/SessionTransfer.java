@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.bus;
+
+import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.version.Since;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client resumed its session at another gateway. Sent to the gateway that had the session.
+ *
+ * @param loginCount the number of logins of the session, the one at the new gateway included
+ * @param gateway the new gateway
+ * @param attempt that of the login, 0 if it named none
+ * @param hopsLeft how many gateways may still be asked, this one included
+ */
+public record SessionTransfer(
+        String sessionId,
+        long loginCount,
+        String gateway,
+        @Since(15) int attempt,
+        @Since(15) int hopsLeft) implements GatewayMessage {
+
+    /** The message for the gateway to which the session has moved on. */
+    public SessionTransfer forwarded() {
+        return new SessionTransfer(sessionId, loginCount, gateway, attempt, hopsLeft - 1);
+    }
+
+    /**
+     * The answer of a gateway that does not hand the session over.
+     *
+     * @param laterGateway see {@link Confirmed}
+     */
+    public Confirmed refused(String laterGateway) {
+        return new Confirmed(sessionId, loginCount, false, List.of(), List.of(), null, laterGateway);
+    }
+
+    /**
+     * Where the state of a session is.
+     *
+     * @param epoch its last epoch at the former gateway
+     * @param shards those that it uses
+     * @param uncertainShards those of which the former gateway does not know that
+     */
+    @Since(15)
+    public record Location(long epoch, List<Integer> shards, List<Integer> uncertainShards) {}
+
+    @Override
+    public void deliverTo(GatewayEndpoint endpoint) {
+        endpoint.onSessionTransfer(this);
+    }
+
+    /**
+     * The former gateway has closed the session.
+     *
+     * @param wasKnown whether it had the session
+     * @param acknowledgedLosses the lost locks of which the client is known to have been notified
+     * @param queuedFrames what came for the client after its connection had ended, and before the shards knew that
+     * @param location null unless it had the session in its latest state
+     * @param laterGateway the gateway that keeps the session because it has had a later attempt of the same login; else empty
+     */
+    public record Confirmed(
+            String sessionId,
+            long loginCount,
+            boolean wasKnown,
+            List<Effect.Loss> acknowledgedLosses,
+            @Since(13) List<String> queuedFrames,
+            @Since(15) @Nullable Location location,
+            @Since(15) String laterGateway)
+            implements GatewayMessage {
+
+        @Override
+        public void deliverTo(GatewayEndpoint endpoint) {
+            endpoint.onTransferConfirmed(this);
+        }
+    }
+}

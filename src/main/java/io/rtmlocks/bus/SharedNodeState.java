@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.bus;
+
+import io.rtmlocks.lock.model.TableLimits;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** The state that the gateways and the shards of one node share, and that they read without sending a message. Thread-safe. */
+public final class SharedNodeState {
+
+    private final Map<Integer, String> bootstrapIds = new ConcurrentHashMap<>();
+    private final Set<Integer> shardsWithPausedGrants = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger usedVersion = new AtomicInteger();
+    private volatile @Nullable TableLimits limits;
+    private volatile StateBudget stateBudget = new StateBudget(0, 0);
+
+    /** Sets the bootstrap by which this node takes part in a shard, whether it has a replica or not. */
+    public void setBootstrapId(int shard, String bootstrapId) {
+        bootstrapIds.put(shard, bootstrapId);
+    }
+
+    /** The bootstrap by which this node takes part in the shard, an empty string for none. */
+    public String bootstrapIdOf(int shard) {
+        return bootstrapIds.getOrDefault(shard, "");
+    }
+
+    /**
+     * Sets whether no client may get a lock of the shard, because others may trust locks that the shard does not know any more. The gateway
+     * refuses their requests.
+     */
+    public void setGrantsPaused(int shard, boolean grantsPaused) {
+        if (grantsPaused) {
+            shardsWithPausedGrants.add(shard);
+        } else {
+            shardsWithPausedGrants.remove(shard);
+        }
+    }
+
+    public boolean areGrantsPaused(int shard) {
+        return shardsWithPausedGrants.contains(shard);
+    }
+
+    /** Sets the limits with which this node is configured. */
+    public void setLimits(TableLimits ownLimits) {
+        limits = ownLimits;
+    }
+
+    public @Nullable TableLimits limits() {
+        return limits;
+    }
+
+    /** Sets the budget of this node, before it hosts a shard. */
+    public void setStateBudget(StateBudget budget) {
+        stateBudget = budget;
+    }
+
+    public StateBudget stateBudget() {
+        return stateBudget;
+    }
+
+    /** A shard of the cluster uses this version, see {@link LeaderAnnouncement}. */
+    public void onVersionUsed(int version) {
+        usedVersion.accumulateAndGet(version, Math::max);
+    }
+
+    /** The highest version that any shard uses, as far as this node knows. */
+    public int usedVersion() {
+        return usedVersion.get();
+    }
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway;
+
+import io.rtmlocks.budget.Account;
+import io.rtmlocks.budget.Credit;
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Demand;
+import io.rtmlocks.lock.model.GrantRef;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exempts requests that keep or free a lock from a limit. The exemption is itself limited: each grant, wait or lease of the sender allows
+ * {@value #USES_MAX} requests per operation and second. Only requests that a limit would refuse are counted here.
+ *
+ * <p>A session gets as many exemptions for each of {@code ping}, {@code renewToken} and {@code login}. Exempt requests still count towards
+ * the rate limits. An owner that keeps acquiring its own lock again, faster than {@code limits.acquirePerSecond}, is refused.
+ *
+ * <p>Only a shard knows whether a lease exists, or what a session owns after a {@code partial} login. The node counts each user's requests
+ * for which it assumed an exemption that proved wrong or could not be checked. After 2,000 of them, it makes the assumption for only 100
+ * requests per second.
+ *
+ * <p>A holding is looked up among those that the shards have reported. Where that is impossible, the client is believed while its user has
+ * {@link Credit}. Confined to the gateway's context.
+ */
+final class Exemptions {
+
+    private static final int USES_MAX = 5;
+
+    private static final int PERIOD_MILLIS = 1_000;
+
+    /** @param holding identifies a grant, a wait or a lease of the sender */
+    private record Exemption(String sender, Operation operation, Object holding) {}
+
+    private final ShardSender shardSender;
+    private Map<Exemption, Integer> uses = new HashMap<>();
+    private long periodStartMillis;
+
+    Exemptions(ShardSender shardSender, long nowMillis) {
+        this.shardSender = shardSender;
+        this.periodStartMillis = nowMillis;
+    }
+
+    /** Uses an exemption, if the session has one for this request. */
+    Demand demandOf(ClientSession session, Request request) {
+        return Demand.of(request, new SessionHoldings(session, request.operation()));
+    }
+
+    /** The same for a request of the HTTP API. Only its shard knows whether a lease exists; the caller reports it if not. */
+    Demand demandOf(Account user, Request request) {
+        return Demand.of(request, new Demand.Holdings() {
+            @Override
+            public boolean hasLease(Request.OfLease ofLease) {
+                return user.credit().isLeft() && use(user.userId(), request.operation(), ofLease.leaseId());
+            }
+        });
+    }
+
+    /** For a frame that keeps the session itself alive. */
+    Demand demandOf(String sessionId, Operation operation) {
+        return use(sessionId, operation, sessionId) ? Demand.KEEPS : Demand.OTHER;
+    }
+
+    private boolean use(String sender, Operation operation, Object holding) {
+        return uses.merge(new Exemption(sender, operation, holding), 1, Integer::sum) <= USES_MAX;
+    }
+
+    void sweep(long nowMillis) {
+        if (nowMillis - periodStartMillis >= PERIOD_MILLIS) {
+            periodStartMillis = nowMillis;
+            uses = uses.isEmpty() ? uses : new HashMap<>();
+        }
+    }
+
+    private final class SessionHoldings implements Demand.Holdings {
+        private final ClientSession session;
+        private final Operation operation;
+
+        SessionHoldings(ClientSession session, Operation operation) {
+            this.session = session;
+            this.operation = operation;
+        }
+
+        /** If a shard was down at the login, the gateway does not know the grants there. */
+        @Override
+        public boolean owns(ChannelKey channel, String lockName) {
+            GrantRef grant = session.shards().isUnreported(shardSender.shardOf(channel))
+                    ? onCredit(channel, lockName)
+                    : session.grants().find(channel, lockName);
+            return grant != null && use(session.id(), operation, List.of(grant, lockName));
+        }
+
+        private @Nullable GrantRef onCredit(ChannelKey channel, String lockName) {
+            Credit credit = session.account().credit();
+            if (!credit.isLeft()) {
+                return null;
+            }
+            credit.onUnconfirmedClaim();
+            return new GrantRef(channel, lockName, 0);
+        }
+
+        @Override
+        public boolean ownsAnyIn(ChannelKey channel) {
+            return session.grants().in(channel).findAny().isPresent() && use(session.id(), operation, channel);
+        }
+
+        @Override
+        public boolean awaits(ChannelKey channel, String lockName) {
+            PendingRequest acquire = session.requests().pendingAcquireOf(channel, lockName);
+            return acquire != null && use(session.id(), operation, List.of(acquire.id(), lockName));
+        }
+    }
+}

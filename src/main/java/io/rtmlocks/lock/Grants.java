@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import io.rtmlocks.lock.model.LockLimits;
+import io.rtmlocks.lock.model.Request;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The owners of one lock in the order of their grants: one, or several that share it. */
+final class Grants {
+
+    /** How many owners clients see at most. */
+    static final int SHOWN_MAX = 100;
+
+    private @Nullable Grant first;
+
+    /** All but the first. Empty for a lock that is not shared, which is nearly every lock. */
+    private Set<Grant> others = Set.of();
+
+    /** @return the owner that has owned the lock longest, null while the lock is free */
+    @Nullable
+    Grant first() {
+        return first;
+    }
+
+    /** @return the grant of this session, null when it does not own the lock */
+    @Nullable
+    Grant grantOf(Session session) {
+        if (first == null || (first.session == session && !first.isKept())) {
+            return first;
+        }
+        return first.terms.isShared() ? session.ownedLocks.get(first.lock) : null;
+    }
+
+    /** @return the grant that the next session of this user goes on with, null for none */
+    @Nullable
+    Grant keptFor(Session session, boolean isShared) {
+        return first != null && !isShared && first.isKeptFor(session.userId) ? first : null;
+    }
+
+    /** @return the grant that a release by this session ends: its own, or one that is kept for its user; null for none */
+    @Nullable
+    Grant releasedBy(Session session, Request.ReleaseLock request) {
+        Grant own = grantOf(session);
+        return own != null || request.keep() ? own : keptFor(session, false);
+    }
+
+    /** @return the request of a user that waits for this lock alone, and has room as soon as an owner leaves; null for none */
+    @Nullable
+    Waiter heir(String userId, Lock lock) {
+        return lock.queue.firstThat(waiter -> !waiter.hasList
+                && waiter.session.userId.equals(userId)
+                && hasRoomBeside(size() - 1, waiter.terms.isShared(), lock.limits));
+    }
+
+    /** @return the next session of the user for whom the lock is kept, if one waits */
+    @Nullable
+    Waiter nextOfUser(WaitQueue queue, ApplyContext context) {
+        Grant kept = first;
+        return kept == null || !kept.isKept()
+                ? null
+                : queue.firstThat(waiter -> kept.isKeptFor(waiter.session.userId) && waiter.canBegin(context));
+    }
+
+    /** @param staying how many of the present owners stay */
+    boolean hasRoomBeside(int staying, boolean isShared, LockLimits limits) {
+        return first == null
+                || staying == 0
+                || (isShared && first.terms.isShared() && (limits.maxHolders() == 0 || staying < limits.maxHolders()));
+    }
+
+    int size() {
+        return first == null ? 0 : 1 + others.size();
+    }
+
+    void add(Grant grant) {
+        grant.isShown = size() < SHOWN_MAX;
+        if (first == null) {
+            first = grant;
+        } else {
+            others = others.isEmpty() ? new LinkedHashSet<>() : others;
+            others.add(grant);
+        }
+    }
+
+    void remove(Grant grant) {
+        if (grant != first) {
+            others.remove(grant);
+        } else if (others.isEmpty()) {
+            first = null;
+        } else {
+            first = others.iterator().next();
+            others.remove(first);
+        }
+        others = others.isEmpty() ? Set.of() : others;
+        if (grant.isShown && size() >= SHOWN_MAX) {
+            firstOnes().get(SHOWN_MAX - 1).isShown = true;
+        }
+    }
+
+    /** @return the owners that clients see */
+    List<Grant> firstOnes() {
+        return copy(SHOWN_MAX);
+    }
+
+    /** Whether one of the owners that clients see asked for {@code LOCK_WANTED}. */
+    boolean areToldOfWaiters() {
+        return first != null
+                && (first.terms.withWaiters()
+                        || (!others.isEmpty() && firstOnes().stream().anyMatch(each -> each.terms.withWaiters())));
+    }
+
+    /** @return a copy, for loops that remove owners */
+    List<Grant> toList() {
+        return copy(Integer.MAX_VALUE);
+    }
+
+    private List<Grant> copy(int countMax) {
+        List<Grant> grants = new ArrayList<>(Math.min(size(), countMax));
+        if (first != null) {
+            grants.add(first);
+        }
+        for (Iterator<Grant> rest = others.iterator(); rest.hasNext() && grants.size() < countMax; ) {
+            grants.add(rest.next());
+        }
+        return grants;
+    }
+}

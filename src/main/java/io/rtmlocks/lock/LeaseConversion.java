@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock;
+
+import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.version.FormatVersion;
+
+/**
+ * Passes locks from a user's pages or leases to a lease, and from a lease back to the user. Both ways the lock is first {@linkplain Keep
+ * kept} for the user, and the next holder claims it like any kept lock. So it is never free, and the user's {@link Hold} goes on.
+ *
+ * <pre>
+ * the lock is                                | a lease with takeOver.own        | the end of its lease, with keepSeconds
+ * -------------------------------------------+----------------------------------+---------------------------------------
+ * owned by a session of the user             | LOCK_LOST, RELEASED, ACQUIRED    |
+ * leased for the user                        | the same, if taken by another    | RELEASED (LOGOUT); kept for that time
+ *                                            |   user; else rejected: busy      |
+ * kept for the user, or available            | ACQUIRED                         |
+ * shared, or another user is taking it over  | rejected: busy                   | RELEASED
+ * anything else                              | rejected: busy                   |
+ * </pre>
+ *
+ * <p>RELEASED names the user as the owner while the lock is kept. The lease gets all locks of its list at once, or none, and never waits.
+ *
+ * <p>A lease that waited would take a lock from the user's page in the same step in which that page gets it.
+ */
+final class LeaseConversion {
+
+    private LeaseConversion() {}
+
+    static boolean isAskedBy(Request.AcquireLock request, ApplyContext context) {
+        return request.terms().lease() != null
+                && request.takesOverAtOnce()
+                && !request.revokes()
+                && context.knows(FormatVersion.LEASE_CONVERSION);
+    }
+
+    /**
+     * Whether the user has the lock in a way that lets the lease of this session take it. The workers of one account take leases for
+     * themselves, and must exclude each other.
+     */
+    static boolean mayTake(Lock lock, Session session, Lease lease) {
+        Grant grant = lock.grant();
+        return grant != null
+                && grant.session.userId.equals(session.userId)
+                && mayBeKept(grant)
+                && switch (grant.tenure) {
+                    case CONNECTED -> true;
+                    case LEASED -> !lease.takenBy().equals(session.userId);
+                    case KEPT -> false;
+                };
+    }
+
+    private static boolean mayBeKept(Grant grant) {
+        return !grant.terms.isShared() && (grant.lock.takeOver == null || grant.lock.takeOver.isOwn);
+    }
+
+    /** Takes the lock from its owner. The caller grants it in the same command. */
+    static void toLease(Grant grant, String reason, ApplyContext context) {
+        context.revocation = new Revocation(grant.session.userId, reason);
+        grant.sendLoss(LockEvent.Cause.REVOKED, context);
+        grant.setKeep(new Keep(grant, true), context);
+        grant.lock.keepAfter(grant, LockEvent.Cause.REVOKED, grant.session.userId, context);
+        context.revocation = null;
+    }
+
+    /**
+     * Ends a leased grant, and keeps its lock for the user.
+     *
+     * @return false if the lock cannot be kept
+     */
+    static boolean toUser(Grant grant, long keepSeconds, ApplyContext context) {
+        if (!mayBeKept(grant)) {
+            return false;
+        }
+        long holdLeftMillis = grant.holdLeftMillis(context.moment.monotonicMillis());
+        context.callEnds().onGrantEnded(grant);
+        grant.cancelDeadlines(context);
+        grant.leaseEnd = null;
+        grant.session.removeGrant(grant);
+        grant.terms = grant.terms.asKept(keepSeconds);
+        grant.session.addGrant(grant);
+        grant.tenure = Tenure.KEPT;
+        grant.startHold(Math.max(0, holdLeftMillis), context);
+        grant.keep = Keep.of(grant, grant.terms, context);
+        grant.lock.keepAfter(grant, LockEvent.Cause.LOGOUT, grant.session.userId, context);
+        return true;
+    }
+}

@@ -1,8 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.wire;
-
-/** A part of a snapshot. A large part is written only when its bytes are needed, because most snapshots in memory are never sent. */
-public interface SnapshotPart {
-
-    byte[] bytes();
-}

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.wire.binary;
+
+/**
+ * Writes and reads values of one type.
+ *
+ * <p>Reading ends with an equal value or with a {@link BadMessageException}, whatever the bytes are.
+ */
+public interface BinaryCodec<T> extends BinaryWriter.Encoder<T>, BinaryReader.Decoder<T> {
+
+    /** Whether a node that knows only this version can read the value without losing anything of it. */
+    default boolean isComplete(T value, int version) {
+        BinaryWriter out = new BinaryWriter(version);
+        encode(out, value);
+        boolean isLossy = out.isLossy();
+        byte[] unused = out.toBytes();
+        return !isLossy;
+    }
+
+    /** A codec that consists of two functions. */
+    record Pair<T>(BinaryWriter.Encoder<T> encoder, BinaryReader.Decoder<? extends T> decoder)
+            implements BinaryCodec<T> {
+        @Override
+        public void encode(BinaryWriter out, T value) {
+            encoder.encode(out, value);
+        }
+
+        @Override
+        public T decode(BinaryReader in) throws BadMessageException {
+            return decoder.decode(in);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.sim.runtime;
+
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the real code of a simulated process throw in the middle of a step, without a switch in that code. Each reading of a clock and each
+ * write to a socket or to the bus is a point at which it can happen; the stack tells which step has reached the point.
+ */
+public final class FailurePoints {
+
+    /** A kind of step, with the beginnings of the names of its methods. */
+    public enum Site {
+        FRAME("gateway.ClientConnection.onText"),
+        EFFECT("gateway.EffectHandler.handle"),
+        FAN_OUT("gateway.fanout.FanOut.proceed"),
+        RESYNC("gateway.upstream.ShardStream.startStream"),
+        GATEWAY_TIMER("gateway.GatewayVerticle.sweep"),
+        COMMAND_BATCH("shard.ShardLeader.enqueue", "shard.ShardLeader.append"),
+        ROUTING("shard.EffectRouter."),
+        LEADER_TIMER("shard.ShardLeader.onTimer", "shard.ShardLeader.sweep"),
+        RECEIVED_MESSAGE("bus.NodeBus.deliver", "bus.NodeBus$Registration.lambda$runLater"),
+        SENT_MESSAGE("bus.Outbox.flush"),
+        /** Reached only through {@link #passEntry}. */
+        ENTRY;
+
+        private final List<String> methods;
+
+        Site(String... methods) {
+            this.methods = List.of(methods);
+        }
+    }
+
+    private @Nullable Site armed;
+    private BooleanSupplier isFailing = () -> false;
+
+    /** @param newIsFailing is asked at each point of the site, until it has said yes once */
+    public void arm(Site site, BooleanSupplier newIsFailing) {
+        armed = site;
+        isFailing = newIsFailing;
+    }
+
+    public void disarm() {
+        armed = null;
+    }
+
+    public boolean isArmed() {
+        return armed != null;
+    }
+
+    void pass() {
+        if (armed != null && armed != Site.ENTRY && isIn(armed.methods.toArray(String[]::new))) {
+            failIfDue();
+        }
+    }
+
+    /** Whether one of these methods is on the stack. */
+    public static boolean isIn(String... methods) {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.map(frame -> frame.getClassName() + "." + frame.getMethodName())
+                        .anyMatch(name ->
+                                Stream.of(methods).anyMatch(method -> name.startsWith("io.rtmlocks." + method))));
+    }
+
+    /** Called between two commands of an entry. */
+    public void passEntry() {
+        if (armed == Site.ENTRY) {
+            failIfDue();
+        }
+    }
+
+    private void failIfDue() {
+        if (isFailing.getAsBoolean()) {
+            disarm();
+            throw new InjectedFailure();
+        }
+    }
+}
