@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a folder ready for writing: removes unfinished writes and files, and makes durable what an earlier process may have left
- * unsynced. Needs no free space, except to convert a {@link LocalDigitsFolder}.
+ * unsynced. Needs no free space beyond the reserve file, except to convert a {@link LocalDigitsFolder}.
  *
  * <p>After a failed sync the system keeps the bytes in memory, where the next process reads them, and never writes them to the disk.
  * Another sync succeeds and changes nothing. So everything after the last sync that a record confirms is written again before it is synced.
@@ -104,7 +104,14 @@ final class LogOpening {
         ByteBuffer content = LogReader.content(disk, segment.name);
         content.put(position, new byte[content.limit() - position]);
         Disk.File file = disk.open(segment.name);
-        file.write(content.position(synced), synced);
+        try {
+            file.write(content.position(synced), synced);
+        } catch (Disk.NoSpaceException e) {
+            // On a copy-on-write file system, even overwriting needs free space. SpaceKeeper recreates the reserve.
+            disk.delete(LogFile.RESERVE);
+            disk.syncFolder();
+            file.write(content.position(synced), synced);
+        }
         file.sync();
         return new OpenSegment(segment, file, owner, position);
     }

@@ -145,6 +145,29 @@ class FullDiskTest {
         assertThat(test.statuses).containsExactly(StorageStatus.FULL);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void startOnAFullDiskWhereOverwritingNeedsSpace_usesTheReserve(boolean isCompressed) throws Exception {
+        TestLog test = new TestLog(disk);
+        append(test.shard(0), 1, 50);
+        test.threads.runAll();
+        SimulatedDisk killed = disk.afterKill();
+        killed.copyOnWrite(isCompressed);
+        killed.setCapacity(killed.usedBytes());
+
+        TestLog again = new TestLog(killed);
+        ShardStorage log = again.shard(0);
+        assertThat(texts(log.restore())).hasSize(50);
+        durable.clear();
+        append(log, 51, 55);
+        again.threads.runAll();
+
+        assertThat(durable).hasSize(5);
+        assertThat(again.log.status()).isEqualTo(StorageStatus.FULL);
+        killed.setCapacity(ROOMY);
+        assertThat(new TestLog(killed.afterKill()).shard(0).restore().entries()).hasSize(55);
+    }
+
     @Test
     void reserveOfZeros_isReplacedByOneThatCompressionCannotShrink() throws Exception {
         TestLog earlier = new TestLog(disk);
