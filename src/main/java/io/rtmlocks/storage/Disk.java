@@ -6,25 +6,24 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A folder of files, without subfolders: the log's only way to a disk. A simulation implements it to lose what was not
- * synced.
+ * A folder of files, without subfolders: the log does all its I/O through this interface. Simulations implement it to drop unsynced writes.
  *
  * <p>Nothing is durable without a sync: bytes need {@link File#sync}, and a file that was created, renamed or deleted
- * needs {@link #syncFolder}. Methods are called from several threads, those of one file from one at a time.
+ * needs {@link #syncFolder}. Several threads call these methods, but only one thread at a time uses each {@link File}.
  */
 public interface Disk {
 
     /**
-     * Keeps other processes out until {@link #close}.
+     * Locks the folder against other processes until {@link #close}.
      *
-     * @throws StorageException if another process has the folder
+     * @throws StorageException if another process holds the lock
      */
     void lock() throws IOException;
 
     /** Names of all files, in any order. Subfolders, such as backups, are left out. */
     List<String> list() throws IOException;
 
-    /** Creates an empty file; one of that name is replaced. */
+    /** Creates an empty file, replacing any file of that name. */
     File create(String name) throws IOException;
 
     /** Opens a file that exists. */
@@ -43,13 +42,13 @@ public interface Disk {
         }
     }
 
-    /** Renames a file in one step; one of the new name is replaced. */
+    /** Renames a file atomically, replacing any file that has the new name. */
     void rename(String from, String to) throws IOException;
 
     /** Deletes a file, if it exists. */
     void delete(String name) throws IOException;
 
-    /** Returns when all created, renamed and deleted names are durable. */
+    /** Blocks until all earlier creations, renames and deletions of files are durable. */
     void syncFolder() throws IOException;
 
     /** Releases the folder. */
@@ -63,7 +62,7 @@ public interface Disk {
     interface File extends AutoCloseable {
         long size() throws IOException;
 
-        /** Fills the buffer from the position on, as far as the file reaches. */
+        /** Reads from this position until the buffer is full or the file ends. */
         void read(ByteBuffer into, long position) throws IOException;
 
         /**

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log of a node on its disk. All shards write to the same segment files, so one sync serves all of them.
  *
- * <p>A write survives a power cut once {@link ShardStorage#whenDurable} has reported it. A shard whose records are damaged does not open;
- * the others do. No method but {@link #open} and {@link #close} waits for the disk.
+ * <p>A write survives a power cut once {@link ShardStorage#whenDurable} has reported it. A shard with damaged records cannot be restored,
+ * but the other shards are not affected. Only {@link #open} and {@link #close} block on the disk.
  *
  * <p>A failed sync is final: the status becomes {@link StorageStatus#FAILED} and the node must stop. All methods may be
  * called from any thread.
@@ -56,7 +56,7 @@ public final class DurableLog implements AutoCloseable {
         return open(disk, LogThreads.start(), owner, settings, listener);
     }
 
-    /** As {@link #open(Disk, LogOwner, StorageSettings, StorageListener)}, on threads of the caller: for simulations. */
+    /** As {@link #open(Disk, LogOwner, StorageSettings, StorageListener)}, but uses the caller's threads. For simulations. */
     public static DurableLog open(
             Disk folder, LogThreads threads, LogOwner owner, StorageSettings settings, StorageListener listener)
             throws StorageException {
@@ -77,11 +77,11 @@ public final class DurableLog implements AutoCloseable {
     }
 
     /**
-     * The log of one shard, empty if the shard is new here. One caller owns it until the log is closed.
+     * Returns the log of one shard, which is empty if this node has never stored the shard. One caller owns it until the log is closed.
      *
      * @param shard 0 or more
      * @param executor runs the actions given to {@link ShardStorage#whenDurable}, for example the shard's event loop
-     * @throws IllegalStateException if the shard was given out already
+     * @throws IllegalStateException if this method has already been called for the shard
      */
     public synchronized ShardStorage shard(int shard, Executor executor) {
         if (!openShards.add(shard)) {
@@ -101,8 +101,8 @@ public final class DurableLog implements AutoCloseable {
     }
 
     /**
-     * Checks whether the disk hangs; if so, the status becomes {@link StorageStatus#STALLED}. Call it each {@link
-     * #CHECK_INTERVAL_MILLIS}, also while nothing is written.
+     * Checks whether the disk hangs; if so, the status becomes {@link StorageStatus#STALLED}. Call it every {@link #CHECK_INTERVAL_MILLIS},
+     * even while nothing is being written.
      */
     public void checkDisk() {
         log.stalled(stalls.check());
@@ -111,7 +111,7 @@ public final class DurableLog implements AutoCloseable {
         }
     }
 
-    /** Bytes that wait for the disk. */
+    /** The number of bytes that are queued for writing. */
     long queuedBytes() {
         return log.queuedBytes();
     }

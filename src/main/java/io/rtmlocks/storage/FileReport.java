@@ -2,18 +2,18 @@
 package io.rtmlocks.storage;
 
 /**
- * Something that was found in a file of the log.
+ * One result of checking a file of the log.
  *
- * @param file its name in the folder
- * @param detail where and what, in a sentence
+ * @param file the name of the file within the folder
+ * @param detail a sentence that says what was found, and where
  */
 public record FileReport(String file, Finding finding, String detail) {
 
     /** The condition of a file. */
     public enum Finding {
-        /** As it should be. */
+        /** The file is intact. */
         GOOD,
-        /** Harmless: cut off or deleted when the log is opened. */
+        /** An unfinished write. It is harmless, and is truncated or deleted when the log is opened. */
         UNFINISHED,
         /** Bytes changed or vanished after they were written. */
         DAMAGED

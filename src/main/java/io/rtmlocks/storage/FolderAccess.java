@@ -16,7 +16,7 @@ public final class FolderAccess {
     private FolderAccess() {}
 
     /**
-     * Checks a folder with its files, or where it is to be created.
+     * Checks a folder and its files. If the folder does not exist yet, checks its nearest existing parent instead.
      *
      * @throws StorageException if the process may not write there
      */
@@ -48,7 +48,7 @@ public final class FolderAccess {
         }
     }
 
-    /** The root of a file system has files that belong to others, such as {@code lost+found}. */
+    /** Only the log's own files are checked, because the root of a file system has entries of other users, such as {@code lost+found}. */
     private static boolean isOfLog(Path file) {
         String name = file.getFileName().toString();
         return LogFile.isNumbered(name)
@@ -83,7 +83,7 @@ public final class FolderAccess {
                 null);
     }
 
-    /** The number of the user: in a container it often has no name. */
+    /** Prefers the numeric user id, because the user often has no name in a container. */
     private static String ownUser() throws IOException {
         return Files.exists(OWN_PROCESS) ? userOf(OWN_PROCESS) : System.getProperty("user.name", "");
     }

@@ -19,16 +19,17 @@ import java.util.function.ToLongFunction;
 /**
  * Copies the folder of a log while a node writes to it. The copy holds everything that was durable when the call began.
  *
- * <p>The newest segment is copied first: what the node writes meanwhile is then missing at the end, not in the middle. The node may still
- * delete a file, or write where the copy reads. So the copy is checked, and made again if something is missing in it.
+ * <p>The newest segment is copied first, so that records written during the backup are missing from the end of the copy rather than from
+ * its middle. The node may still delete a file, or write to a part that is being read. The copy is therefore verified, and repeated if it
+ * is incomplete.
  *
- * <p>The copy is written to a hidden folder beside the target, which is deleted if the backup fails. If the process is killed, a later
- * backup to the same place deletes it.
+ * <p>The copy is written to a hidden folder next to the target. That folder is deleted if the backup fails or, if the process is killed, by
+ * a later backup into the same parent folder.
  */
 public final class FolderBackup {
     private static final String UNFINISHED_PREFIX = ".unfinished-backup-";
 
-    /** A backup that is still running creates a file more often than this. */
+    /** An unfinished backup counts as abandoned if it has not created a file for this long. */
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
     private static final int ATTEMPTS_MAX = 10;
@@ -98,7 +99,7 @@ public final class FolderBackup {
                 try {
                     delete(each);
                 } catch (IOException ignored) {
-                    // It has a foreign file, or another backup is deleting it. This backup does not depend on it.
+                    // Harmless: the folder holds somebody else's file, or another backup is deleting it too.
                 }
             }
         }
@@ -144,7 +145,10 @@ public final class FolderBackup {
         }
     }
 
-    /** Returns false if the node deleted a file before it was copied. A snapshot may be new when the segments are copied. */
+    /**
+     * Returns false if the node deleted a file before it was copied. Snapshots are listed a second time, because the copied segments may
+     * refer to one that was written in the meantime.
+     */
     private boolean copyAll() throws IOException {
         Disk target = FolderDisk.create(unfinished);
         Files.createFile(unfinished.resolve(LogFile.BACKUP));

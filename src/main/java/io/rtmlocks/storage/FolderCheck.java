@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The contents of a log folder that no process uses.
  *
  * @param owner the node that the folder belongs to
- * @param files what was found in each segment, one or more lines a file
- * @param shards what was found of each shard, by its number
- * @param hidden damage that may have destroyed every record of a shard, null if there is none
+ * @param files the results of checking the segments, at least one for each file
+ * @param shards the stored contents of each shard, by shard number
+ * @param hidden describes damage that may have destroyed every record of a shard, so that {@code shards} lacks it; null if there is none
  */
 public record FolderCheck(
         LogOwner owner,

@@ -42,7 +42,7 @@ public final class FolderDisk implements Disk {
     }
 
     /**
-     * A folder that exists, for a process that changes nothing: the file system may be read-only.
+     * Opens an existing folder for reading only. This also works on a read-only file system.
      *
      * @throws StorageException if it does not exist, or is incomplete
      */
@@ -87,14 +87,14 @@ public final class FolderDisk implements Disk {
         syncName(absolute);
     }
 
-    /** Renames a folder, whose files are synced, in one step. */
+    /** Renames a folder atomically. Its files must already be synced. */
     static void renameFolder(Path from, Path to) throws IOException {
         sync(from);
         Files.move(from, to, ATOMIC_MOVE);
         syncName(to.toAbsolutePath());
     }
 
-    /** Returns when the names in a folder are durable. */
+    /** Blocks until the directory entries of a folder are durable. */
     private static void sync(Path folder) throws IOException {
         if (!isPosix(folder)) {
             return; // Windows cannot open a folder, and writes names at once.
@@ -146,7 +146,7 @@ public final class FolderDisk implements Disk {
         }
     }
 
-    /** Names pass through URIs, which hold their bytes, so they are UTF-8 whatever the character set of the machine is. */
+    /** File names are converted by way of a URI, which preserves their raw bytes, so they are UTF-8 regardless of the machine's charset. */
     private static String nameOf(Path file) {
         String[] parts = file.toUri().getPath().split("/");
         return parts[parts.length - 1];
@@ -191,7 +191,7 @@ public final class FolderDisk implements Disk {
                 lock.close();
             }
         } catch (IOException e) {
-            // The end of the process releases it.
+            // The lock is released anyway when the process exits.
         }
     }
 
@@ -204,7 +204,10 @@ public final class FolderDisk implements Disk {
         T run() throws IOException;
     }
 
-    /** Java has no exception of its own for a full disk, and the system's message depends on its language. */
+    /**
+     * Runs an action, and throws {@link NoSpaceException} if it failed on a full disk. Java has no specific exception for that, and the
+     * system's message depends on the locale, so the free space is checked as well.
+     */
     private <T> T withSpace(long bytes, FileAction<T> action) throws IOException {
         try {
             return action.run();
@@ -256,7 +259,7 @@ public final class FolderDisk implements Disk {
 
         @Override
         public void sync() throws IOException {
-            // The size matters only for files that are written once, and a changed size is synced with the bytes.
+            // Metadata needs no sync. Only write-once files change their size, and a new size is synced with the data.
             channel.force(false);
         }
 

@@ -13,14 +13,14 @@ import java.util.TreeMap;
 
 /**
  * A read-only view of a folder whose file names have local digits, as releases up to 0.3.0 write them in locales such as Arabic and
- * Persian. It shows the files as they would be in any other locale. Renaming them is not enough, because the checksum of each record covers
- * the name of its file.
+ * Persian. The view shows the files as if they had been written with ASCII digits. Renaming them is not enough, because the checksum of
+ * each record covers the name of its file.
  */
 final class LocalDigitsFolder implements Disk {
     private final Disk disk;
     private final LogOwner owner;
 
-    /** The names on the disk, by their spelling with ASCII digits. */
+    /** Maps each name with ASCII digits to the file's actual name on the disk. */
     private final NavigableMap<String, String> originals;
 
     private LocalDigitsFolder(Disk disk, NavigableMap<String, String> originals) throws IOException {
@@ -47,7 +47,10 @@ final class LocalDigitsFolder implements Disk {
         return new LocalDigitsFolder(disk, originals);
     }
 
-    /** Replaces the originals with the files of this view. It needs room for both, and starts again if it was interrupted. */
+    /**
+     * Replaces the originals with the files of this view. The disk needs room for both sets of files. An interrupted conversion starts
+     * over.
+     */
     void convert() throws IOException {
         disk.create(LogFile.CONVERTING).close();
         disk.syncFolder();
@@ -63,8 +66,8 @@ final class LocalDigitsFolder implements Disk {
     }
 
     /**
-     * Those releases begin again with segment 1 at each start. The latest run ends with the empty segment that it has prepared, and any
-     * later segment is left over from an earlier run.
+     * With local digits, releases up to 0.3.0 began again with segment 1 at each start. The log of the latest run ends with the empty
+     * segment that it preallocated, so any later segment is left over from an earlier run.
      */
     private void hideEarlierRuns() throws IOException {
         boolean isAfterEnd = false;

@@ -31,17 +31,17 @@ final class LogContext {
         this.listener = listener;
     }
 
-    /** Work on files whose failure ends the log. */
+    /** A task that does file I/O. If it throws, the log fails permanently. */
     interface FileTask {
         void run() throws IOException;
     }
 
-    /** Runs a task on the background thread; if it fails, the log ends. */
+    /** Runs a task on the background thread; if it throws, the log fails permanently. */
     void background(FileTask task) {
         threads.background(() -> run(task));
     }
 
-    /** As {@link #background}, when a full disk may have space again. */
+    /** As {@link #background}, but after the retry delay, by which time a full disk may have space again. */
     void backgroundRetry(FileTask task) {
         threads.backgroundLater(settings.retryMs(), () -> run(task));
     }
@@ -72,7 +72,7 @@ final class LogContext {
         return queuedBytes.get();
     }
 
-    /** Counts bytes that wait for the disk. */
+    /** Adds to the count of queued bytes. Throws if that would exceed the limit, or if the log has failed or is closed. */
     void queue(int bytes) {
         if (ended != null || queuedBytes.get() + bytes > settings.queuedBytesMax()) {
             throw new LogUnavailableException(String.format(
@@ -115,7 +115,7 @@ final class LogContext {
         }
     }
 
-    /** Runs a task unless the log has ended, and ends it if the task fails. */
+    /** Runs a task unless the log has failed or is closed. If the task throws, the log fails permanently. */
     void run(FileTask task) {
         if (ended != null) {
             return;

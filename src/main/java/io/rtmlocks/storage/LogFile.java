@@ -12,30 +12,33 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names and first bytes of the files.
+ * The header of a segment or snapshot file, and the names of the files in a data folder.
  *
  * <p>A header has {@value #HEADER_BYTES} bytes: {@code RTMLOCKS}, the format version, the file's number, its size (0 for
  * a snapshot), the names of cluster and node, zeros, and a CRC32C of all that in the last four bytes.
  *
- * @param bytes size that the file got when it was created
+ * @param bytes the size with which the file was created
  */
 record LogFile(long number, long bytes, LogOwner owner) {
     static final int HEADER_BYTES = 1024;
     static final int FORMAT_VERSION = 1;
 
-    /** Ends the name of a file that is not complete. */
+    /** The suffix of a file that is still being written. */
     static final String UNFINISHED = ".new";
 
     static final String RESERVE = "reserve";
     static final String LOCK = "lock";
 
-    /** Marks a backup: a node does not start with it. */
+    /** Marks the folder as a backup. A node refuses to start from such a folder. */
     static final String BACKUP = "backup";
 
-    /** Marks a folder that a restore is writing: nothing else uses it. */
+    /** Marks a folder that a restore has not finished writing. Nothing else may use such a folder. */
     static final String RESTORING = "restoring";
 
-    /** While this file exists, the files that {@link LocalDigitsFolder} has converted may be incomplete, and the originals count. */
+    /**
+     * While this file exists, the files that {@link LocalDigitsFolder} has converted may be incomplete, and the originals are
+     * authoritative.
+     */
     static final String CONVERTING = "converting";
 
     /** RTMLOCKS. */
@@ -112,7 +115,7 @@ record LogFile(long number, long bytes, LogOwner owner) {
         return new LogFile(in.getLong(), in.getLong(), new LogOwner(string(in), string(in)));
     }
 
-    /** The owner that the first intact header of these files names. */
+    /** Returns the owner from the first of these files that has an intact header. */
     static LogOwner ownerOf(Disk disk, Collection<String> names) throws IOException {
         for (String name : names) {
             LogFile header = read(disk, name, firstBytes(disk, name));

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * Makes a folder ready for writing: removes unfinished writes and files, and makes durable what an earlier process may have left
  * unsynced. Needs no free space beyond the reserve file, except to convert a {@link LocalDigitsFolder}.
  *
- * <p>After a failed sync the system keeps the bytes in memory, where the next process reads them, and never writes them to the disk.
- * Another sync succeeds and changes nothing. So everything after the last sync that a record confirms is written again before it is synced.
+ * <p>After a failed sync, the operating system keeps the bytes in its cache, where the next process can read them, but never writes them to
+ * the disk. Syncing again reports success without writing anything. This class therefore rewrites and syncs everything after the last
+ * position that a record reports as synced.
  */
 final class LogOpening {
     final LogReader found;
@@ -72,7 +73,7 @@ final class LogOpening {
         return current;
     }
 
-    /** The empty segment after it, null if there is none. */
+    /** The preallocated segment that follows the last one with records; null if there is none. */
     @Nullable
     OpenSegment next() throws IOException {
         if (!found.nextExists) {
@@ -95,8 +96,8 @@ final class LogOpening {
     }
 
     /**
-     * Opens a segment and writes everything after its synced part again: the records, and zeros up to the end of the file, so that parts of
-     * an unfinished write do not come back.
+     * Opens a segment and writes everything after its synced part again: the records, and zeros up to the end of the file, so that the
+     * remains of an unfinished write cannot be read as records later.
      *
      * @param position where the next record goes
      */

@@ -4,7 +4,7 @@ package io.rtmlocks.storage;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The node that a log belongs to. Every file names it, so that a folder of another node is refused.
+ * The node that a log belongs to. Every file header records the owner, so that a node can refuse another node's folder.
  *
  * @param cluster name of the cluster, at most {@value #NAME_BYTES_MAX} bytes in UTF-8
  * @param node name of the node, which stays the same over restarts; at most {@value #NAME_BYTES_MAX} bytes

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Reads all segments of a folder, changes nothing, and decides what is an unfinished write and what is damage.
  *
  * <pre>
- * found                                                  | taken for        | consequence
+ * found                                                  | treated as       | consequence
  * -------------------------------------------------------+------------------+------------------------------------------
  * zeros after the last record                            | the end          | none
  * bad bytes in the last segment, and no record says that | unfinished write | cut off with a warning: nobody got an
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   segment, says were synced                            |                  |
  * a file shorter than it was created, a missing segment, | damage           | see below
  *   a damaged file header with bad bytes after it        |                  |
- * a damaged file header, valid records or zeros after    | a damaged header | a warning: each record names the owner too
+ * a damaged file header, valid records or zeros after    | a damaged header | a warning: records verify the owner too
  * a file that is not complete ({@code .new})             | unfinished write | ignored, and deleted on opening
  * a missing or damaged snapshot that a shard needs       | damage           | the shard does not open
  * a snapshot whose read fails                            | unknown          | it is checked when it is read again
@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  * after damage, a shard whose next record                | is
  * -------------------------------------------------------+-------------------------------------------------------------
  * has the next sequence number                           | intact: it lost nothing
- * is a checkpoint, and no entry is missing at the end    | intact: nobody needs what it lost
+ * is a checkpoint, and no entry is missing at the end    | intact: the checkpoint replaces the lost records
  * is a checkpoint, and an entry is missing               | damaged
- * has a later number, and no checkpoint follows          | damaged: its term and vote may be old
- * does not exist                                         | damaged: its last records may have been there
+ * has a later number, and no checkpoint follows          | damaged: its term and vote may be outdated
+ * does not exist                                         | damaged: its last records may have been destroyed
  * </pre>
  *
- * <p>Two losses cannot be seen: a damaged last write before a crash looks like an unfinished one (it is cut off with the
- * warning), and so does a folder whose newest files are all deleted.
+ * <p>Two kinds of data loss cannot be detected, because they look like an unfinished write: damage to the last write before a crash, which
+ * is truncated with a warning, and the deletion of all the newest files.
  */
 final class LogReader {
     /** The segments with records or damage, in order. */
@@ -58,17 +58,17 @@ final class LogReader {
     /** Why some snapshots could not be checked. */
     final List<IOException> failedReads = new ArrayList<>();
 
-    /** Damage that may hide a shard which has no other record; null if there is none. */
+    /** Describes damage that may have destroyed every record of some shard, which would then look new; null if there is none. */
     @Nullable
     String hidden;
 
-    /** Where the next record goes in the last of {@link #segments}; 0 if it takes no more. */
+    /** Where the next record goes in the last of {@link #segments}; 0 if nothing can be appended to that segment. */
     int endOfLog;
 
-    /** Up to where the last of {@link #segments} is known to be synced, at most {@link #endOfLog}. */
+    /** The position up to which the last of {@link #segments} is known to be synced. At most {@link #endOfLog}. */
     int synced;
 
-    /** Number of the next segment. Files from here on are empty. */
+    /** The number of the next segment. Segments with this number or a higher one have no records. */
     long nextNumber = 1;
 
     /** Whether the file of the next segment exists already. */
@@ -142,7 +142,7 @@ final class LogReader {
         }
     }
 
-    /** Checks the bytes after the last record. Returns whether they are damage that may hide records. */
+    /** Checks the bytes after the last record. Returns whether they are damaged, so that records may have been lost. */
     private boolean checkEnd(
             String name, @Nullable LogFile header, SegmentScan scan, int end, boolean mayBeUnfinished) {
         boolean bytesMissing =
@@ -248,23 +248,20 @@ final class LogReader {
         }
     }
 
-    /**
-     * Applies the records of a shard while the log is opened, and knows whether one is missing: their sequence numbers have
-     * no gaps.
-     */
+    /** Applies the records of a shard while the log is opened, and detects missing records by gaps in their sequence numbers. */
     static final class ShardReplay {
         final ShardState state;
 
-        /** The last record of each entry after the snapshot, by index; also of entries that were truncated. */
+        /** The last record of each entry after the snapshot, by index; this includes entries that were truncated later. */
         private final NavigableMap<Long, LogEntry> entries = new TreeMap<>();
 
-        /** Damage since the last record: a record of this shard may have been there. */
+        /** Damage that was found after this shard's last record, and may have destroyed a later one. */
         private @Nullable String suspected;
 
         /** Damage that is known to have destroyed a record of this shard. The shard's values are unknown until the next checkpoint. */
         private @Nullable String missing;
 
-        /** The last {@link #missing}, which explains a missing entry. */
+        /** The latest value of {@link #missing}, kept after a checkpoint so that it can be reported as the cause of a missing entry. */
         private @Nullable String lastMissing;
 
         record Place(Disk disk, Segment segment, long position) {

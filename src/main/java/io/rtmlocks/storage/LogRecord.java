@@ -12,13 +12,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One record of a segment or snapshot file. {@link ShardState} has the effect of each kind.
+ * One record of a segment or snapshot file. {@link ShardState} describes the effect of each kind.
  *
- * @param index of an entry; for {@link Kind#STATE} the key
+ * @param index the index of an entry or, for {@link Kind#STATE}, the key
  */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
-    /** In place of a shard, in records about all of them. */
+    /** The shard number of records that concern all shards. */
     static final int ALL_SHARDS = -1;
 
     static final byte[] NO_PAYLOAD = {};
@@ -49,7 +49,7 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
     }
 
     /**
-     * The valid snapshot of a shard.
+     * Identifies the current snapshot of a shard.
      *
      * @param file number of its file, 0 if there is none
      */
@@ -79,7 +79,7 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
         return HEADER_BYTES + payload.length;
     }
 
-    /** A record with a valid header. If its payload is damaged, it is not intact, and the payload is empty. */
+    /** A record with a valid header. If its payload is damaged, {@code intact} is false and the payload is empty. */
     record Found(long position, long end, long sequence, int synced, boolean intact, LogRecord record) {}
 
     /**
@@ -178,7 +178,7 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
             return read(record.rewind(), 0, position);
         }
 
-        /** The checksum with which the header at this offset is valid at this position of the file. */
+        /** Computes the checksum that the header at this offset of the buffer must have if it is stored at this position of the file. */
         int headerChecksum(ByteBuffer in, int offset, long position) {
             header.putLong(8, position);
             in.get(offset + Integer.BYTES, bytes, SEED_BYTES, bytes.length - SEED_BYTES);
@@ -206,8 +206,8 @@ record LogRecord(Kind kind, int shard, long term, long index, byte[] payload) {
     }
 
     /**
-     * The state of all shards except for their entries. It is the first record of each segment, so that older ones are needed for entries
-     * only, and the last record of a closed log.
+     * The state of all shards except for their entries. It is the first record of each segment, so that older segments are needed only for
+     * their entries. It is also the last record of a log that was closed cleanly.
      *
      * @param complete whether it lists every shard. If false, an unlisted shard may have been lost to damage instead of being new
      */

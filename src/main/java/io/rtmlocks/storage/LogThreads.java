@@ -10,13 +10,13 @@ public interface LogThreads {
     /** Runs a task that writes and syncs the log. One at a time, in order. */
     void commit(Runnable task);
 
-    /** Runs a task that may take long: a snapshot, a new segment. One at a time, in order. */
+    /** Runs a slow task, such as writing a snapshot or creating a segment. One at a time, in order. */
     void background(Runnable task);
 
     /** As {@link #background}, after a delay in milliseconds. */
     void backgroundLater(long delayMs, Runnable task);
 
-    /** Runs the tasks that are queued, not the delayed ones, and ends. Waits for them. */
+    /** Waits for the queued tasks to finish, discards the delayed ones, and stops the threads. */
     void close();
 
     static LogThreads start() {

@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Group commit: callers add steps, the log's thread takes all that have come, runs them in order, and syncs once what they wrote. Begins a
- * new segment when one is full.
+ * Implements group commit. Callers queue steps; the log's thread runs all queued steps in order, and then syncs their writes together. It
+ * starts a new segment when the current one is full.
  *
- * <p>A shard can be held: its steps then wait, while those of other shards go on. Steps may be added from any thread; the rest
- * belongs to the thread that writes the log.
+ * <p>{@link #hold} pauses the steps of one shard, while those of other shards keep running. Steps may be added from any thread; everything
+ * else is confined to the log's thread.
  *
- * <p>A method that returns false found the disk full: call it again later. An {@link UncheckedIOException} is final. After a failed sync
- * the system may have dropped the bytes and still call the next sync a success, so there is no second attempt.
+ * <p>If a method returns false, the disk is full, and the call must be repeated later. An {@link UncheckedIOException} is fatal. A failed
+ * sync is never retried, because the operating system may have dropped the bytes and still report the next sync as successful.
  */
 final class LogWriter {
     /** A larger group would keep its first callers waiting. */
@@ -44,7 +44,7 @@ final class LogWriter {
 
     private final Map<Integer, ShardState> shards = new TreeMap<>();
 
-    /** Checkpoints leave these shards out, and no segment is deleted until they are cleared. */
+    /** Checkpoints omit these shards, and no segment is deleted until all of these shards have been cleared. */
     private final Set<Integer> damagedShards;
 
     private final boolean hidden;
@@ -96,7 +96,7 @@ final class LogWriter {
         }
     }
 
-    /** Has the log's thread run the steps that were added. From any thread. */
+    /** Wakes the log's thread to run the queued steps. From any thread. */
     void wake() {
         boolean first;
         synchronized (lock) {
@@ -139,7 +139,7 @@ final class LogWriter {
         sync();
     }
 
-    /** Lets the steps of a shard wait until {@link #release}. */
+    /** Pauses the steps of a shard until {@link #release}. */
     void hold(int shard) {
         held.put(shard, new ArrayDeque<>());
     }
@@ -176,7 +176,7 @@ final class LogWriter {
         return true;
     }
 
-    /** As {@link #write}, for a record that {@link LogContext#queue} counts. */
+    /** As {@link #write}, for a record whose bytes were counted by {@link LogContext#queue}. */
     boolean writeQueued(LogRecord record) {
         boolean written = write(record);
         groupQueuedBytes += written ? record.bytes() : 0;
@@ -213,7 +213,7 @@ final class LogWriter {
         return true;
     }
 
-    /** Ends the log with a checkpoint, so that damage to its last records is found. */
+    /** Ends the log with a checkpoint, so that damage to the last records is not mistaken for an unfinished write. */
     void close() throws IOException {
         if (sync() && current != null) {
             LogRecord checkpoint = checkpoint();
@@ -231,7 +231,9 @@ final class LogWriter {
         return segmentBytes;
     }
 
-    /** The oldest segment, if so much of the log is garbage that moving its live entries pays; else null. */
+    /**
+     * Returns the oldest segment if the log has so much garbage that moving that segment's live entries is worthwhile, and otherwise null.
+     */
     @Nullable
     Segment sparseSegment(long sparseBytesMin) {
         long liveBytes = segments.stream().mapToLong(Segment::liveBytes).sum();
@@ -288,7 +290,7 @@ final class LogWriter {
         return Checkpoint.of(!hidden, whole);
     }
 
-    /** Deletes the oldest segments while no shard needs an entry of them; everything else is in the last checkpoint. */
+    /** Deletes the oldest segments as long as they hold no live entries. Their other records are covered by the last checkpoint. */
     private void deleteSegments() {
         while (segments.size() > 1
                 && damagedShards.isEmpty()

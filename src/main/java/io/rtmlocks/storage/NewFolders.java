@@ -8,13 +8,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What backups and restores have in common when they create a folder, or give it up. */
+/** Code that backups and restores share for creating a target folder, and for cleaning it up after a failure. */
 final class NewFolders {
 
     private NewFolders() {}
 
     /**
-     * A node ignores the subfolders of its data folder, but could not create a file that has the name of one.
+     * Refuses a subfolder of a data folder whose name the node needs for a file. The node ignores subfolders, but this one would keep it
+     * from creating that file.
      *
      * @throws StorageException if the folder, or a parent that is created with it, would take such a name
      */
@@ -33,7 +34,7 @@ final class NewFolders {
         }
     }
 
-    /** The outermost part of the path that does not exist yet, or else the whole path. */
+    /** Returns the shortest prefix of the path that does not exist yet, or the whole path if it exists. */
     static Path firstMissing(Path folder) {
         Path path = folder.toAbsolutePath();
         Path part = path.getRoot();
@@ -46,7 +47,10 @@ final class NewFolders {
         return part;
     }
 
-    /** Deletes the files of a log. The mark that keeps nodes out goes last, so that none can start with a part of them. */
+    /**
+     * Deletes the files of a log. The marker file that keeps nodes from using the folder is deleted last, so that no node can start from a
+     * partial log.
+     */
     static void deleteFiles(Path folder, String mark) throws IOException {
         for (Path file : filesIn(folder)) {
             String name = file.getFileName().toString();

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The data folders that one restore writes: either all of them are complete, or none can be used. Each has a mark that keeps nodes out
- * until {@link #complete}. Closing before that deletes what was written; after a crash, the marks stay.
+ * The data folders that one restore writes: either all of them are complete, or none can be used. Until {@link #complete} is called, each
+ * folder has a marker file that keeps nodes from using it. Closing this object earlier deletes everything that was written. After a crash,
+ * the marker files remain.
  */
 public final class RestoreFolders implements AutoCloseable {
     private final List<Target> unfinished = new ArrayList<>();
@@ -44,7 +45,7 @@ public final class RestoreFolders implements AutoCloseable {
             target.disk.syncFolder();
             return DurableLog.open(target.disk, owner, StorageSettings.DEFAULTS, new StorageListener() {});
         } catch (FolderInUseException e) {
-            // A node has started with the empty folder just before it got the mark, so the files are that node's.
+            // A node opened the empty folder just before the marker was created. Its files must not be deleted.
             unfinished.remove(target);
             target.disk.delete(LogFile.RESTORING);
             throw e;
@@ -58,7 +59,7 @@ public final class RestoreFolders implements AutoCloseable {
         }
     }
 
-    /** A new volume already has such entries. No file of a node is hidden. */
+    /** Whether even a new volume may have an entry of this name. Hidden files are safe to ignore, because a node's data is never in one. */
     private static boolean isOfFileSystem(String name) {
         return name.startsWith(".")
                 || List.of("lost+found", "System Volume Information", "$RECYCLE.BIN")

@@ -40,7 +40,7 @@ final class Segment {
         return entries == 0 ? 0 : bytes * liveEntries / entries;
     }
 
-    /** The segment that takes records. Owned by the thread that writes the log. */
+    /** The segment to which records are appended. Owned by the thread that writes the log. */
     static final class OpenSegment {
         final Segment segment;
         private final Disk.File file;
@@ -80,7 +80,7 @@ final class Segment {
     }
 
     /**
-     * The records of a segment file, and what is between them.
+     * Scans a segment file for its records, and for invalid bytes between them.
      *
      * <p>Each record states how far the file had been synced when it was written ({@link Found#synced}). Invalid bytes after the highest
      * such position are an unfinished write, which was never acknowledged and can be cut off. Invalid bytes before it are damage.
@@ -96,7 +96,7 @@ final class Segment {
         /** The offset of the file's trailing zeros. */
         final int usedBytes;
 
-        /** A record says that everything before this position was synced. */
+        /** The highest position that any record reports as synced. */
         final int synced;
 
         SegmentScan(ByteBuffer file, LogRecord.Codec codec) {

@@ -16,10 +16,10 @@ import java.util.Map;
  * entries plus {@link #SPARSE_SEGMENTS_MIN} segments, and the copying at the rate of new writes.
  */
 final class SegmentCleaner {
-    /** A log this small is left as it is. */
+    /** A log of up to this many segments is never cleaned. */
     static final int SPARSE_SEGMENTS_MIN = 4;
 
-    /** Bytes between two syncs, so that other records do not wait long. */
+    /** How many bytes are copied per sync. Kept small so that other records are not delayed for long. */
     private static final int SLICE_BYTES = 256 * 1024;
 
     private final LogContext log;

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored state of a shard.
  *
- * @param snapshot the latest complete one
- * @param entries those after the snapshot, in order and without gaps
+ * @param snapshot the latest complete snapshot
+ * @param entries the entries after the snapshot, in order and without gaps
  * @param state the latest value of each key given to {@link ShardStorage#saveState}
- * @param damage why the shard does not open, null if it does; the rest may be incomplete then
+ * @param damage why the shard cannot be restored, in which case the other components may be incomplete; null if it is intact
  */
 public record ShardContents(
         @Nullable StoredSnapshot snapshot,
@@ -41,8 +41,8 @@ public record ShardContents(
     }
 
     /**
-     * Reads the shard's snapshot, to check it. Only a missing file and wrong bytes are damage: a read that fails says nothing about the
-     * file, and {@link #snapshotPieces} checks it again.
+     * Verifies the shard's snapshot by reading it. Only a missing or corrupt file counts as damage. An I/O error says nothing about the
+     * file's contents, and {@link #snapshotPieces} verifies them again later.
      */
     static ShardContents of(
             Disk disk,
@@ -85,7 +85,7 @@ public record ShardContents(
         return entries.get(entries.size() - 1).term();
     }
 
-    /** Whether the shard is new here. */
+    /** Whether this node has stored nothing for the shard. */
     public boolean isEmpty() {
         return snapshot == null && entries.isEmpty() && state.isEmpty() && damage == null;
     }

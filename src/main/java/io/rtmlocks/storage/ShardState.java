@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * ENTRY        adds an entry after the last
- * MOVED_ENTRY  repeats an entry of an old segment, which is deleted then
+ * MOVED_ENTRY  repeats an entry of an old segment, so that the segment can be deleted
  * TRUNCATE     removes the entries from an index on
  * STATE        replaces a small value
  * SNAPSHOT     names a complete snapshot file; removes the entries up to its index
@@ -88,8 +88,8 @@ final class ShardState {
     }
 
     /**
-     * The segments of a shard's entries, by index without gaps. An entry whose record is missing has a null. Keeps the
-     * segments' count of needed entries.
+     * Tracks which segment holds each entry of a shard, for a contiguous range of indexes. The segment is null if the entry's record is
+     * missing. Also updates each segment's count of live entries.
      */
     static final class EntrySegments {
         private final ArrayList<@Nullable Segment> segments = new ArrayList<>();
@@ -116,7 +116,7 @@ final class ShardState {
             segment.entryAdded();
         }
 
-        /** Notes another segment of an entry, if the shard still has it. */
+        /** Records that an entry has moved to another segment. Does nothing if the shard no longer has the entry. */
         void replace(long index, Segment segment) {
             if (index >= first && index <= last()) {
                 removed(segments.set((int) (index - first), segment));
@@ -128,7 +128,7 @@ final class ShardState {
             remove((int) Math.max(0, index - first), segments.size());
         }
 
-        /** Removes the entries before this index, which is the first from now on. */
+        /** Removes the entries before this index, which becomes the first index. */
         void removeBefore(long index) {
             if (index > last()) {
                 startAt(index);
@@ -144,7 +144,7 @@ final class ShardState {
             first = index;
         }
 
-        /** Makes the entries reach from one index to another: removes what is outside, and notes what is missing. */
+        /** Sets the range of indexes. Entries outside it are removed, and indexes inside it that have no entry are marked as missing. */
         void setRange(long from, long to) {
             if (first > from) {
                 segments.addAll(0, Collections.nCopies((int) (Math.min(first, to + 1) - from), null));

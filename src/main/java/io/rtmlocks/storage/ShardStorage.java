@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One shard's part of the {@link DurableLog}: its entries, its small state and its snapshot.
  *
- * <p>No method waits for the disk, and the order of the calls is the order on the disk. The owner calls it from one
- * thread at a time. Methods that write throw {@link LogUnavailableException} if the log is failed, closed, or holds
- * {@link StorageSettings#queuedBytesMax} bytes already; nothing of that call is written then.
+ * <p>No method waits for the disk, and writes reach the disk in the order of the calls. The owner calls it from one thread at a time.
+ * Methods that write throw {@link LogUnavailableException} if the log is failed, closed, or holds {@link StorageSettings#queuedBytesMax}
+ * bytes already; nothing of that call is written then.
  *
  * <pre>{@code
  * ShardStorage log = durableLog.shard(7, eventLoop);
@@ -54,8 +54,8 @@ public final class ShardStorage {
     }
 
     /**
-     * What the disk held of this shard when the log was opened. Call it once, before anything else: the log then forgets
-     * the entries. Does not read the disk; {@link ShardContents#snapshotPieces} does.
+     * Returns what was stored for this shard when the log was opened. Call it before anything else, and only once, because the entries are
+     * not kept in memory afterwards. Does not read the disk; {@link ShardContents#snapshotPieces} does.
      *
      * @throws DamagedShardException if something that may have been acknowledged is missing; only {@link #clear} is
      *     possible then
@@ -75,8 +75,8 @@ public final class ShardStorage {
     /**
      * Adds an entry.
      *
-     * @throws IllegalArgumentException unless its index follows the last one; the first is 1, or if the
-     *     payload is larger than {@link StorageSettings#entryBytesMax}
+     * @throws IllegalArgumentException if its index does not directly follow the last one (indexes start at 1), or if the payload is larger
+     *     than {@link StorageSettings#entryBytesMax}
      */
     public void append(LogEntry entry) {
         if (entry.index() != lastIndex + 1) {
@@ -125,21 +125,21 @@ public final class ShardStorage {
     /**
      * Writes a snapshot in the background, which replaces the last one when it is complete.
      *
-     * <p>Entries after {@code index} can be appended meanwhile, and those up to {@code index} are removed at the end. If the entries do not
-     * reach up to it, this does what {@link #installSnapshot} does.
+     * <p>Entries after {@code index} can be appended meanwhile, and those up to {@code index} are removed at the end. If the log ends
+     * before {@code index}, this behaves like {@link #installSnapshot}.
      *
      * @param term of the last entry in the snapshot
      * @param index of the last entry in the snapshot
-     * @param pieces read on another thread, once or (after a full disk) again from the start: immutable, and made one at
-     *     a time so that a large snapshot needs little memory; each at most {@link StorageSettings#entryBytesMax} bytes
+     * @param pieces iterated on another thread, and again from the start if the disk was full, so they must be immutable. Produce them
+     *     lazily, so that a large snapshot needs little memory. Each has at most {@link StorageSettings#entryBytesMax} bytes
      */
     public void saveSnapshot(long term, long index, Iterable<byte[]> pieces) {
         writeSnapshot(term, index, pieces, false);
     }
 
     /**
-     * As {@link #saveSnapshot}, for a snapshot that came from another node: it replaces the entries up to {@code index} whatever
-     * they are, and what is queued after this call becomes durable after the snapshot.
+     * As {@link #saveSnapshot}, for a snapshot that came from another node: it replaces the entries up to {@code index} even if they
+     * conflict with it. Writes that are queued after this call become durable only after the snapshot.
      */
     public void installSnapshot(long term, long index, Iterable<byte[]> pieces) {
         writeSnapshot(term, index, pieces, true);
@@ -162,8 +162,8 @@ public final class ShardStorage {
 
     /**
      * Runs an action on the shard's executor when everything that this shard queued before is on the disk; actions run in
-     * order. A snapshot counts only if it was installed. The action waits while the disk is full, and never runs
-     * if the log fails or is closed first.
+     * order. This waits for a snapshot from {@link #installSnapshot}, but not for one that is being saved in the background. The action
+     * waits while the disk is full, and never runs if the log fails or is closed first.
      */
     public void whenDurable(Runnable action) {
         addAtEndOfTurn(() -> {
@@ -173,8 +173,8 @@ public final class ShardStorage {
     }
 
     /**
-     * Removes everything of this shard, also if it is damaged. The shard can begin anew at once. A damaged shard keeps all segment
-     * files until it is cleared.
+     * Deletes all data of this shard, even if it is damaged. The shard can be written to again immediately. Until a damaged shard is
+     * cleared, the log deletes no segment files.
      */
     public void clear() {
         damage = null;
@@ -217,7 +217,7 @@ public final class ShardStorage {
         try {
             executor.execute(action);
         } catch (RejectedExecutionException e) {
-            // The shard's owner has ended: nobody waits for the action.
+            // The shard's executor has shut down, so nobody is waiting for the action.
         }
     }
 }

@@ -19,7 +19,7 @@ final class SnapshotSaver {
     private final Map<Integer, PendingSnapshot> latest = new ConcurrentHashMap<>();
     private long lastFile;
 
-    /** @param clears how often the shard had been cleared: a snapshot from before does not count */
+    /** @param clears how often the shard had been cleared when the snapshot began. If it is cleared again, the snapshot is discarded */
     private record PendingSnapshot(
             int shard, int clears, SnapshotMark mark, Iterable<byte[]> pieces, boolean replacesEntries) {
         String unfinishedName() {
@@ -114,7 +114,7 @@ final class SnapshotSaver {
         return true;
     }
 
-    /** Writes the pieces of a snapshot file: records whose sequence numbers count them. */
+    /** Writes the pieces of a snapshot file as consecutively numbered records. */
     private static final class PieceWriter {
         private final Disk.File file;
         private final LogRecord.Codec codec;

@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Preallocates the next segment and a reserve file. While either is missing, the log counts as full and this class keeps retrying.
  *
  * <p>On a full disk, part of the reserve is freed for a segment, and the rest for a snapshot, which lets the log delete old files. On a
- * copy-on-write file system, such as ZFS or btrfs, even a write into a preallocated segment needs space, and then frees the whole reserve.
+ * copy-on-write file system, such as ZFS or btrfs, even a write into a preallocated segment needs space. If such a write fails, the whole
+ * reserve is freed.
  *
- * <p>Files are created by the background thread; {@link #takeSegment} belongs to the thread that writes the log.
+ * <p>Files are created by the background thread; {@link #takeSegment} is called only on the thread that writes the log.
  */
 final class SpaceKeeper {
     /** Files are synced in slices, so that the log's own syncs do not wait for a large file. */
@@ -28,7 +29,7 @@ final class SpaceKeeper {
     /** The segment that the log's thread has requested, or null once it has been created. */
     private volatile @Nullable Segment ordered;
 
-    /** Whether records wait for the ordered segment. */
+    /** Whether writes are blocked until the requested segment exists. */
     private volatile boolean urgent;
 
     private @Nullable OpenSegment next;
@@ -49,7 +50,7 @@ final class SpaceKeeper {
     }
 
     /**
-     * Creates what is missing. Call it once, on the log's thread.
+     * Starts to create the next segment and the reserve, if they are missing. Call it once, on the log's thread.
      *
      * @param whenSpace runs on that thread when a call that found no space can be repeated
      */
@@ -62,7 +63,7 @@ final class SpaceKeeper {
         }
     }
 
-    /** The next segment, empty; null if there is none with room for these bytes yet. */
+    /** Returns the next empty segment, or null if none with room for this many bytes is ready yet. */
     @Nullable
     OpenSegment takeSegment(int bytes) throws IOException {
         OpenSegment taken = next;
@@ -75,7 +76,7 @@ final class SpaceKeeper {
         }
         Segment coming = ordered;
         if (coming == null || coming.bytes - LogFile.HEADER_BYTES < bytes) {
-            // The empty segment that is too small is replaced: it has the same number.
+            // A preallocated segment that is too small is replaced by a larger one with the same number.
             close();
             order(bytes);
         }
@@ -83,7 +84,10 @@ final class SpaceKeeper {
         return null;
     }
 
-    /** A write into a segment found no space. It is repeated at once if there is a reserve to free, and otherwise later. */
+    /**
+     * Called when a write into a segment has failed on a full disk. The write is retried at once if the reserve can be freed, and otherwise
+     * later.
+     */
     void onWriteRefused() {
         log.full(true);
         log.background(() -> {
@@ -95,7 +99,7 @@ final class SpaceKeeper {
         });
     }
 
-    /** Gives the reserve back to the disk. Returns false if that was done already. On the background thread. */
+    /** Deletes the reserve file to free its space. Returns false if there is no reserve. On the background thread. */
     boolean freeReserve() throws IOException {
         boolean freed = reservedBytes > 0;
         if (freed) {
@@ -114,7 +118,7 @@ final class SpaceKeeper {
         });
     }
 
-    /** Closes the file that waits to be used. On the log's thread. */
+    /** Closes the preallocated segment, if there is one. On the log's thread. */
     void close() throws IOException {
         if (next != null) {
             next.close();
@@ -142,11 +146,11 @@ final class SpaceKeeper {
             fillLater();
             useReserve();
         }
-        // A write may need less space than was missing here.
+        // Retry blocked writes even if the disk is still full: they may need less space than these files.
         log.threads.commit(onSpace);
     }
 
-    /** Earlier releases wrote a reserve of zeros. */
+    /** Reuses an existing reserve file, unless an earlier release filled it with zeros, which a compressing file system does not store. */
     private void adoptReserve() throws IOException {
         ByteBuffer start = ByteBuffer.allocate(Long.BYTES);
         try (Disk.File file = log.disk.open(LogFile.RESERVE)) {
@@ -158,7 +162,10 @@ final class SpaceKeeper {
         }
     }
 
-    /** Where every write needs space, the reserve must leave some, or the log would be full again with its next record. */
+    /**
+     * Recreates the reserve. On a copy-on-write file system every write needs free space, so there this succeeds only if room for a segment
+     * is left over. Otherwise the very next record would find the disk full again.
+     */
     private void restoreReserve() throws IOException {
         if (!isCopyOnWrite) {
             reserve(log.settings.reserveBytes());
@@ -183,7 +190,7 @@ final class SpaceKeeper {
         }
     }
 
-    /** Turns up to half of the reserve into the ordered segment, if records wait for it. */
+    /** If writes are waiting for the requested segment, frees up to half of the reserve to create it. */
     private void useReserve() throws IOException {
         Segment segment = ordered;
         if (urgent && segment != null && 2 * (reservedBytes - segment.bytes) >= log.settings.reserveBytes()) {
@@ -244,7 +251,7 @@ final class SpaceKeeper {
         log.disk.syncFolder();
     }
 
-    /** @param filling gives so many of the bytes that follow the header */
+    /** @param filling supplies the given number of bytes with which to fill the file after its header */
     private void writeFile(String name, ByteBuffer header, long bytes, IntFunction<ByteBuffer> filling)
             throws IOException {
         try (Disk.File file = log.disk.create(name)) {

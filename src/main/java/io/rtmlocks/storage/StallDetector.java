@@ -10,19 +10,19 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Detects a disk that hangs. It watches the calls of {@link #disk}; {@link #check} asks in equal intervals whether the oldest one is
- * still the same.
+ * Detects a disk that hangs. It tracks the calls that are in progress on {@link #disk}. {@link #check} runs at a fixed interval, and tests
+ * whether the oldest of them was already the oldest at the previous check.
  *
  * <pre>
  * disk                                               | stalled
  * ---------------------------------------------------+----------------------------------------
  * a call does not return                             | after {@link #CHECKS_UNTIL_STALLED} checks
- * each call takes longer than two intervals          | after some more
+ * each call takes longer than two intervals          | after a few more checks than that
  * calls return at once, a single one takes seconds   | no
- * calls return again after a stall                   | no more after as many checks
+ * calls return again after a stall                   | until as many good checks have passed
  * </pre>
  *
- * <p>It counts checks instead of time, so a process that was suspended does not take the pause for a stall. Thread-safe.
+ * <p>It counts checks instead of time, so a process that was suspended does not mistake the pause for a stall. Thread-safe.
  */
 final class StallDetector {
     static final int CHECKS_UNTIL_STALLED = 10;
@@ -46,12 +46,15 @@ final class StallDetector {
         this.disk = watched(Disk.class, disk);
     }
 
-    /** The disk, for all calls that are to be watched. */
+    /** A wrapper of the disk. Only calls that go through it are watched. */
     Disk disk() {
         return disk;
     }
 
-    /** Watches the methods that can fail: those that wait for the disk. The files that they open are watched as well. */
+    /**
+     * Watches the methods that declare an exception, because those are the ones that block on the disk. The files that they open are
+     * watched as well.
+     */
     private <T> T watched(Class<T> type, T target) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
@@ -110,7 +113,7 @@ final class StallDetector {
         } catch (NoSuchFileException e) {
             throw new IOException("another disk was mounted there, or files were deleted: restart the node", e);
         } catch (Disk.NoSpaceException e) {
-            // The disk has answered.
+            // A full disk is still responding, so this is not a stall.
         }
     }
 }

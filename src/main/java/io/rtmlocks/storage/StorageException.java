@@ -13,14 +13,14 @@ public class StorageException extends IOException {
         super(message, cause);
     }
 
-    /** Names the folder in an exception of the file system. */
+    /** Wraps an I/O error in an exception whose message names the folder. */
     static StorageException of(Disk disk, IOException e) {
         return e instanceof StorageException known
                 ? known
                 : new StorageException(disk + " cannot be read or written: check the disk (" + e + ")", e);
     }
 
-    /** Another process uses the folder: starting again helps when it has ended. */
+    /** Another process is using the folder. A later start can succeed once that process has exited. */
     public static final class FolderInUseException extends StorageException {
         private static final long serialVersionUID = 1;
 

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.storage;
 
-/** Receives the events of the log, for metrics and the node's log. Called on the log's threads: return at once, do not throw. */
+/**
+ * Receives the events of the log, for metrics and the node's log. The methods are called on the log's threads, and must neither block nor
+ * throw.
+ */
 public interface StorageListener {
 
     /**
      * A group of records is on the disk.
      *
-     * @param records how many shared this sync
+     * @param records the number of records in the group
      * @param syncNanos how long writing and syncing took
      */
     default void synced(int records, long syncNanos) {}
@@ -15,7 +18,7 @@ public interface StorageListener {
     /** A snapshot has replaced the entries of a shard. */
     default void snapshotSaved() {}
 
-    /** Opening cut off an unfinished last write, or found damage that concerns no shard. */
+    /** Reports a problem that does not stop the log, such as an unfinished write that was truncated, or damage that affects no shard. */
     default void warned(String message) {}
 
     /** The status changed; the message says why and what to do. */
@@ -23,16 +26,16 @@ public interface StorageListener {
 
     /** Whether the log takes new commands. */
     enum StorageStatus {
-        /** Takes everything. */
+        /** The log accepts all writes. */
         OPEN,
         /**
-         * The disk is slower than the callers: more than half of {@link StorageSettings#queuedBytesMax} waits. Refuse new
-         * commands until it is {@link #OPEN} again.
+         * The disk is slower than the callers: more than half of {@link StorageSettings#queuedBytesMax} is queued. Refuse new commands
+         * until the status is {@link #OPEN} again.
          */
         OVERLOADED,
         /**
-         * The disk has not answered for seconds, or takes seconds for each call. What is appended waits, and becomes durable when the disk
-         * answers.
+         * The disk has not answered for seconds, or takes seconds for each call. Appended records are queued, and become durable when the
+         * disk responds.
          */
         STALLED,
         /**

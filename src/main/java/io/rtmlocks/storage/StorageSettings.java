@@ -6,9 +6,9 @@ package io.rtmlocks.storage;
  *
  * @param segmentBytes size of a segment file; a larger record gets a larger file
  * @param entryBytesMax largest payload of an entry and largest piece of a snapshot
- * @param queuedBytesMax most bytes that wait for the disk in memory
- * @param reserveBytes space kept free so that a full disk still takes a snapshot, which makes room; as large as the
- *     largest snapshot, at best
+ * @param queuedBytesMax the most bytes that may be queued in memory for writing
+ * @param reserveBytes space that is set aside so that a snapshot can still be written on a full disk, which lets the log delete old files.
+ *     Ideally as large as the largest snapshot
  * @param retryMs time between two attempts to get space on a full disk
  */
 public record StorageSettings(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The durable log of a node: records of all its shards in one sequence of segment files, and their snapshots. Knows
- * bytes and files, no locks and no Raft.
+ * The durable log of a node: records of all its shards in one sequence of segment files, and their snapshots. This package deals only with
+ * bytes and files, and knows nothing about locks or Raft.
  *
  * <p>{@link DurableLog} is the entry point, and {@link StallDetector} decides when a disk counts as stalled. The rest of this comment
  * specifies the data folder. Never edit or delete its files by hand.
@@ -88,8 +88,8 @@
  *   <li>2,048 + shard: in a cluster, how the shard was bootstrapped, how often the replica has restarted, and whether it votes.
  * </ul>
  *
- * <p>Entries, snapshots and values are Java records in the encoding of {@code wire.binary.BinaryCodec}, in which new components are appended at
- * the end. {@code add-a-field.md} explains how that keeps stored data readable.
+ * <p>Entries, snapshots and values are Java records in the encoding of {@code wire.binary.BinaryCodec}, in which new components are
+ * appended at the end. {@code add-a-field.md} explains how that keeps stored data readable.
  */
 @NullMarked
 package io.rtmlocks.storage;
