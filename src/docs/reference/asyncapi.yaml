@@ -1471,7 +1471,7 @@ components:
           channel: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The channel."}
           withQueue: {type: boolean, default: false, description: "If true, each lock also has a `queue` with its first 100 waiters."}
           only: {allOf: [{$ref: "#/components/schemas/Name"}],
-            description: "The list has just this lock, or is empty if there is no such lock."}
+            description: "Lists only this lock. The list is empty if the lock does not exist."}
         # end of generated part
       examples:
         - name: getLock

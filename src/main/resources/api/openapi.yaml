@@ -275,7 +275,7 @@ paths:
         # generated from RequestFields: LIST_LOCKS query
         - {name: name, in: query, schema: {type: array, minItems: 1, maxItems: 100, uniqueItems: true, items: {$ref:
           "#/components/schemas/Name"}},
-          description: "The locks to read. Each is read by itself, and one that does not exist is left out."}
+          description: "The locks to read. Each is read separately, and missing locks are left out."}
         - {name: withQueue, in: query, schema: {type: boolean},
           description: "If true, each lock also has a `queue` with its first 100 waiters. The default is false."}
         # end of generated part
@@ -410,7 +410,7 @@ paths:
         - {name: lock, in: query, schema: {allOf: [{$ref: "#/components/schemas/Name"}]}, description: "Only this lock."}
         - {name: after, in: query, schema: {type: string, maxLength: 200}, description: "The cursor of the previous page."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
-          description: "The most entries on the page. The default is 100."}
+          description: "The maximum page size. The default is 100."}
         # end of generated part
       responses:
         "200":
@@ -446,11 +446,11 @@ paths:
         # generated from RequestFields: LIST_HOLDS query
         - {name: lock, in: query, schema: {allOf: [{$ref: "#/components/schemas/Name"}]}, description: "Only this lock."}
         - {name: from, in: query, schema: {type: string, maxLength: 200},
-          description: "The first moment, in ISO 8601 with an offset or in milliseconds."}
-        - {name: to, in: query, schema: {type: string, maxLength: 200}, description: "The last moment."}
+          description: "The start of the period, in ISO 8601 with an offset or in milliseconds."}
+        - {name: to, in: query, schema: {type: string, maxLength: 200}, description: "The end of the period."}
         - {name: after, in: query, schema: {type: string, maxLength: 200}, description: "The cursor of the previous page."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000},
-          description: "The most entries on the page. The default is 100."}
+          description: "The maximum page size. The default is 100."}
         # end of generated part
       responses:
         "200":
@@ -653,7 +653,8 @@ components:
         maxHolders: {type: integer, minimum: 0, maximum: 1000000,
           description: "How many sessions may share the lock, if this request creates it. 0 means no limit. The default is 0."}
         takeOver: {allOf: [{$ref: "#/components/schemas/TakeOver"}],
-          description: "Takes one exclusive lock from its owner; with `own` and without a notice, also a list."}
+          description: "Takes one exclusive lock from its owner. With `own` and without a notice period, it can also take a list of
+          locks."}
       # end of generated part
     TakeOver:
       type: object
@@ -663,8 +664,8 @@ components:
           description: "How long the owner keeps the lock. `waitMs` must be longer. The default is 0."}
         reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
         own: {type: boolean,
-          description: "Only from the user for whom the lease is taken. With `for`, that includes the user's earlier leases. The default
-          is false."}
+          description: "Takes locks over only from the user for whom the lease is taken. With `for`, that includes the user's earlier
+          leases. The default is false."}
       # end of generated part
     Extension:
       type: object
@@ -961,7 +962,7 @@ components:
       # generated from RequestFields: SIGN_OUT body
       properties:
         banSeconds: {allOf: [{$ref: "#/components/schemas/BanSeconds"}],
-          description: "For so long, the user's new tokens are refused as well."}
+          description: "The user's new tokens are also refused for this long."}
         reason: {type: string, maxLength: 200, description: "A reason that is passed on to the owner."}
       # end of generated part
     Problem:

@@ -3,7 +3,7 @@ package io.rtmlocks.budget;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What the limits count for one user at this node, across all gateways and transports. Thread-safe. */
+/** The usage counters and limits of one user on this node, across all gateways and transports. Thread-safe. */
 public final class Account {
 
     private final String userId;
@@ -45,12 +45,12 @@ public final class Account {
         sessions.incrementAndGet();
     }
 
-    /** Follows {@link Accounts#onConnected}. */
+    /** Call this once for each call of {@link Accounts#onConnected}, when the connection ends. */
     public void onDisconnected() {
         sessions.decrementAndGet();
     }
 
-    /** Counts a subscription, unless there are that many already. */
+    /** Counts a new subscription. Returns false, and counts nothing, if the user already has {@code subscriptionsMax} subscriptions. */
     public boolean addSubscription(int subscriptionsMax) {
         return subscriptions.getAndUpdate(count -> count < subscriptionsMax ? count + 1 : count) < subscriptionsMax;
     }
@@ -63,7 +63,7 @@ public final class Account {
         return new Accounts.Usage(userId, sessions(), allowance.workOfMinute(), allowance.refusalsOfMinute());
     }
 
-    /** Whether the account has nothing to remember, so that it can be removed. */
+    /** Whether the account is idle and its limits have recovered, so that it can be removed. */
     boolean isUnused() {
         return sessions() == 0
                 && subscriptions.get() == 0

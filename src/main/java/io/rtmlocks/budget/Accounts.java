@@ -17,17 +17,17 @@ public final class Accounts {
     /** How often {@link #sweep} is to be called. */
     public static final int SWEEP_MILLIS = 5_000;
 
-    /** A user's allowance holds the request bursts of a few sessions, whatever the configured burst size. */
+    /** Sizes a user's allowance so that it covers the request bursts of a few sessions, whatever the configured burst size. */
     private static final int UNITS_PER_BURST_REQUEST = 4 * Cost.REQUEST;
 
     private static final int IPV6_GROUPS = 4;
 
     /**
-     * What a user does at this node.
+     * A user's activity on this node.
      *
-     * @param sessions those with a connection
-     * @param work the units that it has caused in about the last minute
-     * @param refusals the requests in that time that were refused for its allowance
+     * @param sessions the number of sessions that have a connection
+     * @param work the units of work that the user has caused in about the last minute
+     * @param refusals the number of requests in that time that were refused because the user's allowance was spent
      */
     public record Usage(String userId, int sessions, long work, long refusals) {}
 
@@ -67,7 +67,7 @@ public final class Accounts {
                 key -> new SharedFloodLimit(limits.handshakesPerSecondPerAddress(), monotonicMillis));
     }
 
-    /** A session of the user has got a connection. The account stays the user's until {@link Account#onDisconnected}. */
+    /** Counts a connected session of the user. The account is not removed before {@link Account#onDisconnected} is called. */
     public Account onConnected(String userId) {
         return users.compute(userId, (key, known) -> {
             Account account = known == null ? newAccount(userId) : known;
@@ -101,7 +101,10 @@ public final class Accounts {
         return users.size() + addresses.size();
     }
 
-    /** The unit that limits count: an IPv4 address, or the /64 network that an IPv6 customer has for itself. */
+    /**
+     * The key under which limits count an address: an IPv4 address itself, or the /64 network of an IPv6 address, because one customer has
+     * that whole network.
+     */
     public static String networkOf(String address) {
         if (address.indexOf(':') < 0) {
             return address;

@@ -4,13 +4,11 @@ package io.rtmlocks.budget;
 import java.util.function.LongSupplier;
 
 /**
- * The work that a node guarantees to one user, in units of {@link Cost}, and how much work the user has caused recently. It is a token
- * bucket. Whether a user who has spent it is refused depends on the {@link GatewayLoad}.
+ * A token bucket for the work that a node guarantees to one user, in units of {@link Cost}. It also tracks how much work the user has
+ * caused recently. {@link GatewayLoad} decides whether a user who has spent the allowance is refused. Thread-safe.
  *
- * <p>Thread-safe.
- *
- * <p>Nodes do not share allowances, which would cost a message for each request. A user who connects to every node gets one at each.
- * A restart forgets savings and debts.
+ * <p>Nodes do not share allowances, because that would cost a message for each request. A user who connects to every node gets an allowance
+ * on each of them. A restart resets all allowances.
  */
 public final class Allowance {
 
@@ -23,7 +21,7 @@ public final class Allowance {
     private static final int BURST_SECONDS = 10;
     private static final int MINUTE_MILLIS = 60_000;
 
-    /** With less work in the last minute, a user is of no interest to an operator. */
+    /** A user who has caused less work than this in the last minute is of no interest to an operator. */
     private static final int NOTABLE_WORK = 100;
 
     private final LongSupplier monotonicMillis;
@@ -46,7 +44,7 @@ public final class Allowance {
         this.refusalsOfMinute = new FadingSum(MINUTE_MILLIS, nowMillis);
     }
 
-    /** Counts work, whether or not anything is left. */
+    /** Charges for work, even if the allowance is already spent. */
     public synchronized void charge(int cost) {
         long nowMillis = monotonicMillis.getAsLong();
         units.take(cost, BURST_SECONDS, nowMillis);
@@ -54,12 +52,12 @@ public final class Allowance {
         workOfMinute.add(cost, nowMillis);
     }
 
-    /** @return the time until something is left, 0 unless the allowance is spent */
+    /** @return the time until the allowance has units again; 0 if it is not spent */
     public synchronized long waitMillis() {
         return units.waitMillis(monotonicMillis.getAsLong());
     }
 
-    /** What the user has asked for in about the last second, by which users are compared. */
+    /** The work that the user has requested in about the last second. It is used to find the heaviest users. */
     synchronized double weight() {
         return weight.at(monotonicMillis.getAsLong());
     }
@@ -71,7 +69,7 @@ public final class Allowance {
         refusalsOfMinute.add(1, nowMillis);
     }
 
-    /** The user has overloaded a gateway, and gets no more than the allowance for a moment. */
+    /** Limits the user to the allowance for a short time, because the user has overloaded a gateway. */
     synchronized void enforce() {
         enforcedUntilMillis = monotonicMillis.getAsLong() + ENFORCED_MILLIS;
     }

@@ -9,20 +9,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The one budget for what the connections of a node hold in memory, on all ports and transports.
+ * The memory budget for the buffers of all connections of a node, on all ports and transports.
  *
  * <pre>
- * in use                                | what happens
- * --------------------------------------+-------------------------------------------------------------------
- * up to three quarters                  | nothing
- * more: the budget is tight             | connections that hold something are not read
- * all, or tight for half a second       | connections are closed until half is in use: those without a login
- *                                       | first, and the largest first
- * as much again waits to be closed      | connections without a login are closed as soon as they send anything
+ * memory in use                         | what happens
+ * --------------------------------------+-----------------------------------------------------------------------
+ * up to three quarters of the budget    | nothing
+ * more, so that the budget is "tight"   | reading is paused for connections that use a part of the budget
+ * more than the whole budget, or the    | connections are evicted until only half of the budget is in use: first
+ * budget was tight for half a second    | those without a login, and within each group the largest first
+ * evicted connections that are not yet  | connections without a login are closed as soon as they send anything
+ * closed use more than the whole budget |
  * </pre>
  *
- * <p>The first {@value #FREE_BYTES} bytes of a connection are part of what any connection costs, so ordinary traffic never touches the
- * shared state. Thread-safe.
+ * <p>The first {@value #FREE_BYTES} bytes of each connection are not counted, because they are part of a connection's fixed cost. Ordinary
+ * traffic therefore never touches the shared state. Thread-safe.
  */
 public final class BufferBudget {
 
@@ -44,7 +45,10 @@ public final class BufferBudget {
     private long tightSinceMillis;
     private volatile boolean isTight;
 
-    /** Evicted connections free their memory only after the event loop has read all others that are ready, which can be thousands. */
+    /**
+     * The memory of connections that have been evicted but not yet closed. They are closed only after the event loop has read from all
+     * other connections that are ready, and there can be thousands of those.
+     */
     private final AtomicLong evictedBytes = new AtomicLong();
 
     public BufferBudget(long bytesMax, LongSupplier monotonicMillis) {
@@ -52,7 +56,7 @@ public final class BufferBudget {
         this.monotonicMillis = monotonicMillis;
     }
 
-    /** @param evict closes the connection soon. It is called on any thread, at most once, and must not block */
+    /** @param evict schedules the closing of the connection. It is called at most once, on any thread, and must not block */
     public Allocation newAllocation(Runnable evict) {
         return new Allocation(evict);
     }
@@ -91,7 +95,7 @@ public final class BufferBudget {
         }
     }
 
-    /** What one connection holds. Its methods are for the thread of that connection. */
+    /** The buffer memory of one connection. Call its methods only on the thread of that connection. */
     public final class Allocation {
         private final Runnable evict;
         private volatile long bytes;
@@ -103,7 +107,10 @@ public final class BufferBudget {
             this.evict = evict;
         }
 
-        /** The connection holds this much now. Call it from time to time while it {@link #isCounted}, even if nothing changes. */
+        /**
+         * Reports how much memory the connection uses now. Call it periodically while {@link #isCounted} is true, even if the amount is
+         * unchanged.
+         */
         public void hold(long allBytes) {
             if (allBytes <= FREE_BYTES && bytes == 0) {
                 return;
@@ -132,7 +139,7 @@ public final class BufferBudget {
             return !isClosed && !(isTight && isCounted());
         }
 
-        /** Whether bytes that have been read already may be decoded. If not, the connection is to be closed. */
+        /** Whether bytes that have already been read may be decoded. If not, the caller must close the connection. */
         boolean mayDecode() {
             return !isClosed && (isLoggedIn || evictedBytes.get() <= bytesMax);
         }
@@ -141,7 +148,7 @@ public final class BufferBudget {
             return isClosed;
         }
 
-        /** The connection is over, and holds nothing any more. */
+        /** Frees the allocation when the connection has ended. */
         public void close() {
             hold(0);
             isClosed = true;

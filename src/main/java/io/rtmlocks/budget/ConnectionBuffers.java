@@ -15,37 +15,40 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts what one TCP connection holds towards the {@link BufferBudget}, and decides whether it is read. It is not read while its client
- * does not read, while its {@link Intake} is full, or while the budget is tight.
+ * Counts the memory that one TCP connection uses towards the {@link BufferBudget}, and pauses reading from the connection when necessary.
+ * Reading is paused while the client does not read its responses, while the {@link Intake} is full, or while the budget is tight.
  *
- * <p>Sits between TLS and the decoder. Confined to the event loop of the connection.
+ * <p>This handler sits between TLS and the decoder. Confined to the event loop of the connection.
  */
 public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     /** The decoded input of the connection: HTTP requests, or the frames of a WebSocket. */
     public interface Intake {
 
-        /** These are about to be decoded. */
+        /** Called before this many bytes are decoded. */
         void onBytes(int count);
 
-        /** An estimate of the memory for what is incomplete or waits. */
+        /** An estimate of the memory used by input that is incomplete or still waiting to be processed. */
         long bufferedBytes();
 
         /** Whether so much input is waiting that reading should stop. Call {@link ConnectionBuffers#update} when that changes. */
         boolean isFull();
     }
 
-    /** Whatever is read is also decoded, and a few bytes can become a much larger object. */
+    /** Reads are small, because all bytes that are read are decoded immediately, and a few bytes can become a much larger object. */
     private static final int READ_BYTES_MAX = 4 * 1024;
 
     private static final int READ_BYTES_MIN = 512;
 
-    /** A client on a slow line can still answer heartbeats and release locks. */
+    /**
+     * How much is still read from a connection whose output is backed up. This lets a client on a slow network answer heartbeats and
+     * release locks.
+     */
     private static final int UNWRITABLE_READ_BYTES_MAX = 16 * 1024;
 
     /**
-     * When a client hangs up, Netty reads all that the kernel has for it in one turn, even if reading has stopped. That can be megabytes
-     * for each connection. This much is enough to find the close frame behind an honest client's last requests.
+     * When a client hangs up, Netty reads all its remaining input from the kernel in one event loop turn, even if reading is paused. That
+     * can be megabytes per connection. This limit is enough to reach the close frame that follows an honest client's last requests.
      */
     private static final int STOPPED_READ_BYTES_MAX = 64 * 1024;
 
@@ -62,7 +65,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     private long requestBytes;
     private long unwritableReadBytes;
 
-    /** Those of the present turn. */
+    /** The bytes that arrived in the current event loop turn although reading was paused. */
     private long stoppedReadBytes;
 
     private boolean isStopped;
@@ -94,7 +97,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         }
     }
 
-    /** Closes the connection so that the kernel drops what it holds as well. */
+    /** Closes the connection with a TCP reset, so that the kernel discards its buffers too. */
     private void reset() {
         if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
@@ -102,18 +105,18 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         }
     }
 
-    /** The connection has become a WebSocket. */
+    /** Called when the connection has been upgraded to a WebSocket. */
     public void upgrade(Intake frames) {
         channel.pipeline().remove(HttpRequestGate.class);
         intake = frames;
     }
 
-    /** The budget closes connections with a login last. */
+    /** When the budget has to close connections, it closes those that are logged in last. */
     public void setLoggedIn(boolean isLoggedIn) {
         allocation.setLoggedIn(isLoggedIn);
     }
 
-    /** These bytes have been handed to Vert.x, which keeps them in a queue of its own while the connection cannot be written to. */
+    /** Counts bytes that were handed to Vert.x, which keeps them in its own queue while the connection is not writable. */
     public void onQueued(int bytes) {
         queuedBytes += bytes;
         if (!channel.isWritable()) {
@@ -121,12 +124,12 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         }
     }
 
-    /** Vert.x answers a ping by itself. */
+    /** Counts the pong that Vert.x sends automatically in reply to a ping. */
     public void onPing(int bytes) {
         queuedBytes += channel.isWritable() ? 0 : WRITE_OVERHEAD_BYTES + bytes;
     }
 
-    /** @param bytes of a request that is under way; negative when it has its reply */
+    /** @param bytes the size of a pending request; negative when the request has been answered */
     public void addRequestBytes(long bytes) {
         requestBytes += bytes;
         update();
@@ -156,7 +159,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         context.fireChannelReadComplete();
     }
 
-    /** A decoder asks for more when it has a part of a message. */
+    /** Ignores requests to read while reading is paused. A decoder makes such a request whenever it has an incomplete message. */
     @Override
     public void read(ChannelHandlerContext context) {
         if (!isStopped) {
@@ -194,12 +197,12 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         context.fireChannelInactive();
     }
 
-    /** Whether the client goes on sending, though it does not read. */
+    /** Whether the client keeps sending although it does not read its responses. */
     public boolean isJammed() {
         return unwritableReadBytes >= UNWRITABLE_READ_BYTES_MAX;
     }
 
-    /** Counts again, and stops or resumes reading. */
+    /** Recomputes the connection's memory use, and pauses or resumes reading. */
     public void update() {
         allocation.hold(intake.bufferedBytes() + requestBytes + queuedBytes + unsentBytes());
         boolean wasStopped = isStopped;
@@ -207,12 +210,13 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         if (!wasStopped && !allocation.mayRead() && !allocation.isClosed()) {
             guard.onStoppedForBudget();
         }
-        // Vert.x switches reading on and off as well, but off only while the intake is full.
+        // Vert.x also switches auto-read on and off, but it only switches it off while the intake is full.
         if (isStopped || wasStopped) {
             channel.config().setAutoRead(!isStopped);
         }
         if (wasStopped && !isStopped) {
-            // If Vert.x has switched it on meanwhile, that read was dropped, and switching it on again starts none.
+            // If Vert.x switched auto-read on during the pause, read() ignored the resulting request. Switching
+            // auto-read on a second time does not start a read, so start one explicitly.
             channel.read();
         }
         if (allocation.isCounted() && !isRecheckScheduled) {
@@ -227,13 +231,16 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         update();
     }
 
-    /** A buffer that several connections are sending is divided among them, and counts until it has been sent completely. */
+    /**
+     * One connection's share of a buffer. If several connections are sending the same buffer, its size is divided among them. The whole
+     * buffer counts until it has been sent completely.
+     */
     static int shareOf(ByteBuf bytes) {
         return bytes.writerIndex()
                 / Math.max(1, Objects.requireNonNullElse(bytes.unwrap(), bytes).refCnt());
     }
 
-    /** What the kernel has not taken yet. */
+    /** The memory used by output that the kernel has not accepted yet. */
     private long unsentBytes() {
         ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
         if (unsent == null || unsent.isEmpty()) {

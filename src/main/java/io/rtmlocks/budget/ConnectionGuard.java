@@ -15,13 +15,13 @@ public interface ConnectionGuard {
     }
 
     /**
-     * The latest request has been answered, and was unauthenticated.
+     * Called when the response to an unauthenticated request has ended.
      *
      * @param cost in units of {@link Cost}
      */
     default void chargeFloodLimit(int cost) {}
 
-    /** The {@link BufferBudget} is tight, so the connection is not read. */
+    /** Called when reading from the connection is paused because the {@link BufferBudget} is tight. */
     default void onStoppedForBudget() {}
 
     /** The {@link BufferBudget} is about to close the connection. */

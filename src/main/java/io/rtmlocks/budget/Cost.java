@@ -6,8 +6,8 @@ import io.rtmlocks.config.AuthSettings;
 import io.rtmlocks.lock.model.Operation;
 
 /**
- * What operations cost an {@link Allowance} or a {@link SharedFloodLimit}. The unit is the work for a release, some tens of microseconds
- * (reference/limits.md).
+ * The costs that are charged to an {@link Allowance} or a {@link SharedFloodLimit}. One unit is the work for a release, which takes some
+ * tens of microseconds (reference/limits.md).
  */
 public final class Cost {
 
@@ -15,7 +15,8 @@ public final class Cost {
     public static final int FRAME = 1;
 
     /**
-     * A request that goes to a shard. The HTTP API adds the check of its token, and a resume pays this for each wait that it sends again.
+     * A request that goes to a shard. A request to the HTTP API also pays for the check of its token. A resume pays this cost for each
+     * waiting request that it sends again.
      */
     public static final int REQUEST = 2;
 
@@ -24,10 +25,10 @@ public final class Cost {
     /** An HTTP request that belongs to no session. */
     public static final int HTTP_REQUEST = 4;
 
-    /** Without the check of its token. It also pays for the memory of the session, which is remembered for minutes. */
+    /** A login, excluding the check of its token. The cost also covers the session's memory, which is retained for minutes. */
     public static final int LOGIN = 20;
 
-    /** To make or check a signature with elliptic curves, as for a ticket. */
+    /** Creating or verifying an elliptic-curve signature, such as that of a ticket. */
     public static final int SIGNATURE = 20;
 
     /** Added when an overloaded shard refuses a request, so that the gateway soon starts to refuse the flood itself. */
@@ -42,7 +43,7 @@ public final class Cost {
 
     private Cost() {}
 
-    /** To check a login token. */
+    /** The cost of verifying a login token. */
     public static int ofTokenCheck(AuthSettings auth) {
         if (auth.mode() == AuthSettings.Mode.NONE) {
             return 0;
@@ -60,7 +61,7 @@ public final class Cost {
         };
     }
 
-    /** A request, without its size. */
+    /** The base cost of a request, excluding the cost for its size. */
     public static int of(Operation operation, int locks, boolean hasTicket, int tokenCheckCost) {
         return switch (operation) {
             case HEARTBEAT, PING, LOGIN, LOGOUT, UNSUBSCRIBE, CANCEL_ACQUIRE -> FRAME;
@@ -72,36 +73,38 @@ public final class Cost {
         };
     }
 
-    /** On top of an operation, for the size of its request. */
+    /** The extra cost for the size of a request. */
     public static int ofBytesIn(long bytes) {
         return (int) (bytes / BYTES_IN_PER_UNIT);
     }
 
-    /** On top of an operation, for the items of storage that it names. */
+    /** The extra cost for the storage items in a request. */
     public static int ofItems(int count) {
         return count / ITEMS_PER_UNIT;
     }
 
-    /** On top of a login or a renewal, for the grants and waits of its session, which the shards report or check again. */
+    /** The extra cost of a login or token renewal for the session's grants and waits, which the shards have to report or check again. */
     public static int ofHoldings(int count) {
         return FRAME * count;
     }
 
-    /** On top of an HTTP request, for bytes that are only copied, such as those of a file. */
+    /** The extra cost of an HTTP request for bytes that are only copied, such as the contents of a file. */
     static int ofBytesCopied(long bytes) {
         return (int) (bytes / BYTES_COPIED_PER_UNIT);
     }
 
     /**
-     * Charged to the user who has caused an event. A small request can make a node send a lot, especially a write to storage, whose event
-     * contains the whole storage. At most {@value #RECEIVERS_MAX} receivers count. That still limits how much one user can send to each
-     * subscriber, and lets a backend sell out a hall while a large audience is watching.
+     * The cost of an event, which is charged to the user who caused it. A small request can make a node send a lot of data, especially a
+     * write to storage, whose event contains the whole storage.
+     *
+     * <p>At most {@value #RECEIVERS_MAX} receivers are counted, so that a backend can sell all seats of a hall while a large audience is
+     * watching. The cost still limits how much one user can send to each subscriber.
      */
     public static int ofEvent(long bytes, int receivers) {
         return ofBytesOut(bytes * Math.max(1, Math.min(receivers, RECEIVERS_MAX)));
     }
 
-    /** On top of an operation, for the size of its reply or snapshot. */
+    /** The extra cost for the size of a reply or snapshot. */
     public static int ofBytesOut(long bytes) {
         return (int) (bytes / BYTES_OUT_PER_UNIT);
     }

@@ -4,14 +4,15 @@ package io.rtmlocks.budget;
 import java.util.function.LongSupplier;
 
 /**
- * How often a gateway believes that a user has a lease or a grant which only a shard can confirm, and exempts a request for it from a
- * limit. A claim that the shard confirms costs nothing. Thread-safe.
+ * Limits how often a gateway takes a user's word for having a lease or a grant. A request for a lease or grant is exempt from other limits,
+ * but sometimes only a shard can tell whether the user really has it. The gateway then exempts the request as long as the user has credit
+ * left. A claim uses up credit only if the shard does not confirm it. Thread-safe.
  */
 public final class Credit {
 
     private static final int CLAIMS_PER_SECOND = 100;
 
-    /** As many as the locks that a user can own in one shard by default. */
+    /** The number of locks that a user can own in one shard by default. */
     private static final int CLAIMS_BURST = 2_000;
 
     private static final int DEBT_SECONDS_MAX = 10;
@@ -28,7 +29,7 @@ public final class Credit {
         return claims.waitMillis(monotonicMillis.getAsLong()) == 0;
     }
 
-    /** A shard has denied a claim, or cannot be asked. */
+    /** Charges for a claim that a shard has denied, or that could not be checked with a shard. */
     public synchronized void onUnconfirmedClaim() {
         claims.take(1, DEBT_SECONDS_MAX, monotonicMillis.getAsLong());
     }

@@ -2,15 +2,17 @@
 package io.rtmlocks.budget;
 
 /**
- * Slows down a connection that floods the node with traffic that a refusal cannot stop: requests that were refused already, requests
+ * Slows down a connection that floods the node with traffic that refusals cannot stop: requests that have already been refused, requests
  * without a login, and frames that are never refused, such as heartbeats and WebSocket pings.
  *
- * <p>A connection waits only while both its own small rate and its {@link SharedFloodLimit} are used up. A connection with little such
- * traffic is therefore always read, whatever the other connections of its user or address do. Confined to the thread of the connection.
+ * <p>Reading from a connection is paused only while both its own small limit and its {@link SharedFloodLimit} are used up. A connection
+ * with little such traffic is therefore never paused, whatever the other connections of its user or address do.
  *
- * <p>It counts refused and invalid requests, pings, heartbeats, WebSocket fragments, everything without a login, and renewals that were
- * exempt from another limit. A small frame is one unit, and an HTTP request four. A trusted proxy's health checks do not count, so that a
- * flood cannot take the node out of service.
+ * <p>The limit counts refused and invalid requests, pings, heartbeats, WebSocket fragments, all traffic without a login, and renewals that
+ * were exempt from another limit. A small frame costs one unit, and an HTTP request four. The health checks of a trusted proxy do not
+ * count, so that a flood cannot take the node out of service.
+ *
+ * <p>Confined to the thread of the connection.
  */
 public final class FloodLimit {
 
@@ -20,7 +22,7 @@ public final class FloodLimit {
     private static final int BURST = 40;
     private static final int DEBT_SECONDS_MAX = 10;
 
-    /** Thousands of connections may wait for one share, and must not all wake up for each unit of it. */
+    /** Thousands of connections may be waiting for the same shared limit. They must not all wake up whenever it gains a unit. */
     private static final int DELAY_MILLIS_MIN = 250;
 
     private final RateLimit own;
@@ -35,7 +37,7 @@ public final class FloodLimit {
         share.charge(cost);
     }
 
-    /** @return for how long the connection is not to be read, 0 to go on */
+    /** @return how long to pause reading from the connection; 0 to keep reading */
     public long delayMillis(SharedFloodLimit share, long nowMillis) {
         long waitMillis = Math.min(own.waitMillis(nowMillis), share.waitMillis());
         return waitMillis == 0 ? 0 : Math.max(DELAY_MILLIS_MIN, waitMillis);

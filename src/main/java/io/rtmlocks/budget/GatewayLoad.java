@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * Detects that a gateway is overloaded, and decides which users are then held to their allowance.
  *
  * <pre>
- * resource              | is short while
+ * resource              | is overloaded while
  * ----------------------+---------------------------------------------------------------------------------------
- * the queues of shards  | the work that the gateway has admitted and that is not done exceeds its room
+ * the queues of shards  | the backlog (admitted work that is not finished) exceeds a limit, called the room
  * the gateway's thread  | its last two ticks both came more than a tenth of a second late
  * </pre>
  *
  * <p>The room is large enough for any ordinary burst. A flood would keep it full, however, and delay everybody. For ten seconds after an
- * overload the gateway is therefore <em>strained</em>, and work beyond the allowances may fill only an eighth of the room.
+ * overload the gateway is therefore <em>strained</em>, which means that work beyond users' allowances may fill only an eighth of the room.
  *
  * <p>Latency is not used as a signal, because a slow disk or a distant node also raises it, and refusing work helps with neither. Nor is
  * the utilization of the thread, because a thread that is never idle does no harm as long as its turns are short.
@@ -102,7 +102,10 @@ public final class GatewayLoad {
         return backlog > room || excessBacklog > room / STRAINED_DIVISOR || lateTicks >= LATE_TICKS_MIN;
     }
 
-    /** Whether the user gets no more than the allowance now: the gateway is overloaded and the user is heavy, or was a moment ago. */
+    /**
+     * Whether the user is currently limited to the allowance. That is the case while the gateway is overloaded and the user is among the
+     * heaviest, and for a second afterwards.
+     */
     public boolean enforces(Allowance user) {
         if (isOverloaded() && isHeavy(user)) {
             user.enforce();
@@ -121,7 +124,7 @@ public final class GatewayLoad {
         return 2 * user.weight() >= heaviest.at(monotonicMillis.getAsLong());
     }
 
-    /** @return the part of another budget that this user may use: all of it, or less for a heavy user of a strained gateway */
+    /** @return how much of another budget this user may use: all of it, or an eighth for a heavy user while the gateway is strained */
     public long shareOf(long otherRoom, Allowance user) {
         return isStrained && isHeavy(user) ? otherRoom / STRAINED_DIVISOR : otherRoom;
     }
@@ -139,7 +142,11 @@ public final class GatewayLoad {
         }
     }
 
-    /** @param millisMax for how long the work counts as backlog if nobody finishes it; it ends with a tick */
+    /**
+     * Charges for admitted work, and adds it to the backlog.
+     *
+     * @param millisMax the work times out at the first tick after this time, unless it has been finished
+     */
     public Work begin(Allowance user, int cost, long millisMax) {
         Work work = new Work(cost, isStrained && user.waitMillis() > 0, monotonicMillis.getAsLong() + millisMax);
         charge(user, cost);
@@ -163,7 +170,7 @@ public final class GatewayLoad {
         return repeatsByUser.merge(userId, 1, Integer::sum);
     }
 
-    /** @param lateMillis for how long the tick has waited for the thread */
+    /** @param lateMillis how late this tick is, because it had to wait for the gateway's thread */
     public void onTick(long lateMillis) {
         lateTicks = lateMillis > LATE_MILLIS ? Math.min(LATE_TICKS_MIN, lateTicks + 1) : 0;
         channelsOfTick.clear();

@@ -28,12 +28,13 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets the HTTP requests of a connection through one at a time, and estimates their memory for {@link ConnectionBuffers}. A request waits,
- * and the connection is not read, until the response before it is complete and the client has read most of it.
+ * Lets the HTTP requests of a connection through one at a time, and estimates their memory for {@link ConnectionBuffers}. A request waits
+ * until the previous response is complete and the client has read most of it. While a request waits, reading from the connection is paused.
  *
- * <p>Unauthenticated requests count towards the flood limit, by which the {@link ConnectionGuard} can delay the next request.
+ * <p>Unauthenticated requests count towards the flood limit. If that limit is exceeded, the {@link ConnectionGuard} delays the next
+ * request.
  *
- * <p>Sits between the decoder and Vert.x. Confined to the event loop of the connection.
+ * <p>This handler sits between the decoder and Vert.x. Confined to the event loop of the connection.
  */
 public final class HttpRequestGate extends ChannelDuplexHandler implements ConnectionBuffers.Intake {
 
@@ -45,10 +46,13 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
 
     private static final int SEPARATOR_BYTES = 4;
 
-    /** An incomplete head may consist of headers of four bytes each. */
+    /** The memory per byte of an incomplete request head. In the worst case, the head consists of headers of only four bytes each. */
     private static final int UNPARSED_FACTOR = HEADER_OVERHEAD_BYTES / SEPARATOR_BYTES;
 
-    /** Many clients read an early response only when they have sent the whole body, and lose it if the connection closes before. */
+    /**
+     * How much of a request's body is still read and discarded after the response has ended. Many clients read the response only after they
+     * have sent the whole body, and would lose it if the connection closed earlier.
+     */
     private static final int DISCARDED_BYTES_MAX = 1024 * 1024;
 
     private static final int LINGER_MILLIS = 1_000;
@@ -65,10 +69,10 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
     private long waitingBytes;
     private boolean isRetryScheduled;
 
-    /** The decoder keeps a buffer for the longest line that it has seen, which grows by doubling. */
+    /** The size of the decoder's line buffer. That buffer doubles until it fits the longest line so far, and never shrinks. */
     private int lineBufferBytes;
 
-    // Of the latest request that was let through
+    // The state of the latest request that was let through
     private boolean isComplete;
     private boolean isResponding;
     private boolean isAuthenticated;
@@ -83,7 +87,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         this.guard = guard;
     }
 
-    /** Puts a new connection of an HTTP/1 server under the budget. */
+    /** Adds the handlers that enforce the budget to a new connection of an HTTP/1 server. */
     public static void install(HttpConnection connection, BufferBudget budget, ConnectionGuard guard) {
         ChannelHandlerContext vertx = ((HttpServerConnection) connection).channelHandlerContext();
         Channel channel = vertx.channel();
@@ -153,7 +157,10 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         letThrough();
     }
 
-    /** Drops what the service never reads, and a browser can send a lot of: cookies, and the query of a WebSocket's URL. */
+    /**
+     * Measures a request head, and removes its cookies and the query of a WebSocket URL. The service never reads those, and a browser can
+     * send large ones.
+     */
     private Part ofHead(HttpRequest head) {
         int length = onLine(REQUEST_LINE_BYTES + head.uri().length());
         int keptBytes = MESSAGE_OVERHEAD_BYTES + length;
@@ -279,7 +286,7 @@ public final class HttpRequestGate extends ChannelDuplexHandler implements Conne
         }
     }
 
-    /** Vert.x flushes at the end of a read. */
+    /** Lets waiting requests through. It then signals the end of a read, because that is when Vert.x flushes its responses. */
     private void resume() {
         if (!waiting.isEmpty()) {
             letThrough();

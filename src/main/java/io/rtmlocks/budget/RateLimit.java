@@ -2,9 +2,9 @@
 package io.rtmlocks.budget;
 
 /**
- * A token bucket: it fills at a rate per second, and holds the tokens of at least one second.
+ * A token bucket. It refills at a fixed rate per second, and holds at least one second's worth of tokens.
  *
- * <p>Unlike a library's rate limiter, it takes the time as a parameter.
+ * <p>Unlike a library's rate limiter, it takes the current time as a parameter.
  */
 public final class RateLimit {
 
@@ -22,7 +22,7 @@ public final class RateLimit {
 
     /**
      * @param perSecond 0 for no limit
-     * @param burst what the bucket holds, if more than the tokens of one second
+     * @param burst the capacity of the bucket; raised to {@code perSecond} if it is smaller
      */
     public RateLimit(int perSecond, int burst, long nowMillis) {
         this.perSecond = perSecond;
@@ -31,7 +31,7 @@ public final class RateLimit {
         this.lastMillis = nowMillis;
     }
 
-    /** Whether the bucket is full, as that of a new limit. */
+    /** Whether the bucket is full, as it is when it is created. */
     public boolean hasFullBurst(long nowMillis) {
         return refill(nowMillis) >= burst;
     }
@@ -41,7 +41,10 @@ public final class RateLimit {
         return allows(1, nowMillis);
     }
 
-    /** Takes tokens for something of this size. A size above what is left is allowed once, and delays what comes next. */
+    /**
+     * Takes {@code size} tokens if the bucket has at least one token. If it has fewer than {@code size}, it goes into debt, and later calls
+     * are refused until the debt is repaid.
+     */
     public boolean allows(int size, long nowMillis) {
         if (perSecond == 0) {
             return true;

@@ -23,7 +23,11 @@ public final class RequestRates {
         this.monotonicMillis = monotonicMillis;
     }
 
-    /** @return 0 if the request is within its rate, which then counts it; otherwise the time after which it may be */
+    /**
+     * Counts a request if it is within its rate limit.
+     *
+     * @return 0 if the request is allowed; otherwise the time to wait before a retry
+     */
     public long draw(Operation operation, int locks) {
         if (!operation.isLock()) {
             return 0;

@@ -4,14 +4,14 @@ package io.rtmlocks.budget;
 import java.util.function.LongSupplier;
 
 /**
- * The flood limit that the connections of one user share, or those of one address that have not logged in. Once it is used up, each of
- * them is held to its own {@link FloodLimit}. In units of {@link Cost}. Thread-safe.
+ * The flood limit that is shared by the connections of one user, or by those connections of one address that have not logged in. Once it is
+ * used up, each of these connections is held to its own {@link FloodLimit}. It counts units of {@link Cost}. Thread-safe.
  *
  * <p>An address is charged only for traffic without a login, because an office has thousands of honest users behind one address, and they
  * all reconnect at once when a node is lost.
  *
- * <p>By default it allows 2,000 units a second, with a burst of 10,000. A higher {@code limits.workPerSecond} raises the rate for users,
- * and {@code limits.handshakesPerSecondPerAddress} that for addresses. A setting of 0 turns the limit off.
+ * <p>By default the limit is 2,000 units per second, with a burst of 10,000. A higher {@code limits.workPerSecond} raises the rate for
+ * users, and a higher {@code limits.handshakesPerSecondPerAddress} raises the rate for addresses. A setting of 0 turns the limit off.
  */
 public final class SharedFloodLimit {
 

@@ -5,10 +5,11 @@ import io.rtmlocks.lock.model.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame that is not a valid request. It changed nothing.
+ * Reports a frame that is not a valid request. Such a frame has no effect.
  *
- * <p>A protocol violation is a frame of a client that does not speak the protocol: not JSON, a wrong type, an unknown word. Too many of
- * them end the connection. An illegal name or a missing field does not count as one.
+ * <p>Some of these errors are protocol violations, which show that the client does not implement the protocol: invalid JSON, a value of the
+ * wrong type, or an unknown value of an enumeration. Too many violations close the connection. An illegal name or a missing field does not
+ * count as a violation.
  */
 public final class BadFrameException extends Exception {
 
@@ -19,7 +20,7 @@ public final class BadFrameException extends Exception {
     private final long id;
     private final transient @Nullable Operation operation;
 
-    /** @param id the id of the request, 0 when there was none that could be read */
+    /** @param id the id of the request; 0 if the frame has no readable id */
     BadFrameException(
             ErrorCode code, String reason, boolean isProtocolViolation, long id, @Nullable Operation operation) {
         super(reason, null, false, false);

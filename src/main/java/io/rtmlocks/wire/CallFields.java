@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a request to the HTTP API, from its URL and its body. Each is checked against {@link RequestFields} when it is
- * asked for.
+ * The fields of a request to the HTTP API, taken from its URL and its body. Each field is checked against {@link RequestFields} when it is
+ * read.
  */
 public final class CallFields {
 
@@ -37,7 +37,7 @@ public final class CallFields {
 
     /**
      * @param body a JSON object, or empty
-     * @param bodyFields those that the body may have
+     * @param bodyFields the fields that are allowed in the body
      */
     public static CallFields read(String body, List<Field> bodyFields, Map<String, Object> urlFields)
             throws BadFrameException {
@@ -105,7 +105,10 @@ public final class CallFields {
         return as(operation).toRequest();
     }
 
-    /** An acquire with the terms of a lease. A list of one lock counts as that lock, so that it can take over. */
+    /**
+     * Builds the acquire request for a lease. A list with one lock is treated as a single lock, so that it can be combined with a
+     * take-over.
+     */
     public Request.AcquireLock toLease(String id, String takenBy) throws BadFrameException {
         Map<String, Object> values = new HashMap<>(fields.values());
         long waitMillis = number(WAIT_MS);
@@ -114,7 +117,8 @@ public final class CallFields {
         Request.TakeOverTerms takeOver = as(Operation.ACQUIRE_LOCK).takeOver();
         boolean isConversion = takeOver != null && takeOver.isOwn() && takeOver.noticeSeconds() == 0;
         if (isConversion && !"shared".equals(values.get(MODE.name()))) {
-            // Unlike a session, a lease can take a list of locks from its own user.
+            // Unlike a session, a lease can take over a list of locks from its own user. Hide the take-over from the
+            // checks below, which would refuse that combination.
             values.remove(TAKE_OVER.name());
         }
         Request.AcquireLock plain = (Request.AcquireLock)
@@ -167,7 +171,7 @@ public final class CallFields {
         return fields.check(field).number(field);
     }
 
-    /** @return a name or a text, which is empty for an absent field */
+    /** @return the name or the text; an empty string if the field is absent */
     public String text(Field field) throws BadFrameException {
         return fields.check(field).text(field);
     }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire;
 
-/** Every code with which the service closes a WebSocket. The comments are a table in reference/errors.md, as those of {@link ErrorCode}. */
+/**
+ * Every code with which the service closes a WebSocket. As with {@link ErrorCode}, a table in reference/errors.md is generated from the
+ * comments.
+ */
 public enum CloseCode {
     /**
      * {@code logout} has completed, or an operator has disconnected the session or signed its user out. The session is over and its locks
@@ -87,7 +90,7 @@ public enum CloseCode {
         return (short) number;
     }
 
-    /** At most 123 bytes, as a close frame demands. */
+    /** At most 123 bytes, which is the limit in a close frame. */
     public String reason() {
         return reason;
     }

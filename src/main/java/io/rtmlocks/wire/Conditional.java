@@ -10,7 +10,7 @@ record Conditional(List<Condition> conditions, Check check) implements Check {
     /**
      * Whether a field is set, which means that the request has it with a value other than its default.
      *
-     * @param object the field that contains it, or null if the request itself does
+     * @param object the object that contains {@code field}; null for a top-level field of the request
      */
     record Condition(@Nullable Field object, Field field, boolean isSet) {}
 }

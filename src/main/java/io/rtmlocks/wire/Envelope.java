@@ -14,17 +14,17 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first line of an HTTP request that carries frames (protocol/http-transport.md): to which connection they belong, and how many frames
- * each side has.
+ * The first line of an HTTP request that carries frames (protocol/http-transport.md). It says which connection the frames belong to, and
+ * how many frames the client has sent and received.
  *
- * @param connection the id of the connection, null to open one
+ * @param connection the id of the connection; null to open a new connection
  * @param sent how many frames the client sent before those of this request
  * @param received how many frames the client has received; the response starts with the next one. Null if the client wants no frames in the
  *     response
  * @param isStreamed whether the response stays open after its first frames
- * @param timeoutMillis after which the response ends at the latest
- * @param isPong whether the browser sends the request for a page whose code may be suspended
- * @param closeCode with which the client closes the connection, 0 if it does not
+ * @param timeoutMillis the time after which the response ends at the latest
+ * @param isPong whether the request only counts as a pong. The browser sends such requests for a page whose code may be suspended
+ * @param closeCode the code with which the client closes the connection; 0 if the connection stays open
  */
 public record Envelope(
         @Nullable String connection,
@@ -59,7 +59,7 @@ public record Envelope(
         return JsonText.of(out -> out.text("connectionId", connection));
     }
 
-    /** The last line of a connection, which stands for a close frame. */
+    /** The last line that is sent on a connection. It is the equivalent of a WebSocket close frame. */
     public static String closing(short code, String reason) {
         return JsonText.of(out -> out.number("close", code).text("reason", reason));
     }

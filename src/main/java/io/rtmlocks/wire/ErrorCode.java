@@ -5,8 +5,8 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 
 /**
- * Every error number that crosses the wire, and whether the same request may succeed later. The two paragraphs of each comment say what the
- * error means and what the client should do. They are also the table in reference/errors.md.
+ * Every error code that the service sends, and whether the same request may succeed later. The two paragraphs of each comment say what the
+ * error means and what the client should do. The table in reference/errors.md is generated from them.
  */
 public enum ErrorCode {
     /**
@@ -115,7 +115,7 @@ public enum ErrorCode {
      */
     STORAGE_FORBIDDEN(-12020, false),
     /**
-     * A limit has been reached; see {@code detail.cause}. Without a cause, a ticket cannot be issued.
+     * A limit has been reached; see {@code detail.cause}. If a reply to {@code getTicket} has no cause, the ticket could not be issued.
      *
      * <p>See the cause or {@code reason}.
      */
@@ -195,7 +195,7 @@ public enum ErrorCode {
         return isRetryable;
     }
 
-    /** The code of this error for an operation: storage has numbers of its own for three of them. */
+    /** The code to report for this operation. Storage operations have their own codes for three errors. */
     public ErrorCode forOperation(Operation operation) {
         if (!operation.isStorage()) {
             return this;

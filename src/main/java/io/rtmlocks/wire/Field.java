@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A field of a request, as {@link RequestFields} defines it.
  *
  * @param members the fields of an object, or of each item of a list; empty for other types
- * @param defaultValue what an absent field stands for: a {@code Boolean}, {@code Long} or {@code String}, or null if no value does
+ * @param defaultValue the value of an absent field: a {@code Boolean}, {@code Long} or {@code String}, or null if there is no default
  * @param description in Markdown, with links relative to {@code src/docs}. It repeats neither the range nor the default.
  */
 public record Field(
@@ -60,7 +60,10 @@ public record Field(
         return type instanceof FieldType.Names;
     }
 
-    /** The value of this field in the query of a URL. A text that does not fit the type stays a text, which the check then refuses. */
+    /**
+     * Converts the query parameters of a URL to this field's type. A string that cannot be converted is returned unchanged, so that the
+     * check of the field refuses it.
+     */
     public Object fromQuery(List<String> texts) {
         if (isList()) {
             return new ArrayList<>(texts);

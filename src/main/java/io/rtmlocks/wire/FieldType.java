@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that a {@link Field} may have. An error says what was expected and what came. Each type that a frame can have also has a
- * function in {@code src/main/js/base/request-rules.js}.
+ * The values that a {@link Field} accepts. An error says what was expected and what was received. Each type that can occur in a frame also
+ * has a function in {@code src/main/js/base/request-rules.js}.
  */
 sealed interface FieldType {
 
@@ -83,7 +83,7 @@ sealed interface FieldType {
         }
     }
 
-    /** The number of entries on a page, which only the query of a URL has. It stays a text. */
+    /** The number of entries on a page. It occurs only in the query of a URL, and its value remains a string. */
     record PageSize(Range range) implements FieldType {
         private static final Text TEXT = new Text(UnicodeText.MESSAGE_LENGTH_MAX, false);
 
@@ -98,7 +98,7 @@ sealed interface FieldType {
         }
     }
 
-    /** @param isIdentifier whether it is an id of the application, for which an integer stands for its digits */
+    /** @param isIdentifier whether the field holds one of the application's ids. An integer is then accepted too, and read as its digits */
     record Text(int lengthMax, boolean isIdentifier) implements FieldType {
         static final int UNLIMITED = Integer.MAX_VALUE;
 
@@ -115,7 +115,7 @@ sealed interface FieldType {
         }
     }
 
-    /** One of a few words. */
+    /** An enumeration: one of a fixed list of strings. */
     record Word(List<String> words) implements FieldType {
         @Override
         public void check(FrameErrors errors, String name, Object value) throws BadFrameException {
@@ -204,9 +204,9 @@ sealed interface FieldType {
     }
 
     /**
-     * An object. Its field lists the members.
+     * An object whose members are listed in {@link Field#members}.
      *
-     * @param outline how an error shows it
+     * @param outline how error messages describe the object
      */
     record Group(String outline) implements FieldType {
         @Override
@@ -217,7 +217,7 @@ sealed interface FieldType {
         }
     }
 
-    /** A list of items of a storage. Its field lists the members of an item. */
+    /** A list of storage items. The members of each item are listed in {@link Field#members}. */
     record Items(boolean mayBeEmpty) implements FieldType {
         @Override
         public void check(FrameErrors errors, String name, Object value) throws BadFrameException {

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the errors for one request, which carry its id and its operation. */
+/** Creates the errors for one request. Each error carries the request's id and operation. */
 interface FrameErrors {
 
-    /** A value that fits no request. The description is for an error, such as "a list". */
+    /** A JSON value that no request field accepts. The description, such as "a list", is used in error messages. */
     record Unusable(String description) {}
 
     int SHOWN_LENGTH_MAX = 40;
@@ -38,12 +38,12 @@ interface FrameErrors {
         return value instanceof Map ? "an object" : Objects.toString(value, "missing");
     }
 
-    /** The client does not speak the protocol. */
+    /** An error that counts as a protocol violation, such as a value of the wrong type. See {@link BadFrameException}. */
     default BadFrameException malformed(String reason) {
         return error(ErrorCode.MALFORMED, reason, true);
     }
 
-    /** The client names something illegal, or leaves something out. */
+    /** An error that does not count as a protocol violation, such as a value that is out of range or missing. */
     default BadFrameException refused(String reason) {
         return error(ErrorCode.MALFORMED, reason, false);
     }

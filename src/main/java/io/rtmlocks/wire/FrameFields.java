@@ -8,11 +8,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values in a request, or in an object in it. A field must pass {@link #check} before its value is read. Values for which nobody asks
- * are ignored.
+ * The values of a request, or of an object inside a request. A field must pass {@link #check} before its value is read. Unknown fields are
+ * ignored.
  *
- * @param id of the request, for errors; 0 when there is none that can be read
- * @param operation null when there is none that can be read
+ * @param id the id of the request, for error replies; 0 if the frame has no readable id
+ * @param operation null if the frame has no readable operation
  */
 record FrameFields(
         Map<String, Object> values, long id, @Nullable Operation operation) implements FrameErrors {
@@ -114,7 +114,11 @@ record FrameFields(
         return value instanceof Long number ? number : 0;
     }
 
-    /** @return -1 for the number 0, and 0 for an absent field */
+    /**
+     * Reads a setting in the form that a {@code Request} uses, where 0 means that the setting is not given.
+     *
+     * @return the number, but -1 if the client sent 0, and 0 if the field is absent
+     */
     long limit(Field field) {
         long limit = number(field);
         return limit == 0 && has(field) ? -1 : limit;
@@ -128,7 +132,7 @@ record FrameFields(
         return flag(field) ? 1 : -1;
     }
 
-    /** @return a name or a word, which is empty for an absent field without a default */
+    /** @return the name or the enumerated value; an empty string if the field is absent and has no default */
     String name(Field field) {
         return Objects.toString(valueOrDefault(field), "");
     }
@@ -140,7 +144,7 @@ record FrameFields(
         return value == null ? null : UnicodeText.wellFormed(value.toString());
     }
 
-    /** @return well-formed Unicode, which is empty for an absent field */
+    /** @return the text as well-formed Unicode; an empty string if the field is absent */
     String text(Field field) {
         return Objects.requireNonNullElse(textOrNull(field), "");
     }
@@ -158,7 +162,7 @@ record FrameFields(
         return list.stream().map(Object::toString).toList();
     }
 
-    @SuppressWarnings("unchecked") // the reader makes no other maps
+    @SuppressWarnings("unchecked") // FrameReader creates no other type of map
     FrameFields object(@Nullable Object value) {
         return new FrameFields(value instanceof Map ? (Map<String, Object>) value : Map.of(), id, operation);
     }

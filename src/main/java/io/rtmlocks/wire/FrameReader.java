@@ -20,11 +20,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one JSON object from the text of a frame, in one pass and within fixed bounds.
+ * Parses the text of a frame as one JSON object, in a single pass and with fixed limits.
  *
- * <p>Values are text, {@code Boolean}, {@code Long} or {@code BigInteger} for a whole number however it is written, lists, and maps for
- * objects. A field that is {@code null} is left out. A value that fits no request is {@link Unusable}: whether that matters depends on the
- * operation, which may come later in the frame.
+ * <p>A value becomes a {@code String}, a {@code Boolean}, a {@code List}, or a {@code Map} for an object. A whole number becomes a
+ * {@code Long} or {@code BigInteger}, however it is written. A field whose value is {@code null} is left out.
+ *
+ * <p>A value that no request accepts becomes {@link Unusable} instead of causing an error. Whether it is an error depends on the operation,
+ * which may come later in the frame.
  */
 final class FrameReader {
 
@@ -40,7 +42,7 @@ final class FrameReader {
             .map(Field::name)
             .collect(Collectors.toUnmodifiableSet());
 
-    /** A list of objects. */
+    /** The deepest nesting that a field needs, which is a list of objects. */
     private static final int NESTED_LEVELS = 2;
 
     private static final int DEPTH_MAX = 8;
@@ -61,7 +63,7 @@ final class FrameReader {
     /**
      * Reads all fields into {@code fields}, by name.
      *
-     * @return null, or a sentence that says why the text is not a JSON object; {@code fields} then has what came before
+     * @return null, or a sentence that says why the text is not a JSON object; {@code fields} then has the fields before the error
      */
     static @Nullable String read(String text, Map<String, Object> fields) {
         if (PlainFrameReader.read(text, fields)) {
@@ -71,7 +73,7 @@ final class FrameReader {
         return parse(text, fields);
     }
 
-    /** As {@link #read}, always with the JSON parser. */
+    /** Like {@link #read}, but always uses the JSON parser. */
     static @Nullable String parse(String text, Map<String, Object> fields) {
         try (JsonParser parser = JSON.createParser(text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -91,7 +93,7 @@ final class FrameReader {
         }
     }
 
-    /** Whether the whole text is {@code null}, or {@code []}, as PHP writes an object without fields. */
+    /** Whether the whole text is {@code null} or {@code []}. PHP writes an object without fields as {@code []}. */
     private static boolean isNothing(JsonParser parser) throws IOException {
         boolean isEmpty = parser.hasToken(JsonToken.VALUE_NULL)
                 || (parser.hasToken(JsonToken.START_ARRAY) && parser.nextToken() == JsonToken.END_ARRAY);
@@ -108,7 +110,7 @@ final class FrameReader {
         fields.entrySet().removeIf(field -> NULL.equals(field.getValue()) && !kept.contains(field.getKey()));
     }
 
-    /** @param levels how many lists and objects may be inside each other */
+    /** @param levels how deeply lists and objects may be nested in the value */
     private static Object value(JsonParser parser, @Nullable JsonToken token, int levels) throws IOException {
         if (token == null) {
             throw new StreamConstraintsException("unterminated value");
@@ -144,7 +146,10 @@ final class FrameReader {
         };
     }
 
-    /** Such a number comes from a double, which has lost digits if it is beyond the safe integers. */
+    /**
+     * Reads a number with a fraction or an exponent, such as {@code 7.0}. The client wrote it from a double, so a value beyond the safe
+     * integers has lost digits and is unusable.
+     */
     private static Object wholeNumber(JsonParser parser) throws IOException {
         double number = parser.getDoubleValue();
         boolean isWhole = number == Math.rint(number) && Math.abs(number) <= FieldType.SAFE_INTEGER_MAX;

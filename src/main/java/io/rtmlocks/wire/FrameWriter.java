@@ -38,8 +38,8 @@ public final class FrameWriter {
     }
 
     /**
-     * @param frame one that this class has written
-     * @return empty for an event
+     * @param frame a frame that this class has written
+     * @return empty if the frame has no id, as is the case for an event
      */
     public static OptionalLong idOfReply(String frame) {
         Matcher start = REPLY_START.matcher(frame);
@@ -47,9 +47,10 @@ public final class FrameWriter {
     }
 
     /**
-     * Reads back what {@link #reply} has written: gateways pass queued frames on to each other as text.
+     * Finds the channel in a frame that {@link #reply} has written. The frame has to be parsed again, because gateways pass queued frames
+     * to each other as text.
      *
-     * @return null unless the frame is the reply of a shard to a request that succeeded
+     * @return null unless the frame is a shard's reply to a successful request
      */
     public static @Nullable ChannelKey channelOfSuccess(String frame) {
         Map<String, Object> fields = new HashMap<>();
@@ -67,11 +68,11 @@ public final class FrameWriter {
     }
 
     /**
-     * A request failed before it reached a shard.
+     * The reply to a request that failed before it reached a shard.
      *
-     * @param id 0 when there was none that could be read
-     * @param operation null when there was none that could be read
-     * @param cause for {@code detail.cause}, or null
+     * @param id 0 if the request has no readable id
+     * @param operation null if the request has no readable operation
+     * @param cause the value of {@code detail.cause}, or null
      */
     public static String failure(
             long id,
@@ -116,7 +117,7 @@ public final class FrameWriter {
                 writeHeader(out, id, code.number(), utcMillis).fieldsOf(fields).flag("retryable", code.isRetryable()));
     }
 
-    /** An event, which names all its fields itself. */
+    /** An event. Unlike a reply, it gets no header fields. */
     public static String event(Described event) {
         return JsonText.of(event);
     }
@@ -136,7 +137,7 @@ public final class FrameWriter {
         return frames;
     }
 
-    /** The locks of a channel, for a client that begins to see its events. */
+    /** A snapshot of a channel's locks, for a client that starts to receive the channel's events. */
     public static String lockSnapshot(ChannelKey channel, long seq, List<LockView> locks, long utcMillis) {
         return JsonText.of(out -> out.text("event", "lock")
                 .text("eventType", "SNAPSHOT")
@@ -146,7 +147,7 @@ public final class FrameWriter {
                 .number("timestamp", utcMillis));
     }
 
-    /** The same for a {@code compact} subscription to a large channel. */
+    /** Like {@link #lockSnapshot}, but packed, for a {@code compact} subscription to a large channel. */
     public static String packedLockSnapshot(ChannelKey channel, long seq, List<LockView> locks, long utcMillis) {
         return packed(
                 locks,

@@ -7,10 +7,10 @@ import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * Fields as members of a JSON object, with characters outside ASCII escaped. Strings are written {@linkplain UnicodeText#wellFormed
- * well-formed}, which stored ones need not be.
+ * Writes fields as a JSON object, and escapes all characters outside ASCII. Stored strings can contain unpaired surrogates, so each string
+ * is made {@linkplain UnicodeText#wellFormed well-formed} as it is written.
  *
- * <p>A general JSON generator takes twice as long for these small ones.
+ * <p>A general-purpose JSON generator takes twice as long for such small objects.
  */
 final class JsonText implements Described.FieldWriter {
 
@@ -31,7 +31,11 @@ final class JsonText implements Described.FieldWriter {
         return PER_THREAD.get().writeNested(value);
     }
 
-    /** @param member writes one field, of which this is the value */
+    /**
+     * Returns the JSON of a single field's value, without the field's name.
+     *
+     * @param member writes exactly one field
+     */
     static String valueOf(Described member) {
         String json = of(member);
         return json.substring(json.indexOf(':') + 1, json.length() - 1);
@@ -41,7 +45,10 @@ final class JsonText implements Described.FieldWriter {
         return isPlain(text) ? '"' + text + '"' : valueOf(out -> out.text("", text));
     }
 
-    /** Appends to the buffer, because a value may need the text of another one while it is being written. */
+    /**
+     * Writes after the current contents of the buffer, and restores them afterwards. Calls can be nested, because a value may need the JSON
+     * of another value while it is being written.
+     */
     private String writeNested(Described value) {
         int start = out.length();
         try {

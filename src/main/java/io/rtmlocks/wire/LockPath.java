@@ -4,8 +4,8 @@ package io.rtmlocks.wire;
 import java.util.List;
 
 /**
- * The notation {@code CHANNEL/LOCK} of the command line and of rights. A backslash makes the next character part of a name:
- * {@code docs\/2024/plan} is the lock "plan" of the channel "docs/2024".
+ * Parses the notation {@code CHANNEL/LOCK}, which is used on the command line and in the rights of a login token. A backslash escapes the
+ * next character: {@code docs\/2024/plan} is the lock "plan" in the channel "docs/2024".
  */
 public final class LockPath {
 

@@ -2,16 +2,17 @@
 package io.rtmlocks.wire;
 
 /**
- * What a client says about itself in its login. It holds until the next login of the session.
+ * The options in a client's login. They apply until the session's next login.
  *
- * @param reloadMillis how long its page takes to be back after it left, 0 if it does not say
- * @param announcesLeave whether it leaves by {@code logout} or close code 4001 only, so that other close codes may be those of a proxy
- * @param withHeld whether heartbeats list its grants
+ * @param reloadMillis how long the client's page needs to come back after it has left; 0 if the login does not say
+ * @param announcesLeave whether the client leaves only with {@code logout} or close code 4001. If so, other close codes do not mean that it
+ *     has left, because they may come from a proxy
+ * @param withHeld whether heartbeats list the session's grants
  */
 public record LoginOptions(int reloadMillis, boolean announcesLeave, boolean withHeld) {
 
     public static final LoginOptions NONE = new LoginOptions(0, false, false);
 
-    /** The most grants that a heartbeat lists. It keeps a heartbeat far below the bytes that may wait for a client. */
+    /** The maximum number of grants that a heartbeat lists. It keeps a heartbeat far below the size limit of a client's send queue. */
     public static final int HELD_MAX = 500;
 }

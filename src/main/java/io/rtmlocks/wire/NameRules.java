@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NameRules {
 
-    /** The longest legal name, in bytes of UTF-8 and therefore in characters too. */
+    /** The maximum length of a name in UTF-8 bytes. A name therefore has at most this many characters too. */
     public static final int BYTES_MAX = 256;
 
-    /** The user in whose name operators act. No client can have this name. */
+    /** The user id under which operators act. No client can have this name. */
     public static final String OPERATOR = "_admin";
 
     private NameRules() {}

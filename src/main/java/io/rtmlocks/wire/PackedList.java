@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.StringJoiner;
 
 /**
- * Writes a list of similar objects by columns, in about a tenth of their ordinary size (protocol/channels.md, "Compact events").
+ * Writes a list of similar objects column by column, which takes about a tenth of their usual size (protocol/channels.md, "Compact
+ * events").
  *
- * <p>It knows no field by name, so a new field needs no code here or in a client's decoder.
+ * <p>The encoding does not depend on the names of fields, so a new field needs no code here or in a client's decoder.
  *
- * <p>The columns are JSON rather than compressed bytes, because they also travel over HTTP, which carries text, and because the decoder
- * must be synchronous and run where {@code DecompressionStream} is missing.
+ * <p>The columns are JSON rather than compressed bytes for two reasons. The HTTP transport carries only text, and the decoder must be
+ * synchronous and must run where {@code DecompressionStream} is missing.
  */
 final class PackedList {
 
@@ -24,7 +25,7 @@ final class PackedList {
 
     private PackedList() {}
 
-    /** A value that is neither a text nor a number, as JSON. */
+    /** The JSON of a value that is neither a string nor a number. */
     private record Verbatim(String json) {}
 
     /** @return a JSON object */
@@ -87,7 +88,10 @@ final class PackedList {
         return value instanceof Verbatim verbatim ? verbatim.json : value.toString();
     }
 
-    /** Delta encoding: a number is written as its difference from the previous one, and a text without the prefix that they share. */
+    /**
+     * Delta-encodes a column. A number is written as its difference from the previous number. In a string, the prefix that it shares with
+     * the previous string is replaced by the length of that prefix.
+     */
     private static String cellsOf(List<Object> column) {
         StringJoiner cells = new StringJoiner(",", "[", "]");
         long previousNumber = 0;
@@ -119,7 +123,10 @@ final class PackedList {
         return length;
     }
 
-    /** The fields of one object. Its shape tells which fields it has, and which of them are empty, 0 or false, as in a free lock. */
+    /**
+     * The fields of one object. The object's shape says which fields it has, and which of them are empty, 0 or false, as many fields of a
+     * free lock are.
+     */
     private static final class Row implements Described.FieldWriter {
         private static final Verbatim TRUE = new Verbatim("true");
         private static final Verbatim FALSE = new Verbatim("false");

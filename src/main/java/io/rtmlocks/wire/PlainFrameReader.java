@@ -5,14 +5,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the usual frame without a JSON parser, whose state for each frame would be a third of a node's garbage: a flat object without white
- * space, of strings without escapes, flags and natural numbers.
+ * A fast path that reads plain frames without a JSON parser. A frame is plain if it is a flat object without whitespace, whose values are
+ * booleans, non-negative integers, or strings without escapes. Most frames are plain, and the objects that a parser allocates for each
+ * frame would make up a third of a node's garbage.
  *
- * <p>It leaves every other text, and every error, to {@link FrameReader}. Both give the same fields for a text that both read.
+ * <p>All other frames, including invalid ones, are left to {@link FrameReader}. For a plain frame, both classes return the same fields.
  */
 final class PlainFrameReader {
 
-    /** Most frames have these strings. They are neither copied nor hashed. */
+    /** Most frames contain these strings. Reusing the constants avoids copying them and computing their hash codes for each frame. */
     private static final String[] COMMON = {"id", "op", "channel", "lockName", "acquireLock", "releaseLock"};
 
     /** A number with this many digits always fits a {@code long}. */

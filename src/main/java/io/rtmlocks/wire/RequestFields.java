@@ -49,7 +49,7 @@ public final class RequestFields {
     private static final long WAIT_MILLIS_MAX = 3_600_000;
     private static final long HOLD_SECONDS_MAX = 31_536_000;
 
-    /** Also the limit of a lease, which outlives its caller as a kept lock does. */
+    /** Also the maximum duration of a lease, because a lease outlives its caller just as a kept lock does. */
     private static final long KEEP_SECONDS_MAX = 86_400;
 
     /** Proxies cut off responses that take longer. */
@@ -204,7 +204,7 @@ public final class RequestFields {
     static final Field WITH_QUEUE =
             flag("withQueue", false).means("If true, each lock also has a `queue` with its first 100 waiters.");
     static final Field ONLY = name("only", LOCK_NAME_NOT_LEGAL)
-            .means("The list has just this lock, or is empty if there is no such lock.");
+            .means("Lists only this lock. The list is empty if the lock does not exist.");
     static final Field ONLY_IF_FREE = flag("onlyIfFree", false)
             .means("If true, the request fails with -14007 `BUSY` while the lock has an owner.");
 
@@ -276,14 +276,15 @@ public final class RequestFields {
                     NOTICE_SECONDS.means("How long the owner keeps the lock. `waitMs` must be longer."),
                     REASON,
                     OWN.means(
-                            "Only from the user for whom the lease is taken. With `for`, that includes the user's earlier"
-                                    + " leases."))
-            .means("Takes one exclusive lock from its owner; with `own` and without a notice, also a list.");
+                            "Takes locks over only from the user for whom the lease is taken. With `for`, that includes"
+                                    + " the user's earlier leases."))
+            .means("Takes one exclusive lock from its owner. With `own` and without a notice period, it can also take"
+                    + " a list of locks.");
     public static final Field KEEP_AFTER_LEASE = KEEP_SECONDS.means(
             "Keeps the exclusive locks for the lease's user for this time, instead of freeing them.");
     public static final Field PUT_IF_EXISTS = IF_EXISTS.byDefault("update");
     public static final Field NAMES_TO_READ =
-            names("name").means("The locks to read. Each is read by itself, and one that does not exist is left out.");
+            names("name").means("The locks to read. Each is read separately, and missing locks are left out.");
     static final Field CALLER_GUARD_LOCK =
             GUARD_LOCK.means("The caller's user must own this lock with `fencingToken`.");
     static final Field REMOVED_KEYS = Field.of(
@@ -291,13 +292,13 @@ public final class RequestFields {
             .means(REMOVED_DATA.description());
     public static final Field JOURNAL_LOCK = name("lock", LOCK_NAME_NOT_LEGAL).means("Only this lock.");
     public static final Field FROM_TIME =
-            message("from").means("The first moment, in ISO 8601 with an offset or in milliseconds.");
-    public static final Field TO_TIME = message("to").means("The last moment.");
+            message("from").means("The start of the period, in ISO 8601 with an offset or in milliseconds.");
+    public static final Field TO_TIME = message("to").means("The end of the period.");
     public static final Field AFTER = message("after").means("The cursor of the previous page.");
     public static final Field LIMIT =
-            Field.of("limit", new PageSize(new Range(1, 1_000))).byDefault(100L).means("The most entries on the page.");
+            Field.of("limit", new PageSize(new Range(1, 1_000))).byDefault(100L).means("The maximum page size.");
     public static final Field BAN_SECONDS = integer("banSeconds", 0, Integer.MAX_VALUE)
-            .means("For so long, the user's new tokens are refused as well.");
+            .means("The user's new tokens are also refused for this long.");
 
     // What each operation takes
 
@@ -404,7 +405,7 @@ public final class RequestFields {
                 refuse(
                         "a write can be guarded by only one lock: use 'lockName' instead of 'lockNames'",
                         set(LOCK_NAMES)),
-                // An invalid ticket is reported before its conflict with the lock.
+                // If a request has both a lock and an invalid ticket, report the invalid ticket first.
                 when(set(GUARD_LOCK), TICKET),
                 refuse("'lockName' and 'ticket' cannot be used together in a write", set(GUARD_LOCK), set(TICKET)),
                 GUARD_LOCK,
@@ -417,8 +418,8 @@ public final class RequestFields {
     }
 
     /**
-     * What each route of the HTTP API takes in addition to its path and {@code channelType}. Any other field is refused. A route that makes
-     * the request of an operation also has the checks of that operation.
+     * What each route of the HTTP API takes in addition to its path and {@code channelType}. Any other field is refused. A route that maps
+     * to an operation of the protocol also applies the checks of that operation.
      */
     public enum Http {
         TAKE_LEASE(

@@ -73,10 +73,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frame with one request of a client.
+ * A frame that contains a client's request.
  *
- * <p>{@link #read} checks the shape (an object, {@code op}, {@code id}). The other fields are checked against {@link RequestFields} when
- * they are asked for: those of a login or a heartbeat one by one, and those of a request for a shard all at once.
+ * <p>{@link #read} checks only that the frame is an object with a valid {@code op} and {@code id}. The other fields are checked against
+ * {@link RequestFields} when they are read. The fields of a login or a heartbeat are checked one by one, and those of a request for a shard
+ * all at once.
  */
 public final class RequestFrame {
 
@@ -113,7 +114,7 @@ public final class RequestFrame {
         return new RequestFrame(fields, operation);
     }
 
-    /** @return the number of the request; 0 for a heartbeat, which has none */
+    /** @return the id of the request; 0 for a heartbeat, which has no id */
     public long id() {
         return fields.id();
     }
@@ -131,7 +132,7 @@ public final class RequestFrame {
         return fields.check(TOKEN).textOrNull(TOKEN);
     }
 
-    /** @return the token of a session to come back to, null when there is none */
+    /** @return the token of the session to resume; null if there is none */
     public @Nullable String resumeToken() throws BadFrameException {
         return fields.check(RESUME_TOKEN).textOrNull(RESUME_TOKEN);
     }
@@ -153,7 +154,7 @@ public final class RequestFrame {
                 fields.check(WITH_HELD).flag(WITH_HELD));
     }
 
-    /** @return the ticket of the user in whose name a storage is written to, null when there is none */
+    /** @return the ticket of the user on whose behalf the request writes to storage; null if there is none */
     public @Nullable String ticket() throws BadFrameException {
         return fields.check(TICKET).textOrNull(TICKET);
     }
@@ -187,12 +188,12 @@ public final class RequestFrame {
         return fields.values().containsKey(field);
     }
 
-    /** @return the channel, its type checked before its name */
+    /** @return the channel; an invalid type is reported before an invalid name */
     public ChannelKey channel() throws BadFrameException {
         return RequestFields.channelOf(fields.check(OF_CHANNEL));
     }
 
-    /** @return whether a request to subscribe, which {@link #toRequest} has checked, asks for compact events */
+    /** Whether a subscribe request asks for compact events. Call {@link #toRequest} first, which checks the field. */
     public boolean isCompact() {
         return fields.flag(COMPACT);
     }
@@ -299,7 +300,7 @@ public final class RequestFrame {
                 fields.name(THEN).equals("remove"));
     }
 
-    /** Only a removal can lack its data, and it then removes all keys. */
+    /** Only a removal may omit {@code data}, in which case it removes all keys. */
     private Request write(ChannelKey channel) {
         return new Request.WriteMetadata(
                 channel,
@@ -327,7 +328,7 @@ public final class RequestFrame {
         return fields.name(LOCK_NAME);
     }
 
-    /** The first name of a list stands for the request. */
+    /** For a request with a list of locks, the first name of the list is used as the request's lock name. */
     private String firstLockName() {
         return fields.has(LOCK_NAMES) ? fields.list(LOCK_NAMES).get(0).toString() : lockName();
     }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire.binary;
 
-/** The bytes are not a valid message, or one of another version. The receiver drops and counts them. */
+/** The bytes are not a valid message, or the message has an unsupported version. The receiver drops the message and counts it. */
 public final class BadMessageException extends Exception {
 
     private static final long serialVersionUID = 1;

@@ -4,11 +4,12 @@ package io.rtmlocks.wire.binary;
 /**
  * Writes and reads values of one type.
  *
- * <p>Reading ends with an equal value or with a {@link BadMessageException}, whatever the bytes are.
+ * <p>A value that was written is read back as an equal value. For any other bytes, reading either returns a value or throws a
+ * {@link BadMessageException}.
  */
 public interface BinaryCodec<T> extends BinaryWriter.Encoder<T>, BinaryReader.Decoder<T> {
 
-    /** Whether a node that knows only this version can read the value without losing anything of it. */
+    /** Whether a node that supports only this format version can read the value without losing any part of it. */
     default boolean isComplete(T value, int version) {
         BinaryWriter out = new BinaryWriter(version);
         encode(out, value);

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the codec of a type; each is built once. */
+/** Finds the codec for a type. Codecs are built on first use and then cached. */
 public final class BinaryCodecs {
 
     private static final Map<Type, BinaryCodec<?>> CODECS = new ConcurrentHashMap<>(Map.of(
@@ -26,9 +26,9 @@ public final class BinaryCodecs {
     private BinaryCodecs() {}
 
     /**
-     * The codec of a record, by its components (see {@link ComponentCodec}), or of a sealed interface that {@link TypeNumbers} lists.
+     * The codec for a record (see {@link ComponentCodec}), or for a sealed interface that is listed in {@link TypeNumbers}.
      *
-     * @throws IllegalArgumentException for a type that cannot be written
+     * @throws IllegalArgumentException for a type that cannot be encoded
      */
     public static <T> BinaryCodec<T> of(Class<T> type) {
         return ofType(type);
@@ -79,7 +79,7 @@ public final class BinaryCodecs {
     }
 
     /** A value that may be null. */
-    @SuppressWarnings("NullAway") // does not know generic types that are nullable
+    @SuppressWarnings("NullAway") // NullAway does not support nullable type arguments
     private static <T> BinaryCodec<@Nullable T> nullable(BinaryCodec<T> codec) {
         return new Pair<>((out, value) -> out.optional(value, codec), in -> in.optional(codec));
     }

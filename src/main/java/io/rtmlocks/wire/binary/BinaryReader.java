@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the values that a {@link BinaryWriter} wrote, from bytes that need not be valid.
+ * Reads the values that a {@link BinaryWriter} wrote. The input may be invalid.
  *
- * <p>Reading ends with a value or with a {@link BadMessageException}, whatever the bytes are. It allocates at most a
- * small multiple of their length.
+ * <p>For any input, reading either returns a value or throws a {@link BadMessageException}. It allocates at most a small multiple of the
+ * input's length.
  */
 public final class BinaryReader {
 

@@ -23,7 +23,7 @@ public final class BinaryWriter {
     private static final int REUSED_BYTES_MAX = 256 * 1024;
     private static final byte[] EMPTY = {};
 
-    /** The array of the last writer of a thread, for the next one: most writers are used for few bytes. */
+    /** Each thread's next writer reuses the buffer of the previous one, because most writers write only a few bytes. */
     private static final ThreadLocal<byte[]> REUSED_BUFFER = ThreadLocal.withInitial(() -> EMPTY);
 
     private byte[] bytes = REUSED_BUFFER.get();
@@ -60,17 +60,17 @@ public final class BinaryWriter {
         version = newVersion;
     }
 
-    /** Whether a part of the values was left out or cannot be read, because the version of the reader is too old for it. */
+    /** Whether the reader's version is too old for something that was written, so that it was left out or the reader cannot decode it. */
     boolean isLossy() {
         return isLossy;
     }
 
-    /** The value needs a reader of this version or a later one. */
+    /** Records that the value being written needs a reader of at least this version. */
     void requireVersion(int since) {
         isLossy |= since > version;
     }
 
-    /** Takes back what was written since the writer had this size. */
+    /** Discards everything that was written after the writer had this size. */
     public void truncate(int formerSize) {
         size = formerSize;
     }
@@ -113,7 +113,10 @@ public final class BinaryWriter {
         return number(value.ordinal());
     }
 
-    /** Writes one byte for each char if all fit; other text begins with the complement of its length. */
+    /**
+     * Writes the length, then one byte per char if the text is Latin-1. Any other text starts with the bitwise complement of its length,
+     * and each char is written as a number.
+     */
     public BinaryWriter text(String value) {
         int start = size;
         int length = value.length();

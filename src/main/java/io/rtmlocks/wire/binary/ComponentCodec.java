@@ -15,15 +15,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a record as the number of its components, then each component in the order of its {@link RecordLayout}.
+ * Writes a record as the number of its components, followed by each component in the order of its {@link RecordLayout}.
  *
- * <p>Components are {@code int}, {@code long}, {@code boolean}, text, {@code byte[]}, enums, records, sealed interfaces with
- * {@link TypeNumbers}, lists, and maps from text; also {@code @Nullable} ones. An enum constant is written as its ordinal.
+ * <p>A component can be an {@code int}, {@code long}, {@code boolean}, string, {@code byte[]}, enum, record, sealed interface with
+ * {@link TypeNumbers}, list, or map with string keys. It can also be {@code @Nullable}. An enum constant is written as its ordinal.
  *
  * <p><b>Stored data and nodes of other releases depend on this rule:</b> a component never changes its type and is never removed, and enum
- * constants keep their order. A reader that knows more components than were written fills the missing ones with 0, {@code false}, an empty
- * text, list or map, or null; so a new enum or record must be {@code @Nullable}. A reader that knows fewer refuses the record; so a writer
- * leaves out the components that are {@link io.rtmlocks.version.Since} a version that the reader does not know.
+ * constants keep their order.
+ *
+ * <p>If a reader knows more components than were written, it fills the missing ones with 0, {@code false}, null, or an empty string, list
+ * or map. A new component of an enum or record type must therefore be {@code @Nullable}. If a reader knows fewer components, it refuses the
+ * record. A writer therefore leaves out the components whose {@link io.rtmlocks.version.Since} is newer than the reader's version.
  */
 final class ComponentCodec<T> implements BinaryCodec<T> {
 
@@ -70,7 +72,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
         return Component.of(component, codecs);
     }
 
-    /** Writes one component after the other, as one method that a compiler can inline. */
+    /** Combines the writers of all components into one method handle, which the JIT compiler can inline. */
     private MethodHandle createWriter() {
         MethodHandle all = MethodHandles.empty(methodType(void.class, BinaryWriter.class, type));
         for (int i = components.size() - 1; i >= 0; i--) {
@@ -79,7 +81,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
         return all.asType(methodType(void.class, BinaryWriter.class, Object.class));
     }
 
-    /** Reads the first components in order and gives them to the constructor, with the defaults of the others. */
+    /** Creates a handle that reads the first {@code count} components, and calls the constructor with them and the defaults of the rest. */
     private MethodHandle createReader(int count) {
         MethodHandle all = constructor;
         for (int i = components.size() - 1; i >= count; i--) {
@@ -161,7 +163,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
 
     /**
      * @param writer takes the writer and the record
-     * @param reader takes the reader, gives the component
+     * @param reader takes the reader and returns the component's value
      */
     private record Component(RecordLayout.Component layout, MethodHandle writer, MethodHandle reader) {
 

@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A snapshot in the form in which it is stored and sent. Immutable.
  *
- * @param lastIndex of the last command that it contains
+ * @param lastIndex the log index of the last command that the snapshot includes
  * @param bytes the approximate size of all parts
  */
 public record EncodedSnapshot(List<SnapshotPart> parts, long lastIndex, long bytes) {}

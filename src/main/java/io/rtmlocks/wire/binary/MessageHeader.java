@@ -9,7 +9,7 @@ public final class MessageHeader {
     private MessageHeader() {}
 
     /**
-     * @param version one that the receivers know
+     * @param version a version that all receivers support
      * @return a writer that contains the header of a message of this kind
      */
     public static BinaryWriter writerFor(int kind, int version) {

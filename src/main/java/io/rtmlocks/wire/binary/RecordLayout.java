@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The components of a record in the order in which they are written, and a constructor that takes them in this order.
  *
- * <p>That is the declaration order, with newer components last. {@link TypeNumbers#ORDER} lists the exceptions. There,
- * {@code terms.isShared} is a component of the nested record {@code terms}, which is written inline, and a digit is an obsolete byte.
+ * <p>Components are written in declaration order, except that those of newer versions come last. {@link TypeNumbers#ORDER} lists the
+ * records that have a different order. In that list, {@code terms.isShared} names a component of the nested record {@code terms}, which is
+ * written inline. A digit stands for an obsolete byte, which is always written with that value and ignored when it is read.
  */
 record RecordLayout(List<Component> components, MethodHandle constructor) {
 
@@ -37,7 +38,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
     /**
      * @param name the dotted path of the component
      * @param since the version that added it
-     * @param accessor takes the record, gives the component
+     * @param accessor takes the record and returns the component's value
      * @param defaultValue used when older data lacks the component; null if there is no default
      */
     record Component(
@@ -113,7 +114,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
         return of(Command.ClientRequest.class, request).ordered(List.of());
     }
 
-    /** @param request the type of the component that is a request, if there is one */
+    /** @param request the concrete type of the record's request component; null if the record has none */
     private static RecordLayout of(Class<?> type, @Nullable Class<?> request) {
         RecordComponent[] declared = type.getRecordComponents();
         Class<?>[] types = Stream.of(declared).map(RecordComponent::getType).toArray(Class<?>[]::new);
@@ -150,7 +151,7 @@ record RecordLayout(List<Component> components, MethodHandle constructor) {
         return isInline ? component.plainType() : null;
     }
 
-    /** @param names of the first components */
+    /** @param names the components that come first, in this order */
     private RecordLayout ordered(List<String> names) {
         Class<?> type = constructor.type().returnType();
         List<Component> present = components.stream()

@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The layout of a snapshot: its header, the entries of its journal and the records of calls if it has any, its channels, its sessions, and
- * at the end the cached replies of each session. A single array would be too large, so the bytes come in parts.
+ * Decodes a snapshot that {@link SnapshotWriter} has written. A snapshot consists of the header, the journal entries and call records (if
+ * the header says so), the channels, the sessions, and finally the cached replies of each session. Its bytes are split into parts, because
+ * a single array would be too large.
  *
- * <p>{@link SnapshotWriter} writes it. Later releases read stored snapshots, see {@link ComponentCodec}.
+ * <p>Later releases must be able to read stored snapshots. {@link ComponentCodec} has the rules for that.
  */
 public final class SnapshotCodec {
 

@@ -14,10 +14,10 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Encodes a snapshot a slice at a time, in the layout of {@link SnapshotCodec} and in the version of its table, which every node of the
- * cluster knows.
+ * Encodes a snapshot one slice at a time, in the layout that {@link SnapshotCodec} describes. It uses the format version of the lock table,
+ * which every node of the cluster supports.
  *
- * <p>The replies are most of a snapshot. They are immutable, so they are written only when the bytes of their part are needed.
+ * <p>Cached replies make up most of a snapshot. They are immutable, so they are encoded only when the bytes of their part are needed.
  */
 public final class SnapshotWriter {
 
@@ -110,9 +110,9 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Writes entries, records, channels and sessions until they take this many bytes.
+     * Writes the next journal entries, call records, channels and sessions, and stops after about {@code sliceBytes} bytes.
      *
-     * @return whether all are written
+     * @return whether all of them have been written
      */
     public boolean write(int sliceBytes) {
         long endBytes = bytesInParts + out.size() + sliceBytes;

@@ -9,13 +9,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a value of one of several classes as the number of its class, followed by the value. A number keeps its meaning for good.
+ * Encodes a value that can have one of several classes. It writes the type number of the class, followed by the value. The meaning of a
+ * type number must never change.
  *
- * <p>A {@link Command.ClientRequest} has the number of its request.
+ * <p>A {@link Command.ClientRequest} is written with the type number of the request that it contains.
  */
 public final class TaggedCodec<T> implements BinaryCodec<T> {
 
-    /** Filled on use, because the class of a value can be a subclass of the one that has the number. */
+    /** Filled on demand, because a value's class can be a subclass of the class that was registered. */
     private final Map<Class<?>, Variant<T>> byClass = new ConcurrentHashMap<>();
 
     private final Map<Integer, Variant<T>> byTag = new HashMap<>();

@@ -18,7 +18,7 @@ import java.util.Map;
 /**
  * The number of each record that implements a sealed interface of the lock table.
  *
- * <p>Stored data contains these numbers. A number keeps its meaning for good; that of a removed record is not used again.
+ * <p>Stored data contains these numbers. Never change the meaning of a number, and never reuse the number of a removed record.
  */
 final class TypeNumbers {
 
