@@ -83,7 +83,8 @@ final class ConfigFile {
 
     /** Removes the text of the line, and the name of an alias or tag: they may be a secret that was written without quotes. */
     private static String reason(MarkedYAMLException e) {
-        return e.getProblem().replaceFirst("^(found undefined (alias|tag handle)) .*", "$1");
+        String problem = e.getProblem();
+        return problem.replaceFirst("^(found undefined (alias|tag handle)|Global tag is not allowed):? .*", "$1");
     }
 
     private void readSection(String prefix, Node node) {
@@ -102,7 +103,9 @@ final class ConfigFile {
         String name = entry.getKeyNode() instanceof ScalarNode key ? key.getValue() : "?";
         String path = prefix.isEmpty() ? name : prefix + '.' + name;
         ConfigKey key = ConfigKey.ofPath(path).orElse(null);
-        if (key != null) {
+        if (isOnlyTagOrAnchor(entry.getValueNode())) {
+            addProblem(entry.getKeyNode(), "the value of " + path + " begins with ! or &: put quotes around it");
+        } else if (key != null) {
             readSetting(key, entry);
         } else if (SECTIONS.contains(path) || prefix.equals(WebhookSettings.SECTION)) {
             readSection(path, entry.getValueNode());
@@ -111,6 +114,14 @@ final class ConfigFile {
         } else {
             addProblem(entry.getKeyNode(), path + " is not a setting" + NameSuggestion.hint(path, knownNames(prefix)));
         }
+    }
+
+    /** YAML reads an unquoted secret that begins with ! or &amp; as a tag or an anchor, which would leave the setting empty. */
+    private static boolean isOnlyTagOrAnchor(Node node) {
+        return node instanceof ScalarNode scalar
+                && scalar.isPlain()
+                && scalar.getValue().isEmpty()
+                && (scalar.getAnchor() != null || !scalar.getTag().startsWith(Tag.PREFIX));
     }
 
     /** The names allowed at this level. The top level allows sections and full paths. */

@@ -103,6 +103,7 @@ class ConfigFileTest {
                 "@hunter2",
                 "*hunter2",
                 "!hunter2!x",
+                "!!hunter2",
                 "hunter: 2",
                 "\"hunter2",
                 "\"\\hunter2\"",
@@ -117,6 +118,31 @@ class ConfigFileTest {
                 .asString()
                 .containsPattern("yaml line [234] is not valid YAML: \\w+")
                 .doesNotContain("hunter", "\n");
+    }
+
+    /** YAML reads these as a tag or an anchor without a value. An empty management token would leave /admin unprotected. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "management:\n  token: !hunter2\n",
+                "management:\n  token: &hunter2\n",
+                "webhooks:\n  shop: {authorization: !hunter2 }\n"
+            })
+    void unquotedSecretThatYamlReadsAsEmpty_isAProblem(String content) throws IOException {
+        read(content);
+
+        assertThat(problems)
+                .singleElement()
+                .asString()
+                .contains("line 2", "quotes")
+                .doesNotContain("hunter");
+    }
+
+    @Test
+    void anchorWithAValue_isRead() throws IOException {
+        assertThat(read("http:\n  tlsKey: &pem a.pem\n  tlsCertificate: *pem\nnode:\n  zone: &none ''\n"))
+                .containsEntry("http.tlsCertificate", "a.pem");
+        assertThat(problems).isEmpty();
     }
 
     @Test
