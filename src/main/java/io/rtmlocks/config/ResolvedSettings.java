@@ -113,10 +113,15 @@ public final class ResolvedSettings {
         return value(key).source;
     }
 
-    /** The value in quotes; for a secret only its length. */
+    /** The value in quotes. A secret is replaced by its length, and the parts of {@code auth.keysUrl} that can hold one are left out. */
     public String displayedValue(ConfigKey key) {
-        String text = value(key).text;
+        String text = key == ConfigKey.AUTH_KEYS_URL ? withoutCredentials(value(key).text) : value(key).text;
         return key.isSecret() && !text.isEmpty() ? "(" + text.length() + " characters, not shown)" : '"' + text + '"';
+    }
+
+    /** Hides the user info and the query. The text need not be a valid URL, because error messages display it too. */
+    private static String withoutCredentials(String url) {
+        return url.replaceFirst("\\?.*", "?...").replaceFirst("^(\\w+://)?.*@", "$1...@");
     }
 
     /**

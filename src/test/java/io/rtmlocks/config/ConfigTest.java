@@ -639,6 +639,19 @@ class ConfigTest {
                 .contains("not shown");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "https://login.example.com/keys, https://login.example.com/keys",
+        "https://login.example.com/keys?key=hunter2, https://login.example.com/keys?...",
+        "https://user:hunter2@login.example.com/keys, https://...@login.example.com/keys",
+        "user:hunter2@login.example.com/keys, ...@login.example.com/keys"
+    })
+    void keysUrl_isDisplayedWithoutCredentials(String url, String displayed) {
+        ResolvedSettings settings = ResolvedSettings.read(null, Map.of(), Map.of("auth.keysUrl", url));
+
+        assertThat(settings.displayedValue(ConfigKey.AUTH_KEYS_URL)).isEqualTo('"' + displayed + '"');
+    }
+
     @Test
     void unknownSetting_isRefusedWithSuggestion() {
         assertThat(problems(Map.of("http.ports", "1")))
