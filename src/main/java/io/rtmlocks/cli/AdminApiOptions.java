@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.admin.Gaps;
 import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.config.Secret;
 import io.rtmlocks.outbound.HttpUrl;
 import io.rtmlocks.outbound.OutboundClient;
 import io.vertx.core.json.DecodeException;
@@ -23,7 +24,6 @@ import picocli.CommandLine.Option;
 /** The options {@code --url} and {@code --token}, and requests to the administration API that they select. */
 final class AdminApiOptions extends ConsoleCommand {
     private static final int PAGE_SIZE = 500;
-    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t -~\\x80-\\xFF]*");
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
 
     @Option(
@@ -120,7 +120,7 @@ final class AdminApiOptions extends ConsoleCommand {
         if (bearerToken == null) {
             return Map.of("Content-Type", "application/json");
         }
-        if (!HEADER_VALUE.matcher(bearerToken).matches()) {
+        if (!Secret.fitsInHeader(bearerToken)) {
             throw usageError("the management token has a line break or another character that HTTP cannot carry");
         }
         return Map.of("Content-Type", "application/json", "Authorization", "Bearer " + bearerToken);

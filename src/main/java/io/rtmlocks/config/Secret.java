@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A secret or a token from the environment: the value of a variable, or the content of the file that the variable with the suffix {@code
@@ -20,6 +21,7 @@ public record Secret(String value, String verbatim, boolean isText) {
     static final String FILE_SUFFIX = "_FILE";
 
     private static final int FILE_BYTES_MAX = 65_536;
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\\t -~\\x80-\\xFF]*");
 
     /**
      * @return empty if neither variable is set
@@ -82,6 +84,11 @@ public record Secret(String value, String verbatim, boolean isText) {
                 .mapToObj(each -> String.format(
                         Locale.ROOT, "contains the invisible character U+%04X, which is part of the secret", each))
                 .findFirst();
+    }
+
+    /** Whether a token can be sent in an HTTP header. */
+    public static boolean fitsInHeader(String token) {
+        return HEADER_VALUE.matcher(token).matches();
     }
 
     private static boolean isInvisible(int codePoint) {

@@ -41,6 +41,10 @@ public record SecretFile(ConfigKey key, Path file, Secret atStart) {
             throw new IllegalArgumentException(
                     key.path() + " must have at least " + TokenKey.SECRET_BYTES_MIN + " bytes");
         }
+        if (!Secret.fitsInHeader(secret)) {
+            throw new IllegalArgumentException(
+                    key.path() + " has a line break or another character that HTTP cannot carry");
+        }
         return secret;
     }
 }

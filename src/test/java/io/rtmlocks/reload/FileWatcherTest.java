@@ -122,12 +122,7 @@ class FileWatcherTest {
     @Test
     void managementTokenThatIsEmptyOrShort_isNotUsed() throws IOException {
         Path token = Files.writeString(directory.resolve("token"), "a".repeat(32));
-        WatchedFile<String> file = ResolvedSettings.read(
-                        null, Map.of("RTM_MANAGEMENT_TOKEN_FILE", token.toString()), Map.of())
-                .toConfig()
-                .secretFiles()
-                .get(0)
-                .toWatchedFile();
+        WatchedFile<String> file = managementTokenIn(token);
 
         for (String content : List.of("", "short", "short", "short")) {
             Files.writeString(token, content);
@@ -139,6 +134,29 @@ class FileWatcherTest {
         Files.writeString(token, "a".repeat(32));
         file.reload();
         assertThat(file.isStale()).isFalse();
+    }
+
+    /** Such a token would lock out all operators. */
+    @Test
+    void managementTokenThatNoHeaderCanCarry_isNotUsed() throws IOException {
+        Path token = Files.writeString(directory.resolve("token"), "a".repeat(32));
+        WatchedFile<String> file = managementTokenIn(token);
+
+        Files.writeString(token, "a".repeat(32) + "\n" + "b".repeat(32) + "\n");
+        file.reload();
+        file.reload();
+
+        assertThat(file.get()).isEqualTo("a".repeat(32));
+        assertThat(file.isStale()).isTrue();
+        assertThat(linesOf("secret-not-in-use")).singleElement().asString().contains("line break");
+    }
+
+    private static WatchedFile<String> managementTokenIn(Path file) {
+        return ResolvedSettings.read(null, Map.of("RTM_MANAGEMENT_TOKEN_FILE", file.toString()), Map.of())
+                .toConfig()
+                .secretFiles()
+                .get(0)
+                .toWatchedFile();
     }
 
     @Test
