@@ -82,8 +82,8 @@ export class UserView {
     this.unblock.disabled = !block;
     this.usage.show([user], usage);
     this.block.show(block ? [block] : [], block ? undefined : usage);
-    const owned = locks.locks.filter(({ owner, holders = [] }) => owner === userId || holders.some((each) => each.userId === userId));
-    this.locks.show(owned, locks);
+    const usersOf = ({ owner, takenBy, holders = [] }) => [owner, takenBy, ...holders.map((each) => each.userId)];
+    this.locks.show(locks.locks.filter((lock) => usersOf(lock).includes(userId)), locks);
     this.moreLocks.hidden = !locks.next;
     this.channels.show(channels.channels, channels);
     this.moreChannels.hidden = !channels.next;

@@ -267,6 +267,27 @@ class AdminPageTest {
     }
 
     @Test
+    void leaseInTheNameOfAnotherUser_isListedForTheUserWhoTookIt() {
+        RunningNode node = withLocks(startNode());
+        Page page = open(node, new NewContextOptions());
+        String body = """
+                {"complete": true, "locks": [
+                  {"channelType": "MESSAGE", "channel": "c", "lockName": "hoarded", "owner": "guest",
+                   "takenBy": "mallory", "ownerOnline": true, "since": 0, "waiters": 0},
+                  {"channelType": "MESSAGE", "channel": "c", "lockName": "mallory", "owner": "alice",
+                   "ownerOnline": true, "since": 0, "waiters": 0}]}
+                """;
+        page.route(
+                url -> url.contains("/api/v1/locks?contains=mallory"),
+                route -> route.fulfill(new Route.FulfillOptions().setBody(body)));
+
+        page.navigate(url(node) + "#/user/mallory");
+
+        assertThat(page.locator("#user-title")).hasText("mallory");
+        assertThat(page.locator("#user a[href^='#/lock/']").allTextContents()).containsExactly("hoarded");
+    }
+
+    @Test
     void refresh_keepsUnchangedRows() {
         Page page = open(withLocks(startNode()), new NewContextOptions());
         page.evaluate("document.querySelector('#locks tbody tr').marked = true");
