@@ -46,7 +46,7 @@ let lastReplyMs;
 /** The number of names in the address of each view. */
 const NAME_COUNTS = { "": 0, user: 1, channel: 2, lock: 3 };
 
-/** Parses `#/lock/TYPE/CHANNEL/LOCK`, `#/channel/TYPE/CHANNEL` or `#/user/ID`. Any other address shows everything, and is marked. */
+/** Parses `#/lock/TYPE/CHANNEL/LOCK`, `#/channel/TYPE/CHANNEL` or `#/user/ID`. Any other address shows the overview, with a warning. */
 function currentView() {
   try {
     const [kind, ...names] = location.hash.slice(2).split("/").map(decodeURIComponent);
@@ -169,8 +169,8 @@ function notify(text) {
 }
 
 /**
- * Asks for confirmation and resolves to the answer. The close event can come late, when the dialog is already open again.
- * The dialog keeps the name of the operator for the next time, but not the reason.
+ * Asks for confirmation and resolves to the answer. A close event is ignored if the dialog is open, because the event of an earlier
+ * confirmation can arrive after the dialog has been reopened. The dialog keeps the operator's name for the next time, but not the reason.
  */
 function confirmed(title, text, verb, asks) {
   const dialog = byId("confirm");

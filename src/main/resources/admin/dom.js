@@ -24,7 +24,12 @@ export function setText(node, text, className = node.className) {
 
 /** @typedef {{ complete: boolean, missingShards: number[], silentNodes: string[] }} Gaps what a reply of the API lacks */
 
-/** Says who did not answer, or hides the node if nothing is missing. @param {HTMLElement} node @param {Gaps} [reply] */
+/**
+ * Shows which shards and nodes did not answer, or hides the element if the reply is complete.
+ *
+ * @param {HTMLElement} node
+ * @param {Gaps} [reply]
+ */
 export function showGaps(node, reply) {
   node.hidden = !reply || reply.complete;
   if (node.hidden) return setText(node, "");
@@ -53,7 +58,7 @@ export class Table {
     parent.replaceChildren(this.gaps, this.table, this.empty);
   }
 
-  /** @param {object[]} entries @param {Gaps} [reply] the one that the entries are from */
+  /** @param {object[]} entries @param {Gaps} [reply] the reply that contained the entries */
   show(entries, reply) {
     showGaps(this.gaps, reply);
     this.table.hidden = entries.length === 0;

@@ -3,7 +3,7 @@ import { lockPath } from "./api.js";
 import { duration, el, setText, Table, time } from "./dom.js";
 import { hash, moreButton, ownerText } from "./views.js";
 
-/** More would move the history out of sight. */
+/** The number of past owners that are shown at first. More rows would push the history off the screen. */
 const FIRST_HOLDS = 10;
 
 const CAUSES = {

@@ -3,7 +3,7 @@ import { apiPath } from "./api.js";
 import { el, setText, Table, time } from "./dom.js";
 import { channelsTable, hash, link, locksTable } from "./views.js";
 
-/** From this share of a limit on, a user needs attention. */
+/** A user who has reached this percentage of a limit needs attention. */
 export const NEAR_LIMIT_PERCENT = 80;
 
 const userColumn = { label: "User", node: ({ userId }) => link(userId, hash("user", userId)) };

@@ -26,10 +26,10 @@ export function locksTable(parent) {
   return new Table(parent, "Locks", LOCK_COLUMNS, place, "No matching locks.");
 }
 
-/** A shorter hold is not worth a look. */
+/** A lock needs attention once it has been held for this long. */
 const LONG_HOLD_MS = 60_000;
 
-/** A few waiters are how locks normally work. If they wait for long, the hold is long too. */
+/** A few waiters are normal. If they wait for a long time, the lock is listed as a long hold anyway. */
 const LONG_QUEUE_WAITERS = 5;
 
 export function attentionTable() {
@@ -47,7 +47,7 @@ export function attentionRows({ deadlocks, queues, holds }) {
   return rows.filter((row, i) => rows.findIndex((other) => place(other) === place(row)) === i);
 }
 
-/** A shorter delay is a retry, or a change of leader. */
+/** A shorter delay is normal after a retry or a change of leader. */
 const WEBHOOK_BEHIND_MS = 10_000;
 
 /** @param {{ webhookBacklog: number, webhookDelayMs: number }[]} shards */
@@ -89,7 +89,11 @@ export function channelsTable(parent, run) {
 
 const problemText = ({ reason, forMs }) => `${reason} (for ${duration(forMs)} so far)`;
 
-/** The nodes by name, each with whether the place of every replica is known. @param {{ nodes: object[], complete: boolean }} reply */
+/**
+ * The nodes, sorted by name. Each row has `complete`, which says whether the location of every replica is known.
+ *
+ * @param {{ nodes: object[], complete: boolean }} reply
+ */
 export const nodeRows = ({ nodes, complete }) =>
   nodes.map((node) => ({ ...node, complete })).sort((one, other) => one.node.localeCompare(other.node));
 
@@ -104,7 +108,7 @@ function nodeState({ answers, ready, status, why, problems: all = [], leaving, s
 
 const isFullyReady = ({ ready, status }) => ready && status !== "limited";
 
-/** Without times, which would make a screen reader announce it again at each refresh. */
+/** A node's state without durations, which would change at each refresh and make a screen reader announce the text again. */
 const steadyState = (node) => {
   const reason = node.problems?.[0]?.condition === "grants_held" ? "granting no locks for now" : node.problems?.[0]?.reason;
   return reason && !node.leaving ? `${node.status}: ${reason}` : nodeState(node)[0];

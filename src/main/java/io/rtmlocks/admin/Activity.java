@@ -23,7 +23,7 @@ final class Activity {
     private @Nullable Totals last;
     private long lastEndMillis;
 
-    /** The first call in an interval ends the one before; further calls do nothing. */
+    /** The first call in each interval records the sample for the previous interval. Further calls in the same interval do nothing. */
     synchronized void add(long utcMillis, Totals totals) {
         if (!isDue(utcMillis)) {
             return;

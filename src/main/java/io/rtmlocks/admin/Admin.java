@@ -77,7 +77,7 @@ public final class Admin implements Handler<HttpServerRequest> {
         this.users = new Users(node, nodes);
     }
 
-    /** For a {@code management.token} that can change while the node runs. */
+    /** Makes the API check requests against this supplier, so that {@code management.token} can change while the node runs. */
     public void followToken(Supplier<String> current) {
         access.followToken(current);
     }
@@ -96,7 +96,7 @@ public final class Admin implements Handler<HttpServerRequest> {
     }
 
     /**
-     * Signs a user out for another API than this one, and records that among the actions of operators. Can be called on any context.
+     * Signs a user out on behalf of another API, and records the action in the audit log. Can be called on any context.
      *
      * @param body may have {@code banSeconds}, {@code reason} and {@code revokedBy}
      * @param caller how the caller was authenticated

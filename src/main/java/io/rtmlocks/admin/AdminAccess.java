@@ -76,7 +76,7 @@ final class AdminAccess {
         return hasToken ? "token" : "loopback";
     }
 
-    /** Digests have the same length, so comparing them takes the same time for every token. */
+    /** Compares digests, which always have the same length, so that the time taken reveals nothing about the token. */
     private boolean hasValidToken(HttpServerRequest request) {
         String header = request.getHeader("Authorization");
         return header != null

@@ -32,33 +32,33 @@ public interface AdminNode {
     Future<Totals> totals();
 
     /**
-     * The present connections of the node, and what the shards that it led have granted since its start.
+     * The node's current connections, and the grants that it has made as a leader since it started.
      *
      * @param waits the grants that came after a wait in a queue
      * @param waitMillis the sum of those waits
      */
     record Totals(int connections, long grants, long waits, long waitMillis) {}
 
-    /** At least one. */
+    /** The node's gateways, of which there is at least one. */
     List<GatewayUsers> gateways();
 
-    /** What each user has made the node do. */
+    /** The work that each user has caused on this node. */
     Accounts accounts();
 
-    /** The nodes that belong to the cluster, present or not, as this node knows them. */
+    /** The members of the cluster as this node knows them, including those that are down. */
     List<MemberState> members();
 
     /** The reason why the node cannot be removed now; null if it can. */
     @Nullable
     String removalProblem(String node);
 
-    /** Moves all replicas away from a node, until it starts again. Call it on every node. */
+    /** Moves all replicas away from a node. Restarting that node cancels the removal. Call this method on every node. */
     void remove(String node);
 
     /**
      * A node that belongs to the cluster.
      *
-     * @param zone nodes of one zone may fail together; an empty text for none
+     * @param zone the node's failure domain, whose nodes may fail together; empty for none
      * @param isLeaving whether its replicas are moving to other nodes
      * @param shards the shards of which it has a replica
      */

@@ -122,7 +122,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return order;
     }
 
-    /** All blocks, unless the query says otherwise: their number is bounded. */
+    /** The limit for the list of blocked users. By default all of them are listed, because their number is bounded. */
     int blocksLimit() {
         checkQuery(List.of("limit"));
         return queryParameters.isEmpty() ? Integer.MAX_VALUE : limit();
@@ -143,7 +143,10 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return node;
     }
 
-    /** Browsers and proxies remove the segments {@code .} and {@code ..} from a path, however encoded. Such a name is in the query. */
+    /**
+     * Browsers and proxies remove the segments {@code .} and {@code ..} from a path, even if they are percent-encoded. For such a name, the
+     * path therefore has the placeholder {@code _}, and the name is in the query.
+     */
     private String pathParameter(String name) {
         String segment = pathParameters.getOrDefault(name, "");
         return segment.equals(NAME_IN_QUERY) && queryParameters.contains(name) ? queryParameters.get(name) : segment;
@@ -173,7 +176,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         }
     }
 
-    /** Refuses a text that is too long to be a sentence for a person. */
+    /** Checks a field that holds a short message for people, such as a reason. */
     private void checkMessage(String field) {
         Object value = body.getValue(field);
         if (value != null

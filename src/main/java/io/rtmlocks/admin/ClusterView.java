@@ -100,7 +100,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return differences;
     }
 
-    /** A node of the previous release does not report these. */
+    /** Whether a node is serving and can be stopped. Empty for a node of an earlier release, which does not report these fields. */
     private static JsonObject healthOf(JsonObject reply) {
         String whyNeeded = reply.getString("whyNeeded");
         return whyNeeded == null
@@ -312,7 +312,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
     }
 
     /**
-     * Executes an action on a lock. Sends it only to one leader: a second execution could hit the next owner.
+     * Executes an action on a lock. The action is sent to only one leader, because executing it twice could affect the next owner.
      *
      * @param parameters the {@link NodeQuery#position} of the lock, and the fields of the action
      */
@@ -344,7 +344,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return reply;
     }
 
-    /** The oldest first. */
+    /** The events that webhooks keep refusing, the oldest first. */
     Future<JsonObject> refusedEvents() {
         return queries.queryAll(NodeQuery.of(Kind.REFUSED_EVENTS)).map(replies -> {
             List<JsonObject> events = entriesOfLeaders(replies)

@@ -9,16 +9,19 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What an answer of the administration API lacks, because shards or nodes did not answer. A list states its gaps in the fields {@code
- * complete}, {@code missingShards} and {@code silentNodes}. Any other request fails if its result depends on them.
+ * What is missing from a response of the administration API because shards or nodes did not answer. A list reports its gaps in the fields
+ * {@code complete}, {@code missingShards} and {@code silentNodes}. Any other request fails if its result depends on the missing parts.
  *
- * @param isComplete whether nothing is missing. A silent node takes nothing from an answer that only the leaders of shards give
+ * @param isComplete whether nothing is missing. A response that needs only the leaders of shards can be complete although a node is silent
  */
 public record Gaps(boolean isComplete, List<Integer> missingShards, List<String> silentNodes) {
 
     public static final Gaps NONE = new Gaps(true, List.of(), List.of());
 
-    /** A node of an earlier release only counts the missing shards, and only in lists of locks and channels. */
+    /**
+     * Reads the gaps from a response. A node of an earlier release reports only the number of missing shards, and only in the lists of
+     * locks and channels.
+     */
     public static Gaps of(JsonObject body) {
         List<String> silentNodes = listOf(body, "silentNodes", String.class);
         Integer missingCount = body.getInteger("shardsWithoutLeader");
@@ -34,7 +37,7 @@ public record Gaps(boolean isComplete, List<Integer> missingShards, List<String>
                 .toList();
     }
 
-    /** The gaps of an answer that is made of two. */
+    /** The gaps of a response that combines two responses. */
     public Gaps plus(Gaps other) {
         return new Gaps(
                 isComplete && other.isComplete,

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Merges the histories of a lock from all replicas. A replica lacks the transitions before it joined. */
+/** Merges the histories of a lock from all replicas. Each replica lacks the transitions from before it joined. */
 final class MergedLockHistory {
     private MergedLockHistory() {}
 
@@ -27,7 +27,9 @@ final class MergedLockHistory {
         return copy;
     }
 
-    /** The latest holds, the newest first. Those that last have no {@code until}, and come from the replica that has got furthest. */
+    /**
+     * The latest holds, the newest first. Holds that have not ended have no {@code until}, and are taken from the most up-to-date replica.
+     */
     static List<JsonObject> holds(NodeQueries.Replies replies) {
         Stream<JsonObject> lasting = replies.byAddress().values().stream()
                 .max(Comparator.comparing(reply -> reply.getLong("lastIndex", 0L)))

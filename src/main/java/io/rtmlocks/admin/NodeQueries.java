@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Sends queries to the present nodes, including this one, with a timeout for each.
+ * Sends queries to all live nodes, including this one, with a timeout for each.
  *
  * @param shardCount of the cluster
  * @param queryHandler replies to the queries that this node receives
@@ -30,7 +30,7 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
     /** Longer than a healthy node needs, and short enough for a waiting operator. */
     private static final long READ_TIMEOUT_MILLIS = 2_000;
 
-    /** An action must be committed by the shard. */
+    /** Longer than the timeout for reads, because the shard must commit an action. */
     private static final long ACTION_TIMEOUT_MILLIS = 5_000;
 
     private static final String FAILURE = "failure";
@@ -39,8 +39,9 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
      * The replies of all nodes.
      *
      * @param byAddress the reply of each node that replied, by address
-     * @param unresponsive the addresses of the other present nodes
-     * @param silentNodes the names of those, and of the members that are not present: they may be cut off, and still have clients
+     * @param unresponsive the addresses of the live nodes that did not reply
+     * @param silentNodes the names of the unresponsive nodes, and of the members that seem to be down. Such a member might only be cut off,
+     *     and still have clients
      */
     record Replies(
             Map<String, JsonObject> byAddress, List<String> unresponsive, List<String> silentNodes, int shardCount) {
@@ -90,7 +91,7 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
                     .onSuccess(message::reply)
                     .onFailure(failure -> message.reply(failureReply(String.valueOf(failure.getMessage()))));
         } catch (RuntimeException e) {
-            // Expected: a query of another release may lack what this one reads.
+            // This can happen during an upgrade: a query from another release may lack fields that this release reads.
             message.reply(failureReply("the node does not understand the query: run the same version on all nodes"));
         }
     }
@@ -125,7 +126,7 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
         return List.copyOf(silent);
     }
 
-    /** Finds the shards that have no leader, for an answer that this node gives on their behalf. */
+    /** Finds the shards that have no leader. A response that this node builds from its own state may lack their part. */
     Future<Gaps> shardGaps() {
         return queryAll(NodeQuery.of(NodeQuery.Kind.NODE)).map(replies -> replies.ofShards());
     }

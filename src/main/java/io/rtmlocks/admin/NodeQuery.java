@@ -27,7 +27,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         ACTIVITY,
         /** The users who use the most, or the named ones. */
         USERS,
-        /** The sessions of one user, and what they show of the user's tokens. */
+        /** The sessions of one user, and the issue times and lifetimes of their login tokens. */
         SESSIONS,
         DELETE_STORAGE,
         /** The audit log of the node. */

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, AuditLog auditLog, Activity activity) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeQueryHandler.class);
 
-    /** Of each kind. */
+    /** The maximum number of locks in each of the lists of deadlocks, long queues and long holds. */
     static final int ATTENTION_ENTRIES_MAX = 5;
 
     Future<JsonObject> reply(NodeQuery query) {
@@ -192,7 +192,10 @@ record NodeQueryHandler(AdminNode node, HostedShards shards, UserUsage usage, Au
         return queryShard(query, shard -> actionResult(shard.executeAsOperator(sessionId, request)));
     }
 
-    /** Any other failure means that the action had no effect. */
+    /**
+     * Converts the outcome of an action to a result with an HTTP status. An unknown outcome becomes status 504. Any other failure is passed
+     * on, and means that the action had no effect.
+     */
     static Future<JsonObject> actionResult(Future<Reply> reply) {
         return reply.map(NodeQueryHandler::resultOf)
                 .recover(failure -> failure instanceof UnknownOutcomeException

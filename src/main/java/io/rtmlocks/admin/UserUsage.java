@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What users use at this node and in the shards that it leads, and how the parts of all nodes add up. Counts are summed. A limit applies to
- * one node or one shard, so the nearest limit is that of the fullest part.
+ * Reports the resources that users consume on this node and in the shards that it leads, and merges the reports of all nodes. Counts are
+ * summed. Each limit applies to a single node or shard, so the nearest limit is taken from the node or shard where the user is closest to a
+ * limit.
  */
 record UserUsage(Config config, AdminNode node, StateBudget stateBudget) {
 
@@ -132,7 +133,7 @@ record UserUsage(Config config, AdminNode node, StateBudget stateBudget) {
         return user.put("limitPercent", 0.0).put("nearestLimit", "");
     }
 
-    /** The number of the user's sessions at this node, and what they show of the user's tokens. */
+    /** The number of the user's sessions on this node, with the latest issue time and the longest lifetime of their login tokens. */
     Future<JsonObject> sessionsOf(String userId) {
         return Future.all(node.gateways().stream()
                         .map(gateway -> gateway.sessionsOf(userId))

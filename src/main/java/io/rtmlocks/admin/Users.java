@@ -24,7 +24,7 @@ record Users(AdminNode node, NodeQueries queries) {
 
     static final int BAN_SECONDS_MAX = 365 * 24 * 3_600;
 
-    /** The sessions that a sign-out has found, and what became of it. */
+    /** The sessions that a sign-out has found, and the result of blocking the user. */
     record SignedOut(Replies sessions, BlockResult result) {
         /** @throws AdminException unless all shards have the block */
         JsonObject asDisconnect() {
@@ -33,7 +33,10 @@ record Users(AdminNode node, NodeQueries queries) {
         }
     }
 
-    /** Each node and shard names its own largest users. A user may be among them in one place only, so a second round asks for totals. */
+    /**
+     * Lists the heaviest users. In a first round, each node and shard reports its own heaviest users. A user might appear in only some of
+     * those reports, so a second round asks for the totals of all candidates.
+     */
     Future<JsonObject> largest(String order, int limit) {
         return queries.queryAll(new NodeQuery(Kind.USERS, JsonObject.of("limit", limit)))
                 .compose(candidates -> {
@@ -47,7 +50,7 @@ record Users(AdminNode node, NodeQueries queries) {
                 });
     }
 
-    /** Nodes count the sessions and the work, and shards the rest. */
+    /** Usage needs all nodes and all shards: the nodes count sessions and work, and the shards count everything else. */
     private static Gaps gapsOfUsage(Replies replies) {
         return replies.ofNodes().plus(replies.ofShards());
     }
@@ -64,7 +67,7 @@ record Users(AdminNode node, NodeQueries queries) {
                 .toList();
     }
 
-    /** A user whom the service does not know uses nothing. */
+    /** The usage and block of one user. For an unknown user, all counts are 0. */
     Future<JsonObject> user(String userId) {
         Future<List<UserBlock>> blocks = blocksInForce();
         return blocks.compose(any -> usageOf(List.of(userId))).map(replies -> {
@@ -77,7 +80,7 @@ record Users(AdminNode node, NodeQueries queries) {
         });
     }
 
-    /** The gateway has its blocks from the shards, so it may lack those of a shard without a leader. */
+    /** Lists the blocked users. The gateway learns of blocks from the shards, so it may lack those of a shard that has no leader. */
     Future<JsonObject> blocks(int limit) {
         Future<Gaps> gaps = queries.shardGaps();
         return gaps.compose(any -> blocksInForce()).map(blocks -> {

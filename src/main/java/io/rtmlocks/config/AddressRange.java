@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An IP address, or a network in CIDR notation. Parsing one never looks a name up. */
+/** An IP address, or a network in CIDR notation. Parsing never causes a DNS lookup. */
 public final class AddressRange {
 
     private static final Pattern FORM = Pattern.compile("([0-9A-Fa-f:.]+)(?:/([0-9]{1,3}))?");

@@ -48,7 +48,7 @@ record AuthRules(Config config, ResolvedSettings settings) {
         }
     }
 
-    /** Each public-key algorithm needs a source of keys, and each source a public-key algorithm. */
+    /** A public-key algorithm requires a file or URL with keys, and such a file or URL requires a public-key algorithm. */
     private void validatePublicKeys(AuthSettings auth) {
         Set<TokenAlgorithm> algorithmsWithoutKey = new TreeSet<>(auth.algorithms());
         algorithmsWithoutKey.removeIf(TokenAlgorithm::isSymmetric);
@@ -98,7 +98,7 @@ record AuthRules(Config config, ResolvedSettings settings) {
                         + " such as documents=subscribe,get,create,acquire,release, or " + AuthSettings.NO_RIGHTS);
     }
 
-    /** @param reader throws an {@link IllegalArgumentException} with the problem of the setting */
+    /** Runs the reader, and marks the setting as invalid if the reader throws an {@link IllegalArgumentException}. */
     private void check(ConfigKey key, Runnable reader) {
         try {
             reader.run();

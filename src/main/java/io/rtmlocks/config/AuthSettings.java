@@ -24,11 +24,12 @@ import java.util.stream.Stream;
  * @param issuer the accepted issuers of tokens, separated by commas; empty for any
  * @param audience the accepted audiences of tokens, separated by commas; if it is empty, tokens must have none
  * @param trustUserClaim see {@link ProviderRules}
- * @param requiredClaims each a {@link RequiredClaim}
- * @param tokenLifeMaxSeconds 0 for no limit
- * @param defaultAllow the rules for a token without {@code allow}, or only {@value #NO_RIGHTS}; empty for all rights
+ * @param requiredClaims further conditions that a token must meet, each in the syntax of {@link RequiredClaim}
+ * @param tokenLifeMaxSeconds the longest accepted lifetime of a token; 0 for no limit
+ * @param defaultAllow the rights of a token that has no {@code allow} claim: a list of rules, or the single word {@value #NO_RIGHTS}. If it
+ *     is empty, such a token has all rights
  * @param nameClaim the claim whose value other users see as a display name; empty for none
- * @param pictureClaim the same for the URL of an avatar
+ * @param pictureClaim the claim that holds the URL of the avatar that other users see; empty for none
  */
 public record AuthSettings(
         Mode mode,
@@ -65,7 +66,7 @@ public record AuthSettings(
         JWT
     }
 
-    /** Whether a token without {@code allow} has all rights, although the operator has not said so. */
+    /** Whether a token without an {@code allow} claim has all rights merely because {@code auth.defaultAllow} is not set. */
     public boolean grantsAllByDefault() {
         return mode == Mode.JWT && defaultAllow.isEmpty();
     }
@@ -82,7 +83,7 @@ public record AuthSettings(
                 keysUrl.isEmpty() ? null : providerRules());
     }
 
-    /** @throws IllegalArgumentException with the invalid line; never for validated settings */
+    /** @throws IllegalArgumentException if a condition is invalid, which cannot happen once the settings are validated */
     List<RequiredClaim> claimConditions() {
         return requiredClaims.stream().map(RequiredClaim::new).toList();
     }
@@ -92,14 +93,17 @@ public record AuthSettings(
                 Set.copyOf(List.of(issuer, ValueRule.splitList(issuer).get(0))), trustUserClaim);
     }
 
-    /** The whole text counts as well, because one value may contain commas, as a distinguished name does. */
+    /**
+     * Splits a comma-separated list of accepted values. A single value can contain commas, as a distinguished name does, so the unsplit
+     * text is accepted too.
+     */
     private static Set<String> accepted(String list) {
         return Stream.concat(Stream.of(list), ValueRule.splitList(list).stream())
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** @throws IllegalArgumentException with the invalid rule and the reason; never for validated settings */
+    /** @throws IllegalArgumentException if a rule is invalid, which cannot happen once the settings are validated */
     Rights defaultRights() {
         if (defaultAllow.isEmpty()) {
             return Rights.ALL;
@@ -107,7 +111,8 @@ public record AuthSettings(
         if (defaultAllow.size() == 1 && defaultAllow.get(0).equalsIgnoreCase(NO_RIGHTS)) {
             return Rights.NONE;
         }
-        // Commas separate both the rules and the rights of one rule.
+        // The list was split at every comma, also between the rights of one rule. An element without "=" therefore
+        // continues the previous rule.
         List<String> rules = new ArrayList<>();
         for (String element : defaultAllow) {
             boolean isNewRule = rules.isEmpty() || element.contains("=");
@@ -116,7 +121,7 @@ public record AuthSettings(
         return Rights.of(rules);
     }
 
-    /** Has no secret, and not the URL, whose query may hold one. */
+    /** Omits the secrets, and also {@code keysUrl}, because its query can contain a secret. */
     @Override
     public String toString() {
         return "AuthSettings[mode=" + mode + ", algorithms=" + algorithms + ", keysFile=" + keysFile + ", issuer="

@@ -14,10 +14,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The valid settings of one node, as its components get them. A component of a section has the name of its setting, so {@code
- * limits().headBytes()} is {@code limits.headBytes}; {@code conf/rtm-locks.yaml} documents each. {@code toString} contains no secret.
+ * The validated settings of one node. Each section is a record whose components are named after its settings, so
+ * {@code limits().headBytes()} is the setting {@code limits.headBytes}. {@code conf/rtm-locks.yaml} documents every setting.
+ * {@code toString} reveals no secret.
  *
- * @param lockTable the settings on which the nodes agree: those of the sections {@code lock} and {@code journal}, and limits for each shard
+ * @param lockTable the settings that should be the same on all nodes: the sections {@code lock} and {@code journal}, and the limits that
+ *     each shard enforces
  */
 public record Config(
         NodeSettings node,
@@ -38,8 +40,8 @@ public record Config(
 
     /**
      * @param name unique in the cluster, and the same after a restart
-     * @param zone nodes of one zone may fail together; an empty text for none
-     * @param lowerCompilerPriority whether the JVM's optimizing compiler gives way from the first crowd on
+     * @param zone the node's failure domain, such as a rack, whose nodes may fail together; empty for none
+     * @param lowerCompilerPriority whether to lower the JIT compiler's priority once the node has many clients or loses another node
      */
     public record NodeSettings(String name, String zone, boolean lowerCompilerPriority) {}
 
@@ -47,7 +49,7 @@ public record Config(
      * The durable state of a node.
      *
      * @param dir a folder for this node alone; empty to keep everything in memory
-     * @param waitAfterLossSeconds for how long at least no lock is granted after grants may have been lost
+     * @param waitAfterLossSeconds the minimum time for which no lock is granted after the service may have forgotten grants
      */
     public record DataSettings(String dir, int waitAfterLossSeconds) {}
 
@@ -55,10 +57,10 @@ public record Config(
      * The port for clients.
      *
      * @param port 0 for any free port
-     * @param allowedOrigins the other origins whose pages may connect; pages of the same origin always may
+     * @param allowedOrigins the origins whose pages may connect, in addition to the node's own origin
      * @param tls the server's certificate; connections are not encrypted if it is not set
      * @param publicUrl the URL at which clients reach this node itself; empty behind a load balancer
-     * @param threads the threads that serve clients; 0 to derive the number from the cores
+     * @param threads the number of threads that serve clients; 0 to derive it from the number of cores
      * @param demo whether the demo page and the manual are served
      */
     public record HttpSettings(
@@ -72,7 +74,7 @@ public record Config(
             int threads,
             boolean demo) {
 
-        /** With fewer cores, messages between threads cost more than a second thread gains. */
+        /** On a machine with fewer cores, passing messages between threads costs more than a second thread gains. */
         private static final int CORES_MIN = 4;
 
         public HttpSettings {
@@ -119,7 +121,7 @@ public record Config(
      * The port for health, metrics and administration.
      *
      * @param port 0 for any free port
-     * @param token authorizes administration; if it is empty, only processes of this machine are authorized
+     * @param token the token for the administration API; if it is empty, only processes on this machine can use the API
      */
     public record ManagementSettings(String host, int port, String token) {
         /** The root URL with this port, for a browser or program on this machine. Ends with a slash. */
@@ -136,15 +138,17 @@ public record Config(
     /**
      * The cluster that this node belongs to.
      *
-     * @param host the address at which the other nodes reach this one; the machine need not have it
-     * @param listenHost the address to listen on; empty for {@code host}, or for all addresses if the machine does not have that one
+     * @param host the address at which the other nodes reach this one; it need not be a local address
+     * @param listenHost the address to listen on. If it is empty, the node listens on {@code host}, or on all addresses if {@code host} is
+     *     not a local address
      * @param busPort the port for messages between nodes; 0 for any free port
-     * @param members {@code host:port} of nodes to join, also of this one; empty for a single node
-     * @param size the number of nodes that begin a new cluster
-     * @param replaceAfter for how many seconds a node is down before others get its replicas
+     * @param members the {@code host:port} addresses of the nodes to join, which may include this node; empty for a single node
+     * @param size the number of nodes that must be up to form a new cluster
+     * @param replaceAfter how many seconds a node can be down before its replicas move to other nodes
      * @param shards the number of shards; the same on every node, and constant while the cluster runs
      * @param secret authenticates the nodes; if it is empty, every process that reaches the ports can join
-     * @param secretAlso a second accepted secret during a change; empty or as long as the secret must be
+     * @param secretAlso a second secret that is accepted during a rotation. Unless it is empty, it has the same minimum length as
+     *     {@code secret}
      * @param tls this node's certificate for messages between nodes; if it is not set, one is derived from the secret
      * @param tlsAuthority a PEM file with the authorities that sign the certificates of the nodes
      */
@@ -196,13 +200,14 @@ public record Config(
     public record StateLimits(long bytes, int percentPerUser) {}
 
     /**
-     * How much of a resource one user gets.
+     * A limit per user.
      *
-     * @param isStrict whether an operator has set it. A default applies only while the resource is short
+     * @param isStrict whether the operator has configured the limit, so that it always applies. The default value applies only while the
+     *     resource is scarce
      */
     public record UserLimit(int value, boolean isStrict) {}
 
-    /** The limits that a gateway has for its clients. A rate, or a number per address, of 0 means no limit. */
+    /** The limits that a gateway enforces on its clients. For rates and for limits per address, 0 means no limit. */
     public record GatewayLimits(
             int acquirePerSecond,
             int opsPerSecond,
@@ -241,25 +246,26 @@ public record Config(
         return auth.mode() == AuthSettings.Mode.NONE && insecure.anonymous;
     }
 
-    /** The addresses of this machine at which other devices connect without a login; empty if they cannot. */
+    /** The addresses of this machine at which other devices can connect without authentication; empty if they cannot. */
     public List<String> openHosts() {
         return isOpenToAnonymous() && HostAddress.isWildcard(http.host) ? HostAddress.ofThisMachine() : List.of();
     }
 
-    /** Whether only users of this machine reach the port for clients, and need no login. */
+    /** Whether the client port is reachable only from this machine, and requires no authentication. */
     public boolean isForThisMachine() {
         return auth.mode() == AuthSettings.Mode.NONE && HostAddress.isLoopback(http.host);
     }
 
     /**
-     * For how long clients may rely on their locks when the service causes their absence; 0 for no longer than the ttl. A node in memory
-     * forgets the locks when it restarts, and one that forgets sessions releases their locks.
+     * How long clients can rely on their locks when the service itself disconnects them, as in a restart. 0 means no longer than the ttl.
+     * That is the result for a node without a data folder, which forgets its locks when it restarts, and for a node that forgets sessions
+     * too soon, because that releases their locks.
      */
     public int returnMs() {
         return !data.dir.isEmpty() && session.rememberedMs >= Times.RETURN_MILLIS ? Times.RETURN_MILLIS : 0;
     }
 
-    /** A warning with its remedy for each valid time that can cost owners their locks. */
+    /** Warnings about time settings that are valid but put locks at risk. Each warning says what to change. */
     public List<String> timeWarnings() {
         List<String> warnings = new ArrayList<>();
         long ttlMinMillis = TimeUnit.SECONDS.toMillis(lockTable.ttlMinSeconds());

@@ -27,8 +27,8 @@ import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
 /**
- * Reads the YAML file: sections that contain settings. A value keeps its text as written, so a secret of digits does not become a
- * number. Unknown and duplicate settings are problems.
+ * Reads the YAML file, which consists of sections with settings. Values are kept exactly as written, so a secret that consists of digits is
+ * not converted to a number. Unknown and duplicate settings are reported as problems.
  */
 final class ConfigFile {
     private static final Set<String> SECTIONS = Stream.concat(
@@ -48,7 +48,7 @@ final class ConfigFile {
     }
 
     /**
-     * @param webhooks receives its section
+     * @param webhooks receives the settings of the section {@code webhooks}
      * @param problems receives one sentence for each problem
      * @return the values, each with its line as the source
      */
@@ -72,7 +72,10 @@ final class ConfigFile {
         return reader.values;
     }
 
-    /** Text that was copied from a web page often has one, and YAML reports its effect at another line. */
+    /**
+     * Text that was copied from a web page often contains a no-break space. The YAML parser then reports an error at a different line, so
+     * this hint names the line with that character.
+     */
     private static String noBreakSpaceHint(String text) {
         int index = text.indexOf('\u00A0');
         return index < 0
@@ -81,7 +84,10 @@ final class ConfigFile {
                         + " has a no-break space (U+00A0): replace it with a plain one";
     }
 
-    /** Removes the text of the line, and the name of an alias or tag: they may be a secret that was written without quotes. */
+    /**
+     * The parser's description of the error, without the text of the line and without the name of an alias or tag. Both could reveal a
+     * secret that was written without quotes.
+     */
     private static String reason(MarkedYAMLException e) {
         String problem = e.getProblem();
         return problem.replaceFirst("^(found undefined (alias|tag handle)|Global tag is not allowed):? .*", "$1");

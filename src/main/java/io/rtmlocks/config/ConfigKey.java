@@ -31,12 +31,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every setting: its path in the file, its default value and the rule for its value. Each has a component of its name in {@link Config},
- * and its documentation in {@code conf/rtm-locks.yaml}. The defaults of the settings on which the nodes agree are those of {@link
- * TableLimits#STANDARD}. {@code DefaultsTest} finds every document that has another default.
+ * Every setting, with its path in the file, its default value and the rule for its value. Each setting has a record component of the same
+ * name in {@link Config}, and is documented in {@code conf/rtm-locks.yaml}. The settings that should be the same on all nodes take their
+ * defaults from {@link TableLimits#STANDARD}. {@code DefaultsTest} fails if a document states a different default.
  *
- * <p>The environment variable of a setting is {@code RTM_} and the name of the constant. For a secret, the variable with the suffix
- * {@code _FILE} names a file that contains the value.
+ * <p>The environment variable of a setting is {@code RTM_} followed by the name of the constant. A secret has a second variable, with the
+ * suffix {@code _FILE}, which names a file that contains the value.
  */
 public enum ConfigKey {
     NODE_NAME("node.name", "node-1", IDENTIFIER),
@@ -163,7 +163,7 @@ public enum ConfigKey {
     @SuppressWarnings("ImmutableEnumChecker") // the predicate of a rule has no state
     private final ValueRule rule;
 
-    /** Reads the setting from the limits of a lock table; null for a setting on which the nodes need not agree. */
+    /** Reads this setting's value from the limits of a lock table; null for a setting that may differ between nodes. */
     @SuppressWarnings("ImmutableEnumChecker") // a reference to a method
     private final @Nullable ToLongFunction<TableLimits> tableLimit;
 
@@ -190,7 +190,7 @@ public enum ConfigKey {
         return BY_PATH.keySet();
     }
 
-    /** The settings on which the nodes agree, with their values by path: while they differ, the stricter value of each applies. */
+    /** The settings that should be the same on all nodes, as a map from path to value. If nodes differ, the stricter value applies. */
     public static Map<String, Object> agreedSettings(TableLimits limits) {
         Map<String, Object> settings = new LinkedHashMap<>();
         for (ConfigKey key : values()) {
@@ -219,7 +219,7 @@ public enum ConfigKey {
         return "RTM_" + name();
     }
 
-    /** The variables that set it: for a secret also the one that names its file. */
+    /** The environment variables for this setting. A secret has a second one, which names a file. */
     List<String> environmentVariables() {
         return isSecret()
                 ? List.of(environmentVariable(), environmentVariable() + Secret.FILE_SUFFIX)
@@ -231,12 +231,15 @@ public enum ConfigKey {
         return defaultValue;
     }
 
-    /** The form in which a text is read: without white space around it, a word in its documented case, a duration as a number. */
+    /**
+     * Normalizes a value: strips the white space around it, converts a keyword to its documented case, and converts a duration to a plain
+     * number in the unit of the setting.
+     */
     public String canonicalForm(String text) {
         return rule.canonicalForm().apply(text.strip());
     }
 
-    /** Whether a text is a valid value of the setting by itself. */
+    /** Whether the value is valid for this setting, regardless of other settings. */
     public boolean accepts(String value) {
         return rule.problemOf(value) == null;
     }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the text of the settings to a {@link Config}: each component of a record gets the setting of its name. */
+/** Builds a {@link Config} from the text of the settings. Each record component gets the value of the setting with the same name. */
 record ConfigReader(ResolvedSettings settings) {
     private static final int BUS_PORT_OFFSET = 100;
     private static final int SESSIONS_PER_USER = 1_000;
@@ -82,7 +82,10 @@ record ConfigReader(ResolvedSettings settings) {
                 : converter.apply(text(ConfigKey.ofPath(path).orElseThrow()));
     }
 
-    /** A section has its settings behind a dot. The certificate of {@code http.tls} is {@code http.tlsCertificate}. */
+    /**
+     * The path of a record component. A dot follows the name of a section, and deeper names are joined in camel case: the component
+     * {@code certificate} of {@code http.tls} is {@code http.tlsCertificate}.
+     */
     private static String pathOf(String parent, String name) {
         if (parent.isEmpty()) {
             return name;
@@ -107,7 +110,10 @@ record ConfigReader(ResolvedSettings settings) {
         };
     }
 
-    /** Follows the rates of a session, so that an operator who raises or lifts those does not meet another limit. */
+    /**
+     * The default of {@code limits.workPerSecond}. It grows with the rate limits per session, so that an operator who raises or removes
+     * those limits does not run into this one instead.
+     */
     private int workPerSecond() {
         int acquires = number(ConfigKey.LIMITS_ACQUIRE_PER_SECOND);
         int others = number(ConfigKey.LIMITS_OPS_PER_SECOND);
@@ -120,7 +126,7 @@ record ConfigReader(ResolvedSettings settings) {
         return Integer.parseInt(settings.valueText(key));
     }
 
-    /** The channels of a webhook have a journal whether or not {@code journal.channels} names them. */
+    /** The journal records the channels of every webhook, even if {@code journal.channels} does not list them. */
     private @Nullable JournalSettings journal() {
         List<Glob> named = ValueRule.splitList(text(ConfigKey.JOURNAL_CHANNELS)).stream()
                 .map(Glob::parse)

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Checks the settings of a node against each other. {@link ValueRule} checks each setting by itself. */
+/** Checks that the settings of a node are consistent with each other. {@link ValueRule} checks each value on its own. */
 record ConfigRules(Config config, ResolvedSettings settings) {
     /** One lost heartbeat must not take a client offline. */
     static final long HEARTBEATS_MIN = 2;
@@ -55,7 +55,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                 "it must be empty or have at least " + SECRET_BYTES_MIN + " bytes");
     }
 
-    /** Times that only cost owners their locks are valid: see {@link Config#timeWarnings}. */
+    /** Refuses times that contradict each other. Times that merely put locks at risk are valid, and cause {@link Config#timeWarnings}. */
     private void validateTimes() {
         SessionSettings session = config.session();
         settings.require(
@@ -81,7 +81,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                 ConfigKey.LOCK_TTL_MAX_SECONDS);
     }
 
-    /** The files of the cluster are checked only for a node with members. */
+    /** The cluster's TLS files are checked only if {@code cluster.members} is set. */
     private void validateTls() {
         validateFiles(config.http().tls(), ConfigKey.HTTP_TLS_CERTIFICATE, ConfigKey.HTTP_TLS_KEY);
         validateAuthorityFile(config.outbound().tlsAuthority(), ConfigKey.OUTBOUND_TLS_AUTHORITY);
@@ -193,7 +193,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
         }
     }
 
-    /** Without the port, and without the brackets of an IPv6 address. */
+    /** The hosts in {@code cluster.members}, without their ports and without the brackets around IPv6 addresses. */
     private Stream<String> memberHosts() {
         return config.cluster().members().stream().map(member -> member.replaceAll("[\\[\\]]|:[0-9]+$", ""));
     }

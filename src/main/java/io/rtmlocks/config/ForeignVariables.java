@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 
 /** Recognizes the environment variables that begin with {@code RTM_} but are not meant for a node. */
 final class ForeignVariables {
-    /** For apps, such as the settings of the Django package. No setting of a node may begin with it. */
+    /** The prefix for an app's own variables, such as those of the Django package. No variable of a node's setting may begin with it. */
     private static final String APP_PREFIX = "RTM_LOCKS_";
 
-    /** {@code check-client} sets it for the client that it runs. */
+    /** The command {@code check-client} sets this variable for the client that it runs. */
     private static final String CLIENT_URL = "RTM_URL";
 
     /** Kubernetes and Docker links derive variables from the names of other services and containers. */
@@ -21,12 +21,20 @@ final class ForeignVariables {
 
     private ForeignVariables() {}
 
-    /** A link to a service such as {@code rtm-cluster} has variables with the names of settings. Only their values tell them apart. */
+    /**
+     * Whether Kubernetes or Docker has generated the variable for a linked service. A service with a name such as {@code rtm-cluster} gets
+     * variables like {@code RTM_CLUSTER_PORT}, which is also a setting, so only the value can tell the two apart.
+     */
     static boolean hasValueOfLink(String variable, String value) {
         return LINK_ASSIGNMENT.matcher(variable + '=' + value).matches();
     }
 
-    /** @param settings the variables of all settings, because one of those with the wrong prefix is a mistake */
+    /**
+     * Whether the name shows that the variable is meant for another program.
+     *
+     * @param settings the variables of all settings. One of them that is misspelt with the prefix for apps is not foreign, so that the
+     *     mistake is reported
+     */
     static boolean isName(String variable, Set<String> settings) {
         boolean isOfApp = variable.startsWith(APP_PREFIX)
                 && !settings.contains(variable.replace(APP_PREFIX, "RTM_"))

@@ -2,15 +2,15 @@
 package io.rtmlocks.config;
 
 /**
- * Divides the heap of a node among everything that clients can make it hold. The shares add up to the heap, so a node has room when all of
- * them are used up at once. The manual has the same figures in capacity.md.
+ * Divides a node's heap among everything that clients can make the node keep in memory. The shares add up to the size of the heap, so the
+ * node does not run out of memory even if all of them are full at once. The manual has the same figures in capacity.md.
  */
 public record HeapShares(long heapBytes) {
 
-    /** What an idle node needs. */
+    /** The heap that an idle node needs. */
     public static final long PROCESS_BYTES = 24L << 20;
 
-    /** A connection with a session and two subscriptions, without its buffers. */
+    /** The heap for one connection with a session and two subscriptions, not counting its buffers. */
     public static final int CONNECTION_BYTES = 14 << 10;
 
     private static final int STATE_DIVISOR = 4;
@@ -35,25 +35,28 @@ public record HeapShares(long heapBytes) {
         return heapBytes / BUFFER_DIVISOR;
     }
 
-    /** For the latest commands of all shards. What the log of a large table takes beyond that is part of the table's estimate. */
+    /**
+     * The budget for the latest commands in the logs of all shards. The log of a large table can take more; that excess is included in the
+     * table's estimated size.
+     */
     public long logBytes() {
         return heapBytes / LOG_DIVISOR;
     }
 
     /**
-     * After how many bytes of commands a shard with a small table takes a snapshot. It has up to twice as much in memory: the commands that
-     * it keeps for slow followers, and those with which it can undo one that fails.
+     * The number of bytes of commands after which a shard with a small table takes a snapshot. The shard keeps up to twice that amount in
+     * memory: the commands that slow followers may still need, and the commands that it needs to undo a failed command.
      */
     public int snapshotEveryBytes(int shards, int bytesMax) {
         return (int) Math.min(bytesMax, Math.max(SNAPSHOT_EVERY_BYTES_MIN, logBytes() / shards / 2));
     }
 
-    /** For the latest events of all locks, which operators see. */
+    /** The budget for the recent history of all locks, which operators can inspect. */
     public long historyBytes() {
         return heapBytes / HISTORY_DIVISOR;
     }
 
-    /** How many connections fit into the rest, unless {@code limits.connections} sets the number. */
+    /** The number of connections that fit into the rest of the heap. It is the default of {@code limits.connections}. */
     public int connections() {
         long restBytes = heapBytes - PROCESS_BYTES - stateBytes() - bufferBytes() - logBytes() - historyBytes();
         return (int) Math.min(Integer.MAX_VALUE, Math.max(CONNECTIONS_MIN, restBytes / CONNECTION_BYTES));

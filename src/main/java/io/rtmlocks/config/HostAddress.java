@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Classifies a host in the settings: an IP address or a name. Names are not resolved. Also knows the addresses of this machine. */
+/**
+ * Classifies and formats the hosts in the settings, which can be IP addresses or names, and lists the addresses of this machine. Names are
+ * never resolved.
+ */
 public final class HostAddress {
     private static final Pattern WILDCARD =
             Pattern.compile("(::ffff:)?0+(\\.0+){0,3}|[0:.]*:[0:.]*", Pattern.CASE_INSENSITIVE);
@@ -18,7 +21,7 @@ public final class HostAddress {
 
     private HostAddress() {}
 
-    /** Whether only processes of the same machine reach this address, also with the brackets of a URL. */
+    /** Whether only processes on the same machine can reach the host. An IPv6 address may be in brackets, as in a URL. */
     public static boolean isLoopback(String host) {
         return host.matches("localhost|::1|\\[::1]|127(\\.[0-9]{1,3}){3}");
     }
@@ -28,7 +31,10 @@ public final class HostAddress {
         return WILDCARD.matcher(host).matches();
     }
 
-    /** The IPv4 addresses of this machine in its networks. The order of the interfaces puts hardware before containers. */
+    /**
+     * This machine's IPv4 addresses, except for loopback and link-local ones. They are sorted by the index of their interface, which puts
+     * physical interfaces before those of containers.
+     */
     static List<String> ofThisMachine() {
         return interfaces()
                 .sorted(Comparator.comparingInt(NetworkInterface::getIndex))

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.slf4j.LoggerFactory;
 
 /**
- * The format and level of the log. Until the settings are read and applied, the environment alone selects the format.
+ * The format and level of the log. Until the configuration has been applied, only the environment determines the format.
  *
  * @param format auto, text or json
  * @param level error, warn, info or debug

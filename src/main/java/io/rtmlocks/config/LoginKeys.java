@@ -22,8 +22,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configured keys that verify login tokens: secrets for HS256, and public keys in a file or at the URL of an identity provider. Beside
- * a URL the file is only a copy, which may still have a key that the provider has withdrawn: see {@link ProviderKeys}.
+ * The configured keys that verify login tokens: secrets for HS256, and public keys from a file or from the URL of an identity provider. If
+ * both a file and a URL are set, the file is only a fallback, because it may still contain a key that the provider has withdrawn. See
+ * {@link ProviderKeys}.
  */
 public final class LoginKeys {
     private final AuthSettings auth;
@@ -31,7 +32,7 @@ public final class LoginKeys {
     private final @Nullable KeyFile keyFile;
     private final @Nullable KeysUrl keysUrl;
 
-    /** @throws IllegalArgumentException if a key cannot be used; never for validated settings with {@code auth.mode} jwt */
+    /** @throws IllegalArgumentException if a key cannot be used, which cannot happen for validated settings with {@code auth.mode} jwt */
     public LoginKeys(Config config) {
         this.auth = config.auth();
         this.secretKeys = Stream.of(auth.hmacSecret(), auth.hmacSecretAlso())
@@ -45,9 +46,9 @@ public final class LoginKeys {
     }
 
     /**
-     * Verifies with the keys of this moment. Blocks while it fetches those of the provider.
+     * Creates a verifier with the current keys, which it never refreshes. Blocks while it fetches the provider's keys.
      *
-     * @throws IllegalArgumentException if they cannot be fetched
+     * @throws IllegalArgumentException if the provider's keys cannot be fetched
      */
     public TokenVerifier tokenVerifier() {
         try {
@@ -58,7 +59,7 @@ public final class LoginKeys {
         }
     }
 
-    /** Follows the changes of the file and of the provider's keys, until this {@link Vertx} is closed. */
+    /** Creates an authenticator that reloads the key file and refreshes the provider's keys until the {@link Vertx} is closed. */
     public Authenticator authenticator(Vertx vertx, FileWatcher files) {
         if (keyFile != null) {
             keyFile.watch(files);

@@ -35,7 +35,7 @@ public final class ResolvedSettings {
     /**
      * The value of a setting.
      *
-     * @param text in the form in which the setting is read
+     * @param text the value, normalized by {@link ConfigKey#canonicalForm}
      * @param source {@code default}, a file and line, {@code environment} or {@code command line}
      */
     record Value(String text, String source) {
@@ -82,14 +82,14 @@ public final class ResolvedSettings {
         return config;
     }
 
-    /** A sentence for each secret that is valid, but that another program may read differently. */
+    /** A warning for each secret that is valid, but that another program might read differently. */
     public List<String> secretWarnings() {
         List<String> warnings = new ArrayList<>();
         secrets.forEach((key, secret) -> secret.ambiguity().ifPresent(why -> warnings.add(key.path() + " " + why)));
         return warnings;
     }
 
-    /** Without pipes, which can be read only once. */
+    /** The files from which secrets were read. Pipes are left out, because they can be read only once. */
     List<SecretFile> secretFiles() {
         return List.copyOf(secretFiles);
     }
@@ -103,7 +103,7 @@ public final class ResolvedSettings {
         return webhooks.lines();
     }
 
-    /** The value; the default if the given value is invalid. */
+    /** The value of the setting, or its default if the configured value is invalid. */
     String valueText(ConfigKey key) {
         return invalidKeys.contains(key) ? key.defaultValue() : value(key).text;
     }
@@ -127,8 +127,8 @@ public final class ResolvedSettings {
     /**
      * Marks a setting as invalid if the condition does not hold.
      *
-     * @param problem completes the sentence that names the setting and its value
-     * @param dependencies settings that the condition depends on; if one of them is invalid, the condition is not judged
+     * @param problem the end of the error message, which begins with the setting and its value
+     * @param dependencies other settings that the condition uses. If one of them is already invalid, the condition is ignored
      */
     void require(boolean condition, ConfigKey key, String problem, ConfigKey... dependencies) {
         if (!condition && Arrays.stream(dependencies).noneMatch(invalidKeys::contains)) {
@@ -189,7 +189,10 @@ public final class ResolvedSettings {
         }
     }
 
-    /** A backend that reads the same file may sign its tokens with the byte order mark as a part of the secret. */
+    /**
+     * If the login secret's file has a byte order mark, a backend that reads the same file might treat the mark as a part of the secret.
+     * That variant is therefore accepted too, as {@code auth.hmacSecretAlso}, unless that setting is in use.
+     */
     private void acceptVerbatimLoginSecret() {
         Secret secret = secrets.get(ConfigKey.AUTH_HMAC_SECRET);
         if (secret != null

@@ -11,11 +11,12 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A secret or a token from the environment: the value of a variable, or the content of the file that the variable with the suffix {@code
- * _FILE} names, as Docker and Kubernetes provide it. White space around it is not part of it.
+ * A secret or a token from the environment. It is either the value of a variable, or the content of a file, as Docker and Kubernetes
+ * provide secrets; the variable with the suffix {@code _FILE} then names that file. Surrounding white space is removed.
  *
- * @param verbatim what a program gets that takes the bytes for UTF-8, and keeps byte order marks and line endings
- * @param isText false for a file of arbitrary bytes; its value is the verbatim one
+ * @param verbatim the secret as another program would read it if it simply decoded the bytes as UTF-8, keeping byte order marks and line
+ *     endings
+ * @param isText false if the file is binary, in which case {@code value} equals {@code verbatim}
  */
 public record Secret(String value, String verbatim, boolean isText) {
     static final String FILE_SUFFIX = "_FILE";
@@ -25,13 +26,13 @@ public record Secret(String value, String verbatim, boolean isText) {
 
     /**
      * @return empty if neither variable is set
-     * @throws ConfigException with a reason that contains nothing of the secret
+     * @throws ConfigException if both variables are set or the file is unusable. The message reveals nothing of the secret
      */
     public static Optional<Secret> read(Map<String, String> environment, String variable) {
         return read(environment, variable, false);
     }
 
-    /** @param mayBeBinary whether a file of arbitrary bytes is accepted, because no other program has to read it the same way */
+    /** @param mayBeBinary whether to accept a binary file. That is safe only for a secret that no other program has to read */
     static Optional<Secret> read(Map<String, String> environment, String variable, boolean mayBeBinary) {
         String value = environment.get(variable);
         String fileName = environment.get(variable + FILE_SUFFIX);
@@ -69,7 +70,10 @@ public record Secret(String value, String verbatim, boolean isText) {
         }
     }
 
-    /** Why another program may take the same variable or file for another secret. Completes a sentence that names the setting. */
+    /**
+     * Explains why another program might read a different secret from the same variable or file; empty if there is no such risk. The text
+     * continues a sentence that begins with the name of the setting.
+     */
     Optional<String> ambiguity() {
         if (!isText) {
             return Optional.of("is not text, so only a node with the very same file has the same secret");

@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A secret that the node has read from the file in a variable such as {@code RTM_MANAGEMENT_TOKEN_FILE}.
+ * A secret that the node has read from a file, which a variable such as {@code RTM_MANAGEMENT_TOKEN_FILE} names.
  *
- * <p>Only the management token is reloaded, because a wrong one affects nobody but operators. A wrong login or cluster secret cannot be
- * told from a new one, and would lock out all clients or split the cluster on all nodes at once. Their changes are only reported.
+ * <p>Only the management token is reloaded, because a wrong token affects nobody but operators. The node cannot tell a wrong login secret
+ * or cluster secret from a new one, and all nodes would load it at once, which would lock out all clients or split the cluster. A change to
+ * any other secret is therefore only reported.
  */
 public record SecretFile(ConfigKey key, Path file, Secret atStart) {
 
-    /** The secret in use. */
+    /** Creates a watched file whose value is the secret that is currently in use. */
     public WatchedFile<String> toWatchedFile() {
         return new WatchedFile<>(WatchedFile.Kind.SECRET, List.of(file), atStart.value(), this::next);
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * A rule for the text of one setting.
  *
  * @param description the allowed values; completes the sentence "it must be …"
- * @param canonicalForm converts a text to the form in which the setting is read
- * @param isList whether the text is a list, and the rule is for each element
+ * @param canonicalForm normalizes a value before it is checked and read
+ * @param isList whether the value is a comma-separated list, in which case the condition applies to each element
  */
 public record ValueRule(
         String description, Predicate<String> condition, UnaryOperator<String> canonicalForm, boolean isList) {
@@ -144,7 +144,10 @@ public record ValueRule(
                 false);
     }
 
-    /** Leaves the text as it is unless it is a whole number of the unit. */
+    /**
+     * Converts a duration such as {@code 5s} to a plain number in this unit. Returns the text unchanged if it is not a duration, or if the
+     * result would not be a whole number.
+     */
     private static String asNumberOf(ChronoUnit unit, String text) {
         return parseDuration(text, unit)
                 .filter(time -> time.compareTo(Duration.ofMillis(Long.MAX_VALUE)) <= 0)
@@ -161,9 +164,9 @@ public record ValueRule(
     }
 
     /**
-     * Reads a time: {@code 500ms}, {@code 90s}, {@code 30m}, {@code 1h}, {@code 7d}, or a number alone.
+     * Parses a duration: {@code 500ms}, {@code 90s}, {@code 30m}, {@code 1h}, {@code 7d}, or a plain number.
      *
-     * @param unitOfNumbers the unit of a number alone
+     * @param unitOfNumbers the unit of a plain number
      */
     public static Optional<Duration> parseDuration(String text, ChronoUnit unitOfNumbers) {
         Matcher matcher = DURATION.matcher(text);

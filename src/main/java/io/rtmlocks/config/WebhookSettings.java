@@ -20,8 +20,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The section {@code webhooks}. The operator chooses the names in it, so its settings are no {@link ConfigKey}s: {@code webhooks.shop.url}
- * is the URL of the webhook {@code shop}, and {@code RTM_WEBHOOKS_SHOP_URL} its variable.
+ * The section {@code webhooks}. Its settings are not {@link ConfigKey}s, because the operator chooses the name of each webhook. For
+ * example, {@code webhooks.shop.url} is the URL of the webhook {@code shop}, and its variable is {@code RTM_WEBHOOKS_SHOP_URL}.
  */
 final class WebhookSettings {
 
@@ -41,7 +41,7 @@ final class WebhookSettings {
     private static final Pattern PATH = Pattern.compile(SECTION + "\\.([a-z][a-z0-9]{0,31})\\.(\\w+)");
     private static final Pattern VARIABLE = Pattern.compile("RTM_WEBHOOKS_([A-Z][A-Z0-9]{0,31})_([A-Z_]+)");
 
-    /** Stands for an invalid URL, so that the other settings of its webhook are checked too. */
+    /** A placeholder for an invalid URL, so that the other settings of the webhook can still be checked. */
     private static final HttpUrl NO_URL = new HttpUrl(false, "", "", 0, "/");
 
     private final Map<String, Map<String, Value>> fieldsByName = new TreeMap<>();
@@ -56,7 +56,7 @@ final class WebhookSettings {
         return path.startsWith(SECTION + '.');
     }
 
-    /** @return whether the variable is one of a webhook */
+    /** @return whether the variable is a setting of a webhook */
     boolean readVariable(String variable, String text) {
         Matcher parts = VARIABLE.matcher(variable);
         String field = FIELDS.stream()
@@ -73,7 +73,7 @@ final class WebhookSettings {
         return path.replaceAll("[A-Z]", "_$0").replace('.', '_').toUpperCase(Locale.ROOT);
     }
 
-    /** Overrides an earlier value. */
+    /** Stores a setting, replacing any earlier value. */
     void set(String path, String text, String source) {
         Matcher parts = PATH.matcher(path);
         if (parts.matches() && FIELDS.contains(parts.group(2))) {
@@ -87,7 +87,7 @@ final class WebhookSettings {
         }
     }
 
-    /** Adds the problems of their URLs and secrets. */
+    /** Builds the target of each webhook, and reports any problem with its URL, secrets or batch size. */
     List<WebhookTarget> targets(OutboundSettings outbound) {
         if (fieldsByName.size() > WEBHOOKS_MAX) {
             problems.add("there are " + fieldsByName.size() + " webhooks: configure at most " + WEBHOOKS_MAX);
@@ -127,7 +127,7 @@ final class WebhookSettings {
         return new WebhookTarget.Source(text(name, field), text(name, field + FILE));
     }
 
-    /** @param reader throws an {@link IllegalArgumentException} with the problem */
+    /** @param reader reads the secret, and throws an {@link IllegalArgumentException} if it is unusable */
     private void validateSource(String name, String field, Runnable reader) {
         boolean hasFile = !text(name, field + FILE).isEmpty();
         require(
@@ -142,7 +142,7 @@ final class WebhookSettings {
         }
     }
 
-    /** @param journalChannels those of {@code journal.channels}, which a webhook gets unless it names its own */
+    /** @param journalChannels the patterns in {@code journal.channels}, which are the default for a webhook that lists no channels */
     List<JournalSettings.Webhook> filters(List<Glob> journalChannels) {
         List<JournalSettings.Webhook> filters = new ArrayList<>();
         for (String name : fieldsByName.keySet()) {
@@ -170,7 +170,7 @@ final class WebhookSettings {
         return ValueRule.splitList(text(name, field));
     }
 
-    /** The section as {@code config show} prints it, or nothing. */
+    /** The section as {@code config show} prints it; no lines if there are no webhooks. */
     List<String> lines() {
         List<String> lines = new ArrayList<>(fieldsByName.isEmpty() ? List.of() : List.of(SECTION + ':'));
         fieldsByName.forEach((name, fields) -> {
@@ -181,7 +181,7 @@ final class WebhookSettings {
         return lines;
     }
 
-    /** Of a URL only the scheme and the host, because the rest may be a secret. */
+    /** Hides secrets. A URL is shown without its path and query, because they can contain a secret too. */
     private static String displayed(String field, Value value) {
         Optional<HttpUrl> url = field.equals(URL) ? HttpUrl.parseTarget(value.text()) : Optional.empty();
         if (url.isPresent()) {

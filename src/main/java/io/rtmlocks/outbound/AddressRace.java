@@ -13,11 +13,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to whichever address of a server answers first. As in RFC 8305, it tries the next address as soon as one has failed or is slow.
- * The last winner goes first. Only the winner's request is handed out, so nothing is sent twice. Confined to one event loop.
+ * Connects to whichever address of a server answers first. As in RFC 8305, the next address is tried as soon as the previous one has failed
+ * or is slow. The address that won last time is tried first. Only the request on the winning connection is returned, so nothing is sent
+ * twice. Confined to one event loop.
  */
 final class AddressRace {
-    /** Includes the TLS handshake. */
+    /** How long an address has to connect, including the TLS handshake, before the next address is tried as well. */
     private static final long HEAD_START_MS = 500;
 
     private @Nullable InetAddress lastWinner;
@@ -56,7 +57,7 @@ final class AddressRace {
         Promise<Void> turn = Promise.promise();
         vertx.setTimer(HEAD_START_MS, id -> turn.tryComplete());
         first.onFailure(failure -> turn.tryComplete());
-        // The failure of a server that was reached says more than that of an address at which nothing listens.
+        // If all fail, prefer the error of a server that was reached, which says more than a failure to connect.
         return turn.future()
                 .compose(v -> attempt(vertx, addresses.subList(1, addresses.size()), connect, winner))
                 .recover(later -> first.recover(own -> Future.failedFuture(

@@ -10,7 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parts of an http or https URL. {@link URI} finds no host in a name with an underscore, which containers often have.
+ * The parts of an http or https URL. {@link URI} is not enough, because it finds no host if the name contains an underscore, as the names
+ * of containers often do.
  *
  * @param userInfo what precedes an {@code @}, still percent-encoded; empty for nothing
  * @param host in lower case; an IPv6 address has its brackets
@@ -23,7 +24,7 @@ public record HttpUrl(boolean isTls, String userInfo, String host, int port, Str
     private static final int HTTPS_PORT = 443;
     private static final int PORT_MAX = 65_535;
 
-    /** @return empty if the text is no such URL */
+    /** @return empty if the text is not an http or https URL */
     public static Optional<HttpUrl> parse(String text) {
         URI url;
         try {
@@ -47,7 +48,7 @@ public record HttpUrl(boolean isTls, String userInfo, String host, int port, Str
                 .filter(parsed -> port <= PORT_MAX);
     }
 
-    /** @return empty unless the text is a URL that requests can be sent to, which has no user name */
+    /** Parses the URL of a server to which requests are sent. Unlike the URL of a proxy, it must not contain a user name. */
     public static Optional<HttpUrl> parseTarget(String text) {
         return parse(text).filter(url -> url.userInfo.isEmpty());
     }
@@ -61,7 +62,7 @@ public record HttpUrl(boolean isTls, String userInfo, String host, int port, Str
         return host.matches("localhost|\\[::1]|127(\\.[0-9]{1,3}){3}");
     }
 
-    /** Without the query, which may hold a credential. */
+    /** The URL with its path but without its query, which can contain a credential. */
     public String withPath() {
         return this + pathAndQuery.replaceFirst("\\?.*", "");
     }

@@ -62,7 +62,10 @@ public final class OutboundClient {
     /** NAT gateways and firewalls forget idle connections without telling either side, and many servers close them after 5 s. */
     private static final int KEEP_ALIVE_SECONDS = 4;
 
-    /** An older connection gets no further request. This bounds the idle time when a server extends it with a Keep-Alive header. */
+    /**
+     * A connection is not reused once it is this old. That limits its idle time even if the server extends the keep-alive timeout with a
+     * Keep-Alive header.
+     */
     private static final int CONNECTION_LIFE_SECONDS = 10;
 
     private static final int CONNECTIONS_MAX = 1_024;
@@ -83,7 +86,7 @@ public final class OutboundClient {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
 
-    /** Created by the first request of the process that has the file descriptors for it. */
+    /** Created by the first request of the process. If that fails for lack of file descriptors, the next request tries again. */
     private static @Nullable Context eventLoop;
 
     private final HttpUrl url;
@@ -107,7 +110,7 @@ public final class OutboundClient {
         this.resolver = resolver;
     }
 
-    /** Fails if the body of the response has more than so many bytes. */
+    /** Fails if the body of the response is larger than {@code bytesMax}. */
     public CompletableFuture<Response> get(Map<String, String> headers, int bytesMax) {
         return send(url.pathAndQuery(), headers, null, bytesMax);
     }
@@ -127,7 +130,7 @@ public final class OutboundClient {
         return new Exchange(url.pathAndQuery(), body, 0).start(headers);
     }
 
-    /** The message of a request's failure, which a later stage of its future gets wrapped. */
+    /** The message of a request's failure. Later stages of a future receive the failure inside a wrapper, which this method removes. */
     public static String messageOf(Throwable failure) {
         boolean isWrapped = failure instanceof CompletionException || failure instanceof ExecutionException;
         Throwable cause = isWrapped && failure.getCause() != null ? failure.getCause() : failure;
@@ -165,7 +168,7 @@ public final class OutboundClient {
         return http;
     }
 
-    /** @param peer an address of the proxy, or else of the server */
+    /** @param peer an address of the proxy, or of the server if there is no proxy */
     private RequestOptions routeTo(InetAddress peer) {
         RequestOptions options =
                 new RequestOptions().setSsl(url.isTls()).setHost(url.host()).setPort(url.port());

@@ -24,7 +24,7 @@ public record OutboundSettings(String tlsAuthority, String proxy, List<String> n
         noProxy = List.copyOf(noProxy);
     }
 
-    /** Makes all clients with these settings follow the changes of {@link #tlsAuthority}. Blocks while it reads that file. */
+    /** Makes all clients with these settings pick up changes to the file {@link #tlsAuthority}. Blocks while it reads that file. */
     public void watch(FileWatcher watcher) {
         if (!tlsAuthority.isEmpty()) {
             watcher.watch(OutboundTls.authoritiesIn(tlsAuthority));

@@ -33,10 +33,13 @@ final class OutboundTls {
     /** The number of this kind of subject alternative name in RFC 5280. */
     private static final int DNS_NAME = 2;
 
-    /** Java tells the server only names with a dot by itself. Servers in Java refuse a name with an underscore, so none is sent. */
+    /**
+     * Matches the host names for which SNI must be forced, because by default Java sends it only for names that contain a dot. Names with
+     * an underscore are not sent, because servers written in Java refuse them.
+     */
     private static final Pattern SINGLE_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
-    /** By file name. The clients of a process share them, as they share their event loop. */
+    /** The watched authority files, by file name. All clients in a process share them, as they share their event loop. */
     private static final Map<String, WatchedFile<List<X509Certificate>>> AUTHORITY_FILES = new ConcurrentHashMap<>();
 
     private OutboundTls() {}
@@ -106,7 +109,10 @@ final class OutboundTls {
         return url.isTls() && url.host().contains("_");
     }
 
-    /** Call it before anything is sent. A name that Java cannot check must be in the certificate literally. */
+    /**
+     * Verifies a host name that Java cannot check: the certificate must list exactly this name, without a wildcard. Call it before anything
+     * is sent.
+     */
     static void verifyHost(HttpUrl url, SSLSession session) throws SSLPeerUnverifiedException, CertificateException {
         if (!hasNameThatJavaRefuses(url)) {
             return;

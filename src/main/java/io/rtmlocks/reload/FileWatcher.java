@@ -33,7 +33,7 @@ public final class FileWatcher {
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
-    /** Only one check at a time uses it. */
+    /** Needs no lock, because only one check runs at a time. */
     private final Map<WatchedFile<?>, Instant> nextWarnings = new HashMap<>();
 
     public FileWatcher(Vertx vertx, Meters meters) {
@@ -46,7 +46,7 @@ public final class FileWatcher {
         meters.observe(Metric.CERTIFICATE_END, () -> endSeconds(WatchedFile.Kind.OUTBOUND_AUTHORITY), Label.OUTBOUND);
     }
 
-    /** A node without files has no timer. */
+    /** Starts the timer with the first file, so a node that watches no files has no timer. */
     public void watch(WatchedFile<?> file) {
         if (!file.hasFiles()) {
             return;
@@ -57,7 +57,7 @@ public final class FileWatcher {
         }
     }
 
-    /** A disk that hangs blocks only one thread. */
+    /** Skips the check if the previous one is still running, so that a disk that hangs blocks only one thread. */
     private void startCheck() {
         if (!isChecking.getAndSet(true)) {
             vertx.executeBlocking(

@@ -30,9 +30,10 @@ import org.slf4j.spi.LoggingEventBuilder;
  * ---------------------------------+------------------+--------------------------------------------------------------------
  * the content that is in use       | stays            |
  * other content that can be used   | is replaced      | the change
- * content that cannot be used      | stays            | the problem, once, when the next call finds it too, because several
- *                                  |                  | files are never replaced at the same moment
+ * content that cannot be used      | stays            | the problem, once, if the next call finds the same content
  * </pre>
+ *
+ * <p>A problem is not logged at once, because files that belong together are never replaced at exactly the same moment.
  */
 public final class WatchedFile<T> implements Supplier<T> {
     private static final Logger LOG = LoggerFactory.getLogger(WatchedFile.class);
@@ -68,9 +69,9 @@ public final class WatchedFile<T> implements Supplier<T> {
 
     /**
      * @param first what the files contained at the start
-     * @param reader gets the value in use, and reads the next one from the files. It throws an {@link IllegalArgumentException} whose
-     *     message has the reason and no secret
-     * @param certificates those of a value whose expiry matters
+     * @param reader is given the value in use, and reads the new value from the files. If they are unusable, it throws an
+     *     {@link IllegalArgumentException} whose message gives the reason and reveals no secret
+     * @param certificates returns the certificates in a value whose expiry is to be monitored
      */
     public WatchedFile(
             Kind kind,
@@ -169,7 +170,7 @@ public final class WatchedFile<T> implements Supplier<T> {
         return !files.isEmpty();
     }
 
-    /** Whether the files have content that is not in use. */
+    /** Whether the files have changed, but the new content is unusable, so that the old value is still in use. */
     boolean isStale() {
         return isStale;
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Follows the files with certificates, keys and secrets while a node runs, and announces what expires. */
+/** Reloads the files with certificates, keys and secrets while a node runs, and warns about certificates that expire soon. */
 @NullMarked
 package io.rtmlocks.reload;
 

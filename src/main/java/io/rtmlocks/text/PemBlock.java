@@ -47,7 +47,7 @@ public final class PemBlock {
         return label;
     }
 
-    /** The older forms of key say so in a header (RFC 1421). */
+    /** Whether the block is an encrypted key. PKCS #8 shows that in its label, and the older formats in a header (RFC 1421). */
     public boolean isEncrypted() {
         return label.startsWith("ENCRYPTED ") || base64.contains(",ENCRYPTED");
     }

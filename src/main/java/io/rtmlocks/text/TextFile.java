@@ -19,14 +19,14 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * The content of a text file that a user brings. It gives the same text however an editor or a shell has saved it: in UTF-8, UTF-16 or
- * UTF-32, with or without a byte order mark, and with any line ending. All such files are read here, which {@code ArchitectureTest} checks.
- * Reading blocks.
+ * The content of a text file that a user supplies. The text is the same no matter how an editor or a shell has saved the file: in UTF-8,
+ * UTF-16 or UTF-32, with or without a byte order mark, and with any line ending. {@code ArchitectureTest} checks that all such files are
+ * read through this class. Reading blocks the calling thread.
  */
 public final class TextFile {
     public static final int BYTES_MAX = 1 << 20;
 
-    /** Also at the start of a later line, where it ends up when files are concatenated. */
+    /** Matches at the start of every line, because concatenating files leaves byte order marks in the middle of the text. */
     private static final Pattern BYTE_ORDER_MARKS = Pattern.compile("^\\uFEFF+", Pattern.MULTILINE);
 
     private static final Pattern LINE_ENDING = Pattern.compile("\r\n?");
@@ -46,7 +46,7 @@ public final class TextFile {
         return read(file, BYTES_MAX);
     }
 
-    /** @param name as a variable has it; white space around it is ignored */
+    /** @param name the file name from a variable or setting; white space around it is ignored */
     public static TextFile read(String name, int bytesMax) throws UnreadableFileException {
         if (name.isBlank()) {
             throw new UnreadableFileException("the file name is empty");
@@ -149,7 +149,10 @@ public final class TextFile {
                 .replaceAll("");
     }
 
-    /** Without a byte order mark, the zero bytes of the first character tell, because all these formats begin with ASCII. */
+    /**
+     * Detects the encoding. If there is no byte order mark, the zero bytes in the first character reveal it, because every format that is
+     * read here begins with an ASCII character.
+     */
     private Charset charset() {
         boolean isBigEndian = at(0) == 0 || at(0) == 0xFE;
         return switch (unitBytes()) {

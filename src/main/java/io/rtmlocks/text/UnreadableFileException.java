@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.text;
 
-/** A file cannot be read as text. The message names the cause. It has neither the name of the file nor anything of its content. */
+/** A file cannot be read as text. The message gives the cause, but neither the name of the file nor any of its content. */
 public final class UnreadableFileException extends Exception {
     private static final long serialVersionUID = 1L;
 

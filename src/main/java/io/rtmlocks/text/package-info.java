@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the text files that users bring: the configuration, secrets, tokens, keys and certificates. */
+/** Reads the text files that users supply: the configuration, secrets, tokens, keys and certificates. */
 @NullMarked
 package io.rtmlocks.text;
 

@@ -56,8 +56,8 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
     }
 
     /**
-     * Blocks until the certificate is valid. A machine that has just started may have an early clock, and a new certificate may come from a
-     * machine whose clock is ahead. Returns at once for files that are unusable for another reason.
+     * Blocks until the certificate's validity period has begun. The clock of a machine that has just booted can be behind, and a new
+     * certificate can come from a machine whose clock is ahead. Returns at once if the files are unusable for another reason.
      */
     public static void awaitValid(Path certificateFile, Path privateKeyFile) throws InterruptedException {
         for (boolean isLogged = false; ; isLogged = true) {
@@ -141,7 +141,7 @@ public record Credentials(PrivateKey privateKey, List<X509Certificate> certifica
         });
     }
 
-    /** Not PKCS12, which would spend a fifth of a cluster's start on deriving keys from the password. */
+    /** Uses the JKS format, because PKCS12 would spend a fifth of a cluster's startup time on deriving keys from the password. */
     private static JksOptions jksOptions(KeyStoreFiller filler) {
         try {
             KeyStore store = KeyStore.getInstance("JKS");

@@ -14,11 +14,11 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Gives each new TLS connection the credentials of that moment. Existing connections stay open. Thread-safe. */
+/** Gives each new TLS connection the current credentials. Existing connections stay open after a change. Thread-safe. */
 public final class CurrentKeyManager extends X509ExtendedKeyManager {
     private final Supplier<Credentials> current;
 
-    /** A handshake asks for the key and the certificate separately, and must get a pair even if they are renewed in between. */
+    /** A handshake asks for the key and the certificate separately, and they must match even if both are renewed in between. */
     private final Map<String, Credentials> byAlias = new ConcurrentHashMap<>();
 
     public CurrentKeyManager(Supplier<Credentials> current) {

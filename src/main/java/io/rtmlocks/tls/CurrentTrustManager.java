@@ -13,7 +13,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Checks each new TLS connection as Java does, with the authorities of that moment. Existing connections stay open. Thread-safe. */
+/**
+ * Verifies each new TLS connection with Java's standard checks, against the current certificate authorities. Existing connections stay open
+ * after a change. Thread-safe.
+ */
 public final class CurrentTrustManager extends X509ExtendedTrustManager {
     private final List<X509Certificate> fixed;
     private final Supplier<List<X509Certificate>> current;

@@ -48,7 +48,7 @@ final class PemFiles {
         return chain;
     }
 
-    /** Leaves out what Java cannot read: one odd certificate in the machine's bundle must not stop the program. */
+    /** Skips the certificates that Java cannot parse, because one odd certificate in the machine's bundle must not stop the program. */
     static List<X509Certificate> usableCertificates(Path bundle) {
         try {
             return PemBlock.parse(read(bundle).lenientText()).stream()

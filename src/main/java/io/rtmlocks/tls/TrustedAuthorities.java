@@ -15,14 +15,15 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The certificate authorities that this program trusts when it connects to a server: those of Java, and those of the machine, which the
- * archive's own runtime does not know. A store in {@code javax.net.ssl.trustStore} replaces both. All methods block while they read files.
+ * The certificate authorities that this program trusts when it connects to a server: those of Java and those of the operating system. The
+ * latter are added because the Java runtime in the archive does not know them. A trust store in {@code javax.net.ssl.trustStore} replaces
+ * both. All methods block while they read files.
  */
 public final class TrustedAuthorities {
 
     private static final String TRUST_STORE = "javax.net.ssl.trustStore";
 
-    /** Those of Debian, Red Hat, SUSE and macOS. Other systems use one of these paths too. */
+    /** The paths of the system bundle on Debian, Red Hat, SUSE and macOS. Other systems also use one of these paths. */
     private static final List<String> BUNDLES = List.of(
             "/etc/ssl/certs/ca-certificates.crt",
             "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
@@ -61,8 +62,8 @@ public final class TrustedAuthorities {
     }
 
     /**
-     * Makes the JDK's clients in this process trust the authorities, if the URL needs TLS. A user who has named a trust store or a key
-     * store keeps Java's default context, which is the one that reads them.
+     * If the URL needs TLS, makes the JDK's clients in this process trust these authorities. Does nothing if the user has set a trust store
+     * or a key store, because only Java's default context reads those stores.
      */
     public static void installFor(String url) {
         if (!url.matches("(?i)(https|wss):.*")

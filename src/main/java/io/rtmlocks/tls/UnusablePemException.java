@@ -22,7 +22,7 @@ public final class UnusablePemException extends Exception {
         this.isTooEarly = isTooEarly;
     }
 
-    /** Whether the file becomes usable by itself, because its certificate is not valid yet. */
+    /** Whether the only problem is that the certificate is not valid yet, so that the file will become usable without a change. */
     public boolean isTooEarly() {
         return isTooEarly;
     }

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The certificates and authorities of a node, as files that can be renewed. The methods block while they read them. */
+/** Creates the watched files for a node's certificates and certificate authorities. The methods block while they read the files. */
 public final class WatchedCertificates {
     /** What Java passes to a trust manager in TLS 1.3, whose cipher suites name no key exchange. */
     private static final String TLS_13_KEY_EXCHANGE = "UNKNOWN";
@@ -21,7 +21,7 @@ public final class WatchedCertificates {
     private WatchedCertificates() {}
 
     /**
-     * Both sides of mutual TLS between nodes.
+     * What a node needs for mutual TLS with other nodes: its own credentials, and the authorities that it trusts.
      *
      * @param wasSelfTrusting whether the authorities accepted the certificate when it was read; it may have expired since
      */
@@ -46,8 +46,8 @@ public final class WatchedCertificates {
         }
 
         /**
-         * The nodes usually have the same authorities, so a change after which this node would refuse its own certificate would also cut
-         * it off from the others.
+         * Refuses a change after which this node would no longer trust its own certificate. The other nodes usually have the same
+         * authorities, so they would refuse the certificate too, and this node would be cut off.
          */
         private Mutual replacedBy(Mutual next) {
             if (wasSelfTrusting && !next.wasSelfTrusting) {
@@ -74,7 +74,7 @@ public final class WatchedCertificates {
                 Credentials::certificateChain);
     }
 
-    /** The three files are replaced together. */
+    /** The three files are reloaded together: if one of them is unusable, the old content of all three stays in use. */
     public static WatchedFile<Mutual> ofCluster(Path certificate, Path key, Path authority)
             throws UnusablePemException {
         return new WatchedFile<>(
@@ -97,7 +97,9 @@ public final class WatchedCertificates {
                 WatchedCertificates::latestOf);
     }
 
-    /** An authority may expire once the file has a later one with the same name. */
+    /**
+     * For each subject, the authority that expires last. The expiry of an older one needs no warning once the file contains its successor.
+     */
     private static List<X509Certificate> latestOf(List<X509Certificate> authorities) {
         return List.copyOf(authorities.stream()
                 .collect(Collectors.toMap(
