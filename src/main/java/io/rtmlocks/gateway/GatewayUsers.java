@@ -53,7 +53,11 @@ public final class GatewayUsers {
                             session.pendingLogin() != null || !session.shards().isAwaiting())
                     .filter(session -> filter.test(session.userId(), session.id()))
                     .toList();
-            matching.forEach(session -> presence.evict(session, new Revocation("", "")));
+            for (ClientSession session : matching) {
+                // A session that has come from another gateway may own locks in shards that have not reported yet.
+                session.shards().uncertain().forEach(session.shards()::register);
+                presence.evict(session, new Revocation("", ""));
+            }
             return Future.succeededFuture(matching.size());
         });
     }

@@ -256,6 +256,11 @@ public final class GatewayWithFakeShards implements AutoCloseable {
         return RunningNode.await(gateway.users().disconnect((userId, sessionId) -> true));
     }
 
+    /** The node is about to stop, and closes all connections. */
+    void drain() {
+        RunningNode.await(gateway.drain());
+    }
+
     void rejectCommands(CommandBatch.Refused refused) {
         bus.send(bus.address(), refused);
         awaitProcessed();

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -153,6 +155,22 @@ class SessionEndTest {
         assertEvicts(awaitDepartures(1).get(0), new Revocation("", ""));
     }
 
+    @Test
+    void disconnect_beforeTheShardsOfAMovingSessionAreKnown_evictsIt() {
+        String resumeToken = gateway.login("alice").resumeToken;
+        try (GatewayWithFakeShards other =
+                new GatewayWithFakeShards(TIMEOUT_MS, TIMEOUT_MS, Map.of("node.name", "other"))) {
+            other.connect().send("login", "userId", "alice", "resumeToken", resumeToken);
+            Awaitility.await().until(() -> other.counts().sessions() == 1);
+
+            assertThat(other.disconnectAll()).isEqualTo(1);
+            other.announceFirstLeaders();
+
+            awaitCommands(other, Command.SessionLogout.class, 1);
+            assertEvicts(other.received(Command.SessionLogout.class).get(0), new Revocation("", ""));
+        }
+    }
+
     /** The client may use the same token at another node by now, and the shards cannot tell which login was the later one. */
     @Test
     void clientLeavesBeforeTheShardsHaveSeenItsLogin_sessionIsNotLoggedOut() {
@@ -190,5 +208,37 @@ class SessionEndTest {
 
         assertThat(awaitDepartures(2)).hasOnlyElementsOfType(Command.SessionOffline.class);
         assertThat(gateway.counts().sessions()).isZero();
+    }
+
+    /** The client was promised that time in its last heartbeat, and trusts its grants for that long. */
+    @Test
+    void sessionIsForgottenEarly_afterADrain_theShardStillLearnsOfTheTimeToReturn() {
+        assertThat(departureOfForgottenSession((node, alice) -> node.drain()))
+                .isInstanceOfSatisfying(
+                        Command.SessionOffline.class,
+                        offline -> assertThat(offline.returnMillis()).isEqualTo(Times.RETURN_MILLIS));
+    }
+
+    @Test
+    void sessionIsForgottenEarly_afterItsClientHasLeft_theShardStillLearnsOfTheLogout() {
+        assertThat(departureOfForgottenSession((node, alice) -> alice.close(1000)))
+                .isInstanceOf(Command.SessionLogout.class);
+    }
+
+    /** Ends a connection while the shard has no leader, and returns the first command that the next leader gets. */
+    private static Command departureOfForgottenSession(BiConsumer<GatewayWithFakeShards, TestClient> endConnection) {
+        try (GatewayWithFakeShards other =
+                new GatewayWithFakeShards(TIMEOUT_MS, TIMEOUT_MS, Map.of("limits.closedSessionBytes", "1"))) {
+            TestClient alice = other.connect();
+            alice.login("alice");
+            acquire(alice);
+            endConnection.accept(other, alice);
+            Awaitility.await().until(() -> other.counts().sessions() == 0);
+
+            other.announceLeader(1);
+
+            awaitCommands(other, Command.class, 1);
+            return other.receivedCommands().get(0);
+        }
     }
 }

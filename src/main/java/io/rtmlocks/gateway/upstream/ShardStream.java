@@ -193,10 +193,17 @@ public final class ShardStream {
         rights.add(change);
     }
 
-    /** Repeats a command in each new stream until the shard confirms it. */
+    /**
+     * Repeats a command in each new stream until the shard confirms it. A shard ignores a {@code SessionOffline} for a session that has
+     * already departed in that epoch. Such a command must therefore not replace the earlier one, which may be a logout or may carry the
+     * {@code returnMillis} that the client was promised.
+     */
     void addDeparture(String sessionId, long epoch, Command command) {
-        unconfirmedDepartures.merge(
-                sessionId, new Departure(epoch, command), (known, added) -> known.epoch > epoch ? known : added);
+        Departure known = unconfirmedDepartures.get(sessionId);
+        boolean isLogout = command instanceof Command.SessionLogout;
+        if (known == null || known.epoch < epoch || (known.epoch == epoch && isLogout)) {
+            unconfirmedDepartures.put(sessionId, new Departure(epoch, command));
+        }
     }
 
     public void onDepartureConfirmed(String sessionId, long epoch) {
