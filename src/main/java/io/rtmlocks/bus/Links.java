@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * through third nodes, which forward only over links that work. Such a pulse therefore proves a route back.
  *
  * <p>Pulses are small and have a connection of their own, so they can arrive while messages do not, as with a wrong MTU. A node is
- * therefore heard only if its {@link Probe}s arrive too, which queue behind its messages. A busy node sends no probes, so one counts as
- * missing only after a pulse has said that it was sent.
+ * therefore heard only if its {@link Probe}s arrive too, which queue behind its messages. A busy node sends no probes, so a probe counts
+ * as missing only after a pulse has announced it.
  *
  * <pre>
  * route   | input                                              | next route
@@ -29,7 +29,10 @@ final class Links {
     /** Long enough for the connections that were open during the fault to recover, or to time out. */
     static final long RECOVERY_MILLIS = 5_000;
 
-    /** How long a missing probe is awaited while no earlier one arrives. Leaves time for a detour before a leader is given up. */
+    /**
+     * A link has stalled if an announced probe is missing and no other probe has arrived for this long. The time is short enough for a
+     * detour to begin before a leader is given up.
+     */
     static final long STALL_MILLIS = 1_000;
 
     private final Map<String, Link> byNode = new HashMap<>();

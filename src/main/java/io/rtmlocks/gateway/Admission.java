@@ -187,7 +187,8 @@ final class Admission {
     }
 
     /**
-     * Decides on a login that {@link #refusalOfLogin} has let through for its resume token, once the gateway knows what the token leads to.
+     * {@link #refusalOfLogin} lets a login with a resume token through, even if the user's allowance is spent. This method decides on such
+     * a login again, once the gateway knows whether the login resumes a session.
      *
      * @param sessionId the session that it resumes; null if it begins a new one
      * @return null if the login may proceed

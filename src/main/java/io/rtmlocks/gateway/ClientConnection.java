@@ -73,7 +73,7 @@ final class ClientConnection implements ClientSocket.Listener {
     private boolean isTokenDue;
     private @Nullable ClientSession session;
 
-    /** The account that counts this connection. Null before the login, also if it has failed halfway. */
+    /** The account that counts this connection. Null before the login, and after a login that failed before it was counted. */
     private @Nullable Account account;
 
     private long rightsBytes;

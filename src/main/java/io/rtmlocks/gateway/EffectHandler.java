@@ -110,7 +110,10 @@ record EffectHandler(
         }
     }
 
-    /** The session may have missed a grant or a loss, so nothing of the shard counts as confirmed until it reports the session again. */
+    /**
+     * The session may have missed a grant or a loss. Its grants in this shard therefore count as unconfirmed until the shard reports the
+     * session again.
+     */
     private static void endConnection(ClientSession session, int shard) {
         session.shards().onStreamStarted(shard);
         ClientSocket socket = session.delivery().socket();

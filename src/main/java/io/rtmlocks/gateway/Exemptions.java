@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * for which it assumed an exemption that proved wrong or could not be checked. After 2,000 of them, it makes the assumption for only 100
  * requests per second.
  *
- * <p>A holding is looked up among those that the shards have reported. Where that is impossible, the client is believed while its user has
- * {@link Credit}. Confined to the gateway's context.
+ * <p>The gateway looks up a grant or a wait among those that it knows of. Where that is impossible, it believes the client for as long as
+ * the user has {@link Credit} left. Confined to the gateway's context.
  */
 final class Exemptions {
 

@@ -324,7 +324,7 @@ public final class GatewayVerticle extends VerticleBase {
         }
     }
 
-    /** The gateways of a node get equal numbers of connections, and equal parts of the budget. */
+    /** Connections are spread evenly over the gateways of a node, so each gateway gets an equal part of the node's budget. */
     private void shedLeftovers() {
         int configured = config.limits().closedSessionBytes();
         long ofNode = configured > 0 ? configured : shared.limits.memory().leftoverBytesMax(shared.clients.get());

@@ -195,7 +195,7 @@ final class Login implements PendingLogin {
     }
 
     /**
-     * Refuses a login that had been exempt from the allowance only for its resume token.
+     * A login with a resume token has skipped the check of the user's allowance. Makes up for that check, and refuses a login that fails.
      *
      * @param sessionId see {@link Admission#refusalOfResume}
      */
@@ -334,7 +334,7 @@ final class Login implements PendingLogin {
             return;
         }
         if (isTransfer) {
-            // The gateway did not know of these when it charged for the login.
+            // When the gateway charged for the login, it did not know these grants and waits yet.
             gateway.admission()
                     .charge(
                             session.account(),
@@ -350,7 +350,10 @@ final class Login implements PendingLogin {
         session.shards().onReply(shard);
     }
 
-    /** The waits that have not reached the shard, or whose reply was lost. Only these are sent again, and the next report covers them. */
+    /**
+     * The pending waits that the shard's report lacks, because they have not reached the shard or their reply was lost. Only these waits
+     * are sent again, and the shard's next report takes them into account.
+     */
     private List<PendingRequest> waitsMissingFrom(Effect.Resumed resumed, ClientSession session, int shard) {
         Set<Long> reportedWaits = new HashSet<>();
         resumed.queuedRequests().forEach(each -> reportedWaits.add(each.requestId()));
@@ -362,7 +365,7 @@ final class Login implements PendingLogin {
 
     /**
      * The client gets the reply of a wait that began at another node, also when it does not repeat the request. A shard that has forgotten
-     * the wait takes this request for a new one, so it has the limits of the token, and makes no lock permanent.
+     * the wait treats a resent copy as a new request. The request therefore has the token's limits, and makes no lock permanent.
      */
     private void addPendingWait(ClientSession session, List<QueuedRequest> places) {
         QueuedRequest first = places.get(0);

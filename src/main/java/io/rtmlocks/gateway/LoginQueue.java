@@ -80,7 +80,7 @@ final class LoginQueue {
         return nextUserIn(urgent) != null || nextUserIn(others) != null;
     }
 
-    /** While there is a free place, at most two users have their half, so the search is short. */
+    /** The search is short: while a place is free, at most two users can have reached their limit of half the places. */
     private @Nullable String nextUserIn(Map<String, Queue<Waiting>> waiting) {
         return underWay.size() < underWayMax
                 ? waiting.keySet().stream()
@@ -122,7 +122,7 @@ final class LoginQueue {
         scheduleStart();
     }
 
-    /** The user's next turn comes after those of all others. */
+    /** Takes the login of the user whose turn it is, and moves that user to the end of the queue. */
     private Login takeNextFrom(Map<String, Queue<Waiting>> waiting) {
         String userId = Objects.requireNonNull(nextUserIn(waiting));
         Queue<Waiting> ofUser = Objects.requireNonNull(waiting.remove(userId));

@@ -241,7 +241,7 @@ final class Presence {
         session.disconnect(closure);
         sessions.countLeftovers(session);
         if (session.requests().size() > 0) {
-            // Most of them are about to be answered, and should not count for minutes.
+            // Most pending requests are about to be answered, and should not count as leftovers for minutes.
             countLeftoversLater(session.id());
         }
         scheduleRemoval(session);
@@ -250,7 +250,7 @@ final class Presence {
         }
     }
 
-    /** By its id, so that the timer does not keep a forgotten session in memory. */
+    /** Looks the session up by its id, so that the timer does not keep a forgotten session in memory. */
     private void countLeftoversLater(String sessionId) {
         timers.after(settings.replyTimeoutMs(), () -> {
             ClientSession session = sessions.byId(sessionId);

@@ -28,7 +28,10 @@ final class RequestForwarder implements HttpConnections.Gateways {
 
     private static final char SEPARATOR = '/';
 
-    /** The previous release does not sign its ids. This leaves each of its nodes few enough addresses, and all that it can have. */
+    /**
+     * Nodes of the previous release do not sign their ids. This pattern matches every gateway address that such a node can have, and limits
+     * the number of addresses that a client can invent.
+     */
     private static final Pattern UNSIGNED_GATEWAY = Pattern.compile("(([1-9][0-9]{0,2}|10[0-2][0-9])[.])?node[.].+");
 
     /** Longer than a response takes. */
@@ -75,7 +78,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
         return name + SEPARATOR + signatures.sign(signedPartOf(name));
     }
 
-    /** No resume token has this content, which is signed with the same secret. */
+    /** Resume tokens are signed with the same secret. The prefix keeps the signature of an id from being valid for a token. */
     private static byte[] signedPartOf(String name) {
         return ("connection " + name).getBytes(StandardCharsets.UTF_8);
     }

@@ -181,7 +181,7 @@ final class ChannelFeed {
                 isPausing = false;
                 readIfDue();
             });
-            // Last, so that no failure leaves a pause without its end.
+            // Set after the timer has started, so that an exception cannot leave the feed paused forever.
             isPausing = true;
         }
     }

@@ -189,7 +189,7 @@ public final class ClientSession {
         countInBuffers(requestBytes);
     }
 
-    /** @param bytes of a large request, which count towards the buffer budget until its reply; negative then */
+    /** @param bytes of a large request, which count towards the buffer budget until its reply; negative when it gets the reply */
     public void addRequestBytes(long bytes) {
         requestBytes += bytes;
         countInBuffers(bytes);
@@ -214,7 +214,7 @@ public final class ClientSession {
                         + delivery.queuedBytes();
     }
 
-    /** Whether the client would miss something if the gateway forgot the session, or what it has to tell the client. */
+    /** Whether the client would miss something if the gateway forgot the session, or the losses that it still has to report. */
     boolean isNeeded() {
         return delivery.owesLoss()
                 || (!isConnected() && (grants.hasAny() || requests.size() > 0 || delivery.queuedBytes() > 0));

@@ -186,7 +186,7 @@ public final class FrameDelivery {
         return !queuedLosses.isEmpty() || !unacknowledgedLosses.isEmpty();
     }
 
-    /** The heap that the losses take which are remembered after they have been sent. */
+    /** Estimates the heap that is needed to remember the losses that were already sent. */
     long lossBytes() {
         return recentLosses.stream().mapToLong(SessionBytes::ofLoss).sum()
                 + unacknowledgedLosses.stream()
@@ -199,7 +199,7 @@ public final class FrameDelivery {
                 + queuedFrames.stream().mapToLong(SessionBytes::ofText).sum();
     }
 
-    /** The client may then get a loss twice, or learn of it only from {@code held}. */
+    /** Frees the memory of the losses that were sent. The client may then get a loss twice, or learn of it only from {@code held}. */
     void forgetSentLosses() {
         recentLosses.clear();
         unacknowledgedLosses.clear();

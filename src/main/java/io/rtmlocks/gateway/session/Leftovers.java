@@ -22,7 +22,7 @@ import java.util.Map;
  */
 public final class Leftovers {
 
-    /** Also the part of the budget that is freed at once, so that the sorting is rare. */
+    /** A user's share is the budget divided by this. The same amount is freed at once, so that the sessions rarely need sorting. */
     private static final int USER_SHARE_DIVISOR = 8;
 
     /** In the order in which they were last counted. */

@@ -38,7 +38,7 @@ public final class PendingRequests {
 
     private long highestEarlierId;
 
-    /** Not the request itself, which can be large and which no budget counts after its reply. */
+    /** Only the subject is kept, because the request can be large, and no budget counts it after its reply. */
     private @Nullable Subject latestAcquire;
 
     public int size() {
@@ -109,7 +109,7 @@ public final class PendingRequests {
         return pending;
     }
 
-    /** Whether the latest acquire of the session, answered or not, began with the lock with which this request begins. */
+    /** Whether this request has the same first lock as the session's latest acquire, answered or not. */
     public boolean repeatsLatestAcquire(Request request) {
         return latestAcquire != null
                 && latestAcquire.channel().equals(request.channel())
@@ -150,7 +150,7 @@ public final class PendingRequests {
         return byId.remove(request.id, request);
     }
 
-    /** Beyond the limit, all ids up to the oldest one count as possibly applied. */
+    /** If there are too many such ids, the oldest one is dropped, and all ids up to it count as possibly applied from then on. */
     public void markOutcomeUnknown(long id) {
         unknownOutcomes.add(id);
         if (unknownOutcomes.size() > UNKNOWN_OUTCOMES_MAX) {

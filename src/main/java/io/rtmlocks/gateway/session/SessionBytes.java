@@ -28,7 +28,7 @@ public final class SessionBytes {
     /** The user id is also in both resume tokens, in base64. */
     private static final int USER_ID_COPIES = 6;
 
-    /** A grant can become a loss with a reason while nobody counts. */
+    /** Includes room for a loss with a reason, because a closed session is not counted again when it loses a grant. */
     private static final int GRANT_BYTES = 1 << 10;
 
     private SessionBytes() {}
@@ -45,7 +45,7 @@ public final class SessionBytes {
         return (long) (rights.rules().size() + rights.locksMax().size()) * ConnectionMemory.RULE_BYTES;
     }
 
-    /** A wait that began at another gateway has no frame here, but can have a long list. */
+    /** Adds the lock names, because a wait that began at another gateway has no frame to count here, but can name many locks. */
     static long ofRequest(Request request) {
         return DECODED_FACTOR * LARGE_FRAME_BYTES
                 + request.lockNames().stream().mapToLong(SessionBytes::ofText).sum();

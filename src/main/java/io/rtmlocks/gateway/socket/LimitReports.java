@@ -51,7 +51,7 @@ public final class LimitReports {
     }
 
     /**
-     * Names only the user who had the most of these sessions. The others may be harmless.
+     * Reports closed sessions that were forgotten early. The log names only the user who had the most, because the others may be harmless.
      *
      * @param userIds one for each session
      */
