@@ -55,10 +55,13 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         builder.environment().remove(ExecVariable.RTM_LOGIN_TOKEN_FILE.name());
         List<byte[]> marks = marksOf(extraVariables);
         builder.environment().putAll(lastingVariable(marks));
+        long startTicks = ProcessStatus.currentTicks();
         watchdog.expect(marks, grace);
         Process process = builder.start();
         watchdog.watch(process.pid());
-        return new ChildProcess(process, marks, watchdog);
+        ChildProcess child = new ChildProcess(process, marks, watchdog);
+        child.recordStartTime(startTicks);
+        return child;
     }
 
     public CompletableFuture<?> onExit() {

@@ -58,7 +58,12 @@ public class ProcessFamily {
     /** Until this call, the processes of the command are recognized only by their environment. */
     final synchronized void onStarted(long processId) {
         ProcessHandle.of(processId).ifPresent(started::add);
-        startTicks = ProcessStatus.of(processId).map(ProcessStatus::startTicks).orElse(Long.MAX_VALUE);
+        ProcessStatus.of(processId).map(ProcessStatus::startTicks).ifPresent(this::recordStartTime);
+    }
+
+    /** Records when the command was started. {@link #onStarted} cannot find that out if the command has already exited. */
+    final synchronized void recordStartTime(long ticks) {
+        startTicks = Math.min(startTicks, ticks);
     }
 
     /**

@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * The status of a process in {@code /proc} of Linux, also of one that belongs to another user.
@@ -21,9 +23,25 @@ public record ProcessStatus(
 
     /** @return empty if the process does not exist, and on systems other than Linux */
     public static Optional<ProcessStatus> of(long processId) {
+        return read(String.valueOf(processId));
+    }
+
+    /**
+     * The current time on the clock of {@link #startTicks}, or {@code Long.MAX_VALUE} on systems other than Linux. It is read as the start
+     * time of a new thread, because {@code /proc/uptime} can show another clock in a container.
+     */
+    static long currentTicks() {
+        Executor newThread = task -> Watchdog.daemon("ticks", task).start();
+        return CompletableFuture.supplyAsync(() -> read("thread-self"), newThread)
+                .join()
+                .map(ProcessStatus::startTicks)
+                .orElse(Long.MAX_VALUE);
+    }
+
+    private static Optional<ProcessStatus> read(String folder) {
         String text;
         try {
-            text = Files.readString(Path.of("/proc", String.valueOf(processId), "stat"), StandardCharsets.ISO_8859_1);
+            text = Files.readString(Path.of("/proc", folder, "stat"), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             return Optional.empty();
         }
