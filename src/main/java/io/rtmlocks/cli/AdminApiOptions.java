@@ -93,7 +93,20 @@ final class AdminApiOptions extends ConsoleCommand {
         } else if (Gaps.of(reply).isComplete()) {
             err().println(none);
         }
+        if (isTruncated(reply)) {
+            warnOfTruncation(reply, list);
+        }
         reportGaps(Gaps.of(reply));
+    }
+
+    /** Whether {@link #getAll} has stopped at its limit although the list has more entries. */
+    static boolean isTruncated(JsonObject reply) {
+        return reply.containsKey("next");
+    }
+
+    void warnOfTruncation(JsonObject reply, String list) {
+        int count = reply.getJsonArray(list).size();
+        err().println("There are more " + list + " than the first " + count + ". Raise --most, or use a filter.");
     }
 
     /** Fails if the state of a shard is missing. Only warns if a node is down but other nodes lead its shards. */

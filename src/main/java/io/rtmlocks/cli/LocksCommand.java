@@ -184,6 +184,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             throws FailedException, InterruptedException {
         Map<JsonObject, JsonObject> previous = new LinkedHashMap<>();
         boolean wasComplete = true;
+        boolean wasTruncated = false;
         for (int round = 1; ; round++) {
             Gaps gaps;
             FailedException failure = null;
@@ -191,6 +192,10 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                 JsonObject listing = admin.getAll("locks", filter.query(), filter.limit);
                 gaps = Gaps.of(listing);
                 printChanges(previous, listing, json);
+                if (!wasTruncated && AdminApiOptions.isTruncated(listing)) {
+                    admin.warnOfTruncation(listing, "locks");
+                }
+                wasTruncated = AdminApiOptions.isTruncated(listing);
             } catch (FailedException e) {
                 if (round == 1) {
                     throw e;

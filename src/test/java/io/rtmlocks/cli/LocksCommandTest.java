@@ -79,6 +79,18 @@ class LocksCommandTest {
         assertThat(answer.getJsonArray("silentNodes")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"locks list", "locks watch --every 10ms --times 3", "channels list"})
+    void listThatStopsAtItsLimit_saysSoOnce(String command) {
+        alice.callSuccessfully("setLock", "channel", "d", "lockName", "l");
+
+        assertThat(run((command + " --most 3").split(" "))).isZero();
+        assertThat(err.toString()).isEmpty();
+
+        assertThat(run((command + " --most 1").split(" "))).isZero();
+        assertThat(err.toString().lines()).singleElement().asString().contains("the first 1", "--most");
+    }
+
     @Test
     void emptyList_exitsWith0() {
         assertThat(run("locks", "list", "--contains", "nothing")).isZero();
