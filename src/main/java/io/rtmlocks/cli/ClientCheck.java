@@ -213,7 +213,8 @@ final class ClientCheck {
 
     /** The next request of this kind. Others succeed: a client may subscribe, or release what it has lost. */
     private JsonObject expectRequest(String operation) throws Failure, InterruptedException {
-        for (JsonObject frame = service.nextFrame(LIMIT); frame != null; frame = service.nextFrame(LIMIT)) {
+        long endNanos = System.nanoTime() + LIMIT.toNanos();
+        for (JsonObject frame = nextFrameBefore(endNanos); frame != null; frame = nextFrameBefore(endNanos)) {
             if (operation.equals(frame.getValue("op"))) {
                 checkId(frame);
                 boolean isForLock = "c".equals(frame.getValue("channel")) && "l".equals(frame.getValue("lockName"));
@@ -225,6 +226,11 @@ final class ClientCheck {
             service.reply(frame, lock().put("locks", new JsonArray()));
         }
         throw new Failure("expected " + operation + " within " + LIMIT.toMillis() + " ms");
+    }
+
+    private @Nullable JsonObject nextFrameBefore(long endNanos) throws InterruptedException {
+        Duration left = Duration.ofNanos(endNanos - System.nanoTime());
+        return left.isNegative() ? null : service.nextFrame(left);
     }
 
     private void checkId(JsonObject frame) throws Failure {

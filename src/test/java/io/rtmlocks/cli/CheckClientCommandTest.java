@@ -43,6 +43,24 @@ class CheckClientCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
+    void clientThatKeepsSendingOtherRequests_doesNotProlongAStep() {
+        String program = """
+                const socket = new WebSocket(process.env.RTM_URL);
+                const send = (frame) => socket.send(JSON.stringify(frame));
+                socket.onopen = () => send({ id: 1, op: "login", userId: "alice" });
+                socket.onmessage = ({ data }) => {
+                  const { id, event, n } = JSON.parse(data);
+                  if (event === "heartbeat") send({ op: "heartbeat", n });
+                  const op = id < 80 ? "ping" : "acquireLock";
+                  if (id) setTimeout(send, 100, { id: id + 1, op, channel: "c", lockName: "l" });
+                };
+                """;
+        assertThat(check(NodeRuntime.executable().toString(), "-e", program)).isEqualTo(ExitStatus.FAILED);
+        assertThat(out.toString()).contains("expected acquireLock within 5000 ms");
+    }
+
+    @Test
     void wrongClient_isToldWhatWasExpected() {
         String program = """
                 const socket = new WebSocket(process.env.RTM_URL);
