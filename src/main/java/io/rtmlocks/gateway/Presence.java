@@ -43,6 +43,9 @@ final class Presence {
     /** Fixes the order of a gateway's timer and a shard's deadline that have the same duration. */
     private static final long TTL_MARGIN_MILLIS = 1_000;
 
+    /** The close reason for a session that {@link #evict} ends. Clients show it to developers. */
+    private static final String EVICTED = "an operator has disconnected this session, or its user has been signed out";
+
     private static final long TTL_ALONE = 0;
 
     private final SessionRegistry sessions;
@@ -130,7 +133,7 @@ final class Presence {
             reply.run();
             session.disconnect(Closure.OTHER);
             if (socket != null) {
-                socket.close(code);
+                socket.close(code, eviction == null ? code.reason() : EVICTED);
             }
         };
         timers.after(settings.replyTimeoutMs(), () -> session.shards().stopAwaiting(onShardsReplied));

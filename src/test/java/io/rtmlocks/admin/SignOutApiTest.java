@@ -93,6 +93,7 @@ class SignOutApiTest {
         assertThat(mallory.reply(waitOfMallory).getJsonObject("detail").getString("cause"))
                 .isEqualTo("LOGOUT");
         assertThat(mallory.closeCode()).isEqualTo(1000);
+        assertThat(mallory.closeReason()).contains("signed out");
         assertThat(bob.reply(waitOfBob).getString("owner")).isEqualTo("bob");
         assertThat(fieldValues(operator.get("locks?held=true"), "locks", "owner"))
                 .containsExactly("bob", "bob");

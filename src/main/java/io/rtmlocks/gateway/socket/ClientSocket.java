@@ -393,7 +393,12 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Closes the connection; calls {@link Listener#onClosed} before it returns. */
     public void close(CloseCode code) {
-        close(code.number(), code.reason(), code == CloseCode.DRAINING ? Closure.DRAINED : Closure.OTHER);
+        close(code, code.reason());
+    }
+
+    /** Like {@link #close(CloseCode)}, with a more specific reason of at most 123 bytes. */
+    public void close(CloseCode code, String reason) {
+        close(code.number(), reason, code == CloseCode.DRAINING ? Closure.DRAINED : Closure.OTHER);
     }
 
     private void close(short code, String reason, Closure closure) {
