@@ -129,6 +129,9 @@ import picocli.CommandLine.Parameters;
 final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int EXIT_STATUS_MAX = 255;
 
+    /** The longest notice period of a take-over that the protocol allows. */
+    private static final int NOTICE_SECONDS_MAX = 60;
+
     /** Java reports EACCES only in the message: as "error=13" in Java 17 and 21, and as "error: 13" in Java 25. */
     private static final Pattern PERMISSION_DENIED = Pattern.compile("error(=|: )13\\b");
 
@@ -211,7 +214,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             names = "--take-over",
             paramLabel = "TIME",
             converter = TimeOrZeroConverter.class,
-            description = "Take the lock from its owner, ahead of all waiters, after this notice period (such as 20s,"
+            description = "Take the lock from its owner, ahead of all waiters, after this notice period (up to 60s,"
                     + " or 0s for no notice). Requires the revoke right.")
     private @Nullable Duration takeOver;
 
@@ -410,11 +413,19 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         if (noWait && takeOver != null && !takeOver.isZero()) {
             throw usageError("--no-wait cannot wait for a notice period: use --take-over 0s");
         }
-        if (note != null && UnicodeText.length(note) > UnicodeText.MESSAGE_LENGTH_MAX) {
-            throw usageError("--note has more than " + UnicodeText.MESSAGE_LENGTH_MAX + " characters");
+        if (takeOver != null && takeOver.toSeconds() > NOTICE_SECONDS_MAX) {
+            throw usageError("the notice period of --take-over can be at most " + NOTICE_SECONDS_MAX + "s");
         }
+        checkLength("--reason", reason);
+        checkLength("--note", note);
         if (busyStatus < 0 || busyStatus > EXIT_STATUS_MAX) {
             throw usageError("--conflict-exit-code " + busyStatus + ": expected 0 to " + EXIT_STATUS_MAX);
+        }
+    }
+
+    private void checkLength(String option, @Nullable String text) {
+        if (text != null && UnicodeText.length(text) > UnicodeText.MESSAGE_LENGTH_MAX) {
+            throw usageError(option + " has more than " + UnicodeText.MESSAGE_LENGTH_MAX + " characters");
         }
     }
 

@@ -49,8 +49,8 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 names = "--ttl",
                 paramLabel = "TIME",
                 converter = TimeConverter.class,
-                description =
-                        "The lifetime of the token, such as 90s, 30m, 1h or 7d. Default: 1h, or auth.tokenLifeMaxSeconds if that is less")
+                description = "The time from now until the token expires, such as 90s, 30m, 1h or 7d. Default: 1h plus"
+                        + " --not-before, or auth.tokenLifeMaxSeconds if that is less")
         private @Nullable Duration ttl;
 
         @Option(
@@ -102,8 +102,13 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
         private @Nullable String audience;
 
         private String sign(AuthSettings auth) {
+            Duration lifetime = lifetime(auth);
+            if (notBeforeDelay.compareTo(lifetime) >= 0) {
+                throw usageError("the token would expire before it becomes valid: --not-before must be less than "
+                        + (ttl == null ? "auth.tokenLifeMaxSeconds" : "--ttl"));
+            }
             Instant now = Instant.now();
-            TokenBuilder builder = new TokenBuilder(user, now.plus(lifetime(auth)))
+            TokenBuilder builder = new TokenBuilder(user, now.plus(lifetime))
                     .claim(auth.userClaim(), user)
                     .claim("iat", now.getEpochSecond())
                     .issuer(issuer == null ? auth.issuer() : issuer);
@@ -126,7 +131,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
         }
 
         private Duration lifetime(AuthSettings auth) {
-            Duration lifetime = ttl == null ? Duration.ofHours(1) : ttl;
+            Duration lifetime = ttl == null ? notBeforeDelay.plusHours(1) : ttl;
             int maxSeconds = auth.tokenLifeMaxSeconds();
             if (maxSeconds == 0 || lifetime.toSeconds() <= maxSeconds) {
                 return lifetime;

@@ -190,12 +190,24 @@ class CommandLineTest {
                 "token create",
                 "token create -u bob --ttl 1y",
                 "token create -u bob --ttl 0s",
+                "token create -u bob --not-before 2h --ttl 2h",
                 "token create -u bob --allow room",
                 "token create -u bob --allow room=fly"
             })
     void tokenCreateWithInvalidArguments_isRefused(String arguments) {
         assertThat(run(Map.of("RTM_AUTH_HMAC_SECRET", SECRET), arguments)).isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(out.toString()).isEmpty();
+    }
+
+    @Test
+    void tokenCreateWithLateStart_isValidForAnHourFromThen() {
+        assertThat(run(SECRET_ENVIRONMENT, "token create -u bob --not-before 2h"))
+                .isEqualTo(ExitStatus.OK);
+
+        TokenVerifier verifier = new TokenVerifier(
+                Set.of(TokenAlgorithm.HS256), ClaimRules.of("", ""), () -> List.of(TokenKey.ofSecret(SECRET)));
+        TokenVerifier.VerifiedToken verified = verifier.verify(out.toString().strip(), minutesFromNow(150));
+        assertThat(verified.expiresAtUtcMillis()).isBetween(minutesFromNow(179), minutesFromNow(181));
     }
 
     /** On a full disk, a script that renews a token file must not replace it with an empty one. */
@@ -272,6 +284,7 @@ class CommandLineTest {
         assertThat(run(environment, "token check")).as(err.toString()).isEqualTo(ExitStatus.OK);
         assertThat(takeOutput()).contains("user     bob", "[a=get,set]");
         assertThat(run(environment, "token create -u bob --ttl 11m")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(run(environment, "token create -u bob --not-before 10m")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
     }
 
     @Test

@@ -149,6 +149,15 @@ class ExecCommandTest {
         assertThat(exec("--reason", "why", "c/l", "true")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
     }
 
+    @Test
+    void takeOverBeyondTheLimitsOfTheProtocol_isAUsageError() {
+        assertThat(exec("--create", "--take-over", "61s", "c/l", "true")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(exec("--create", "--take-over", "0s", "--reason", "x".repeat(201), "c/l", "true"))
+                .isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(exec("--create", "--take-over", "60s", "--reason", "x".repeat(200), "c/l", "true"))
+                .isZero();
+    }
+
     /** Of several machines that start the same short job at the same time, one runs it. */
     @Test
     void failedJob_endsAtOnce_andTheServiceKeepsTheLockForTheShortestHold() {
