@@ -50,7 +50,7 @@ final class AdminApiOptions extends ConsoleCommand {
         return send(path, null);
     }
 
-    /** Reads the pages of the list with this name, up to a number of entries. The result has the gaps of all pages. */
+    /** Reads the named list page by page, up to a maximum number of entries. The result combines the {@link Gaps} of all pages. */
     JsonObject getAll(String list, String query, int entriesMax) throws FailedException, InterruptedException {
         JsonArray entries = new JsonArray();
         JsonObject page;

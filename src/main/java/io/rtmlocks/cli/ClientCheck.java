@@ -211,7 +211,10 @@ final class ClientCheck {
         return login;
     }
 
-    /** The next request of this kind. Others succeed: a client may subscribe, or release what it has lost. */
+    /**
+     * Waits for a request with this operation. Other requests are answered with success, because a client may subscribe, or release a lock
+     * that it has lost.
+     */
     private JsonObject expectRequest(String operation) throws Failure, InterruptedException {
         long endNanos = System.nanoTime() + LIMIT.toNanos();
         for (JsonObject frame = nextFrameBefore(endNanos); frame != null; frame = nextFrameBefore(endNanos)) {

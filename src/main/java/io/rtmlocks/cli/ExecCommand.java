@@ -29,8 +29,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The command {@code exec}: acquires a lock, runs a command, and releases the lock. Terminates the command before the lock expires or its
- * time is over, and as soon as it hears that somebody has taken the lock away.
+ * The command {@code exec}: acquires a lock, runs a command, and releases the lock. It terminates the command before the lock expires or
+ * reaches its maximum hold time, and as soon as it learns that somebody has taken the lock away.
  */
 @Command(
         name = "exec",
@@ -135,10 +135,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     /** Java reports EACCES only in the message: as "error=13" in Java 17 and 21, and as "error: 13" in Java 25. */
     private static final Pattern PERMISSION_DENIED = Pattern.compile("error(=|: )13\\b");
 
-    /** With {@code --no-wait}: the time for a healthy service to answer. */
+    /** How long {@code --no-wait} waits for the service to answer. */
     private static final Duration NO_WAIT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** With {@code --no-wait}: longer than the start times of one job differ between machines. */
+    /** The default minimum hold time with {@code --no-wait}. It covers the delay between machines that start the same job. */
     private static final Duration NO_WAIT_HOLD = Duration.ofSeconds(10);
 
     /** The longest minimum hold that the service accepts. For a longer one, this process keeps running and holds the lock. */
@@ -307,7 +307,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         LocksClient client = builder.open();
         AutoCloseable signals = ProcessSignals.listen(signal -> locked.onSignal(signal, client::close));
         try {
-            // Without a watchdog, acquiring would needlessly take the lock over, or block it for the minimum hold.
+            // Check the watchdog first. If there is none, acquiring would needlessly take the lock from its owner, or
+            // block it for the minimum hold time.
             awaitReady(watchdog);
             Grant grant = acquisition.acquire(client, names, acquireOptions(), !noWait);
             awaitReplacement(watchdog, grant);
@@ -341,7 +342,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    /** The watchdog may have died during the wait for the lock. */
+    /** If the watchdog has died while {@code exec} was queued, waits for its replacement. The grant can expire in the meantime. */
     private void awaitReplacement(Watchdog watchdog, Grant grant) throws FailedException, InterruptedException {
         awaitReady(watchdog);
         if (grant.validFor().isZero()) {

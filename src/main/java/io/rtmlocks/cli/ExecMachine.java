@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The states of {@code exec}. No transition blocks, so the lock is watched in all of them, and the command is killed by the deadline of
- * the lock whatever else is going on.
+ * The state machine of {@code exec}. No transition blocks, so the lock is monitored in every state, and the command is always killed by the
+ * lock's deadline.
  *
  * <pre>
  * state       | what happens                          | next        | effect
@@ -49,7 +49,7 @@ final class ExecMachine {
         DONE
     }
 
-    /** What to do with a signal. Some of these block, so they are left to the thread of the signal. */
+    /** What to do about a signal. Some reactions block, so the signal's own thread carries them out. */
     enum Reaction {
         NONE,
         LOG_OUT_AND_EXIT,
@@ -90,7 +90,7 @@ final class ExecMachine {
         boolean isInForeground();
     }
 
-    /** A process that runs as another user, or waits for a broken disk, survives SIGKILL. */
+    /** How long to wait for SIGKILL to take effect. A process survives it if it runs as another user, or is blocked on a broken disk. */
     static final long KILL_MILLIS = 2_000;
 
     private final String lock;
@@ -107,8 +107,8 @@ final class ExecMachine {
     private boolean lacksWatchdog;
 
     /**
-     * @param lock for messages
-     * @param messages to the user; must not block
+     * @param lock the lock's name, as messages show it
+     * @param messages receives the messages for the user; must not block
      */
     ExecMachine(String lock, Options options, Consumer<String> messages) {
         this.lock = lock;
@@ -128,7 +128,7 @@ final class ExecMachine {
         return lacksWatchdog ? Optional.of(ExitStatus.NO_WATCHDOG) : Optional.empty();
     }
 
-    /** The command may start, unless the state is LEAVING afterwards. */
+    /** Records that the lock was granted. The caller may then start the command, unless a signal has already set the state to LEAVING. */
     void onGranted(long nowMillis) {
         startMillis = nowMillis;
         state = state == State.WAITING ? State.RUNNING : state;
@@ -155,11 +155,15 @@ final class ExecMachine {
             return Reaction.EXIT;
         }
         isAskedToEnd |= signal.kind() == Kind.TERM;
-        // This includes Ctrl-C: it misses processes outside the process group, and looks the same as SIGINT from kill.
+        // Ctrl-C is passed on too. The terminal does not send it to processes outside the process group, and it cannot
+        // be told from a SIGINT that was sent with kill.
         return state == State.RUNNING && signal.kind() != Kind.TERM ? Reaction.PASS_TO_ALL : Reaction.NONE;
     }
 
-    /** Only Ctrl-Z also suspends a process that has survived SIGKILL. Other signals are ignored then, so that its lock is kept. */
+    /**
+     * If a process has survived SIGKILL, {@code exec} cannot suspend it either; only Ctrl-Z can. Other suspend signals are ignored in that
+     * state, because the process would keep running while the lock expired.
+     */
     private Reaction onSuspendSignal(Received signal) {
         if (state == State.RUNNING) {
             return Reaction.FOLLOW_SUSPENSION;

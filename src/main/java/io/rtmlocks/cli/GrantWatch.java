@@ -17,12 +17,13 @@ final class GrantWatch {
     /**
      * What a poll has found.
      *
-     * @param deadlineMillis when to kill the command, so that it has ended before the lock can pass on. A lock that was taken away without
-     *     notice has passed on already, and leaves the command its grace period
+     * @param deadlineMillis when to kill the command, so that it has ended before the lock can pass on. If the lock was taken away without
+     *     notice, it is too late for that, so there is no deadline and the command gets its whole grace period
      * @param isEnding whether it is time to terminate the command
      * @param isGone whether the service has ended the grant
      * @param reason why the grant is ending, for the user
-     * @param keptUntilMillis a minimum hold that ends by this time can be left to the service
+     * @param keptUntilMillis until when the service keeps the lock after a release. If the minimum hold time ends by then, {@code exec}
+     *     need not wait for it
      */
     record Status(long deadlineMillis, boolean isEnding, boolean isGone, String reason, long keptUntilMillis) {
         boolean isLost(long nowMillis) {
@@ -93,7 +94,10 @@ final class GrantWatch {
                 keptUntilMillis(nowMillis, endsInMillis));
     }
 
-    /** The service cuts a minimum hold to {@code lock.keepMaxSeconds}, and to the maximum hold time, which waiting cannot extend. */
+    /**
+     * The service limits a minimum hold time to {@code lock.keepMaxSeconds}, so {@code exec} may have to hold the lock for the rest. If the
+     * limit is the lock's maximum hold time, holding it longer is impossible, and the minimum hold counts as covered.
+     */
     private long keptUntilMillis(long nowMillis, long endsInMillis) {
         long keptMillis = grant.keptFor().toMillis();
         if (keptMillis == 0) {
@@ -103,7 +107,10 @@ final class GrantWatch {
         return coveredMillis >= endsInMillis ? NO_DEADLINE : nowMillis + coveredMillis;
     }
 
-    /** Keeps the deadline of the last poll, unless the lock was taken away. Once the deadline has passed, the reason is kept too. */
+    /**
+     * The status of a grant that is no longer valid. The deadline stays that of the last poll, unless the lock was taken away. After the
+     * deadline has passed, the reason no longer changes either.
+     */
     private Status afterEnd(long nowMillis) {
         String ended = cause;
         boolean isGone = !ended.equals(UNCERTAIN);
@@ -126,7 +133,7 @@ final class GrantWatch {
                         + grant.revocation().map(GrantWatch::explanation).orElse("");
     }
 
-    /** Who takes the lock, and why, as the rest of a sentence. */
+    /** Says who is taking the lock and why, as a phrase to append to a message, such as {@code by bob, "the disk is full"}. */
     static String explanation(Revocation revocation) {
         LogEscaper text = new LogEscaper().raw(" by ").quotedIfNeeded(revocation.revokedBy());
         return revocation.reason().isEmpty()
@@ -134,7 +141,10 @@ final class GrantWatch {
                 : text.raw(", ").quoted(revocation.reason()).toString();
     }
 
-    /** The notice before a maximum hold time or a take-over ends the grant: at most half of the time left when that became known. */
+    /**
+     * Decides how early to terminate the command when a maximum hold time or a take-over is going to end the grant. The notice is at most
+     * half of the time that was left when the end became known.
+     */
     static final class EndNotice {
         /** If the end moves by more than this between two polls, it counts as a new end. */
         private static final long MOVE_MILLIS_MAX = 1_000;
@@ -189,7 +199,7 @@ final class GrantWatch {
             this.checkAheadMillis = Math.min(CHECK_AHEAD_MILLIS_MAX, ttlMillis / CHECK_AHEAD_TTL_DIVISOR);
         }
 
-        /** For a grant that the service does not confirm. Leaves the client time to resume it at another node. */
+        /** The notice for a grant whose ttl is running out. It is short enough that the client can first try to resume at another node. */
         static ExpiryNotice ofTtl(long noticeMillis, long ttlMillis) {
             long limitMillis = ttlMillis < LONG_TTL_MILLIS ? ttlMillis / NOTICE_SHORT_TTL_DIVISOR : noticeMillis;
             return new ExpiryNotice(Math.min(noticeMillis, limitMillis), ttlMillis);

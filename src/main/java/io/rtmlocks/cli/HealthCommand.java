@@ -65,7 +65,10 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
         return new Answer(response.status(), response.body().toString());
     }
 
-    /** A container asks its own address every few seconds. Loading the full client would triple the processor time of each check. */
+    /**
+     * Sends the request with the JDK's own HTTP client. A container checks its own IP address every few seconds, and loading the full
+     * client would triple the CPU time of each check.
+     */
     private static Answer askAddress(HttpUrl node, URI check) throws FailedException {
         try {
             HttpURLConnection connection = (HttpURLConnection)

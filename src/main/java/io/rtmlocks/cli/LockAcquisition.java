@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Acquires the lock of a command, and tells the user why that takes long or fails. */
 final class LockAcquisition {
-    /** After this time, the user learns why a wait without a limit may take long. */
+    /** If there is no time limit and the request is neither granted nor queued after this long, the user is told why. */
     private static final int NOTICE_SECONDS = 5;
 
-    /** The time limit is for waiting on another owner. However short it is, a reachable service gets this long to answer. */
+    /** The least time that a reachable service gets to answer. A shorter {@code --timeout} limits only the wait for another owner. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(3);
 
-    /** By error code. After any other refusal the service counts as unavailable. */
+    /** The exit status for each error code. Any other refusal is reported as an unavailable service. */
     private static final Map<Integer, Integer> EXIT_STATUSES = Map.of(
             ErrorCode.NOT_ACQUIRED.number(), ExitStatus.LOCK_BUSY,
             ErrorCode.FORBIDDEN.number(), ExitStatus.LOGIN_REFUSED);
@@ -39,9 +39,9 @@ final class LockAcquisition {
     private final CompletableFuture<Void> queued = new CompletableFuture<>();
 
     /**
-     * @param lock for messages
+     * @param lock the lock's name, as messages show it
      * @param timeLimit null to wait without a limit
-     * @param messages to the user
+     * @param messages receives the messages for the user
      */
     LockAcquisition(String lock, @Nullable Duration timeLimit, ServiceLink link, Consumer<String> messages) {
         this.lock = lock;
@@ -57,7 +57,10 @@ final class LockAcquisition {
         });
     }
 
-    /** For an {@code exec} that runs inside another one for the same lock. It only warns, because the outer one may not wait for it. */
+    /**
+     * Warns, once the request is queued, that this {@code exec} runs inside another one for the same lock. That is not an error, because
+     * the outer command does not necessarily wait for this one.
+     */
     void warnOfOuterExec() {
         var unused =
                 queued.thenRun(() -> messages.accept("Waiting for " + lock + ", but this exec was started by a command"
@@ -69,7 +72,7 @@ final class LockAcquisition {
      *
      * @param names of the channel and of the lock
      * @param isWaiting whether to wait while another client owns the lock
-     * @throws FailedException if there is no lock
+     * @throws FailedException if the lock was not acquired
      */
     Grant acquire(LocksClient client, List<String> names, AcquireOptions options, boolean isWaiting)
             throws FailedException, InterruptedException {

@@ -22,8 +22,8 @@ final class LockedCommand {
     private volatile ProcessSignals.@Nullable Received interruption;
 
     /**
-     * @param lock for messages
-     * @param messages to the user
+     * @param lock the lock's name, as messages show it
+     * @param messages receives the messages for the user
      */
     LockedCommand(String lock, ExecMachine.Options options, Consumer<String> messages) {
         this.machine = new ExecMachine(lock, options, messages);
@@ -35,7 +35,7 @@ final class LockedCommand {
         awaitEndBySignal();
     }
 
-    /** Blocks for ever if a signal has ended the wait for the lock: its thread logs out, and sets the exit status. */
+    /** If a signal has ended the wait for the lock, blocks forever, because the signal's thread logs out and ends the process. */
     synchronized void awaitEndBySignal() throws InterruptedException {
         while (machine.state() == ExecMachine.State.LEAVING) {
             wait();
@@ -109,7 +109,7 @@ final class LockedCommand {
         }
     }
 
-    /** Looks at the lock first, so that SIGCONT does not resume a command whose lock has expired. */
+    /** Checks the grant before it handles the signal, so that SIGCONT does not resume a command whose lock has expired. */
     private synchronized ExecMachine.Reaction reactionTo(ProcessSignals.Received signal) {
         if (started.isDone()) {
             advance(started.join());

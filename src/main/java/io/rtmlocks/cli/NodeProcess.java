@@ -47,7 +47,7 @@ record NodeProcess(
     private static final int CLOSE_TIMEOUT_SECONDS = 5;
     private static final int CORES_PER_EVENT_LOOP = 2;
 
-    /** For how long Java keeps the address of a name. Another node that restarts in a new container has a new one. */
+    /** How long Java caches a DNS lookup. It is short because a node that restarts in a new container gets a new address. */
     private static final String NAME_CACHE_SECONDS = "3";
 
     /** For how long an event loop runs tasks before it reads its connections again: Netty's minimum, instead of a second. */
@@ -243,7 +243,10 @@ record NodeProcess(
         return future.toCompletionStage().toCompletableFuture().get(timeoutSeconds, TimeUnit.SECONDS);
     }
 
-    /** Fewer event loops mean fewer messages between them. Each gateway needs one, but in a cluster the gateways have their own. */
+    /**
+     * Uses few event loops, which reduces the messages between them. A single node needs at least one for each gateway, whereas the
+     * gateways of a cluster node have event loops of their own.
+     */
     private static VertxOptions vertxOptions(Config config) {
         int cores = Runtime.getRuntime().availableProcessors();
         int gateways = config.cluster().isSingleNode() ? config.http().threadsFor(cores) : 1;

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 final class NodesCommand extends ConsoleCommand implements Runnable {
     private static final int POLL_MILLIS = 1_000;
 
-    /** After so many polls without progress the request is repeated: nodes may have forgotten it, or refuse it now. */
+    /** After this many polls without progress, the removal is requested again, because the nodes may have forgotten it or now refuse it. */
     private static final int IDLE_POLLS_MAX = 10;
 
     @Override

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Ends a process that runs nodes, after the last lines of its log. Until {@link #close} it is the exit of {@link Failures}, and gets the
- * failures that end a thread.
+ * Ends a process that runs nodes, after flushing its log. Until {@link #close}, it is installed as the exit of {@link Failures} and as the
+ * handler of uncaught exceptions.
  *
  * <p>It halts on the thread that has failed. A shutdown hook would need a new thread, and would let the node go on meanwhile.
  */
@@ -29,7 +29,7 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
     private final ConfigurationEventListener reconfiguration = event -> watchLog();
     private final Thread.@Nullable UncaughtExceptionHandler formerHandler = Thread.getDefaultUncaughtExceptionHandler();
 
-    /** Freed for the last line, in case the heap is exhausted. Null once the process is ending. */
+    /** Memory that is freed before the last log line is written, in case the heap is exhausted. Null once the process is ending. */
     private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
     private ProcessExit() {}
@@ -64,7 +64,7 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
         }
     }
 
-    /** So that what has been logged precedes what is printed next. */
+    /** Waits until the log has been written, so that its lines appear before anything that is printed next. */
     void awaitLog() {
         log.awaitWritten();
     }

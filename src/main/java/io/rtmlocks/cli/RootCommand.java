@@ -71,7 +71,7 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
         return root;
     }
 
-    /** Inside another program, the open descriptors are that program's. */
+    /** The descriptors that {@code exec} passes on. There are none if the command is embedded in another program, which owns them. */
     InheritedDescriptors descriptors() {
         return isWholeProcess ? InheritedDescriptors.ofThisProcess() : InheritedDescriptors.NONE;
     }
@@ -97,7 +97,7 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
                 .setUsageHelpAutoWidth(true);
     }
 
-    /** The format says with which releases a node can share a cluster. */
+    /** Includes the format version, because it determines which releases can share a cluster. */
     private static String[] versionLines() {
         String release = Release.VERSION.isEmpty() ? "(not packaged)" : Release.VERSION;
         return new String[] {

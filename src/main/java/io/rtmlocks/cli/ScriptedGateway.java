@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lock service as a script for one client: the script takes each frame of the client, and writes each reply. It sends heartbeats by
- * itself, until the script stops them. Accepts connections of this machine only.
+ * A stand-in for the lock service that serves one client. The caller, called the script here, takes each frame of the client and writes
+ * each reply. Heartbeats are sent automatically until the script stops them. Only connections from this machine are accepted.
  */
 final class ScriptedGateway {
     /** A connection of the client, with the frames that the script has not taken yet. */
@@ -55,7 +55,7 @@ final class ScriptedGateway {
         return "ws://127.0.0.1:" + port + "/rtm";
     }
 
-    /** Waits for the next connection, with which the script goes on. Returns whether there was one. */
+    /** Waits for the next connection and makes it the current one. Returns false if none arrives in time. */
     boolean awaitConnection(Duration limit) throws InterruptedException {
         Connected next = connections.poll(limit.toMillis(), TimeUnit.MILLISECONDS);
         repliedHeartbeat = 0;

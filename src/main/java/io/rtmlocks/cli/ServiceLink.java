@@ -64,7 +64,7 @@ final class ServiceLink {
         return loginRefusal;
     }
 
-    /** Why a request has not been decided. */
+    /** Explains to the user why the service has neither granted nor queued the request. */
     synchronized String whyUndecided() {
         if (!isConnected) {
             return failure;

@@ -18,7 +18,7 @@ final class TokenFile implements Supplier<String> {
 
     /**
      * @param first what the file had at the start
-     * @param messages to the user
+     * @param messages receives the messages for the user
      */
     TokenFile(Map<String, String> environment, String first, Consumer<String> messages) {
         this.environment = environment;

@@ -108,7 +108,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         }
     }
 
-    /** The receivers that still need the signal. If it was sent to the whole job, those are the ones outside its process group. */
+    /** The receivers that still need the signal. If it was sent to the whole job, only the processes outside the job's process group do. */
     private Stream<ProcessHandle> lacking(
             ProcessSignals.Kind signal, Duration spread, Supplier<Set<ProcessHandle>> receivers) {
         boolean isForJob = groupSignals.includes(signal, spread);

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
  * Tells whether a signal was sent to the whole job, as {@code timeout}, {@code systemctl stop} and CI runners do. The command has then got
  * it already, and a second one would make many programs abandon their clean-up.
  *
- * <p>A signal does not say whom it was sent to. So an idle shell in the same process group prints those that it gets. It also answers each
- * empty line with one, after the signals that came before. Without that shell, no signal counts as sent to the job. Thread-safe.
+ * <p>A process cannot see who else has received a signal. An idle shell therefore runs in the same process group, and prints the name of
+ * each signal that it gets. The shell also echoes every empty line, and that echo proves that it has printed all earlier signals. If the
+ * shell cannot be started, no signal counts as sent to the job. Thread-safe.
  */
 final class GroupSignals implements AutoCloseable {
-    /** How long a sender may take to go through the processes of a job. */
+    /** How long a sender may take to signal all processes of a job, one after another. */
     static final Duration SPREAD = Duration.ofMillis(100);
 
     /** How far apart the shell and this process may notice the same signal. */

@@ -83,7 +83,10 @@ public final class InheritedDescriptors {
                     && (mode() == READ_ONLY || Files.isWritable(path()));
         }
 
-        /** Opening a named pipe waits for its other end, which may be gone, unless the pipe is already open for both directions. */
+        /**
+         * The shell command that opens this descriptor again. Opening a named pipe blocks until its other end is open, and that end may be
+         * gone. The pipe is therefore first opened for both reading and writing, which never blocks.
+         */
         String shellCommand() {
             Optional<Descriptor> original = standardStream();
             if (original.isPresent()) {

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
 /**
  * A program to be started with exactly the arguments, variables and descriptors that it would have without Java in between.
  *
- * <p>Java encodes text by the locale, and leaves SIGQUIT blocked in its children. So {@code env} unblocks the signal where it can, and what
- * is not ASCII goes through a shell, spelled in octal. That shell also opens the {@link InheritedDescriptors}.
+ * <p>Java gets in the way twice. It leaves SIGQUIT blocked in its child processes, so the program is started through {@code env}, which
+ * unblocks the signal if it has an option for that. Java also encodes arguments in the charset of the locale, so text that is not ASCII is
+ * passed in octal escapes to a shell, which decodes it. That shell also opens the {@link InheritedDescriptors}.
  */
 public final class NativeCommand {
     private static final List<String> UNBLOCKING = List.of("env", "--default-signal=QUIT", "--");

@@ -22,8 +22,9 @@ import java.util.List;
 /**
  * Converts the bytes of arguments and variables to Java strings and back, without a loss.
  *
- * <p>Java reads arguments by the locale, and cron has none: every byte beyond ASCII is lost then. Here such text is UTF-8. A byte that is
- * not part of any character becomes a lone surrogate, U+DC80 to U+DCFF, as in Python, so that it can be restored.
+ * <p>Java decodes arguments in the charset of the locale. Without a locale, as under cron, it loses every byte outside ASCII, so this class
+ * decodes them as UTF-8 instead. A byte that is not part of any character becomes a lone surrogate, U+DC80 to U+DCFF, as in Python, so that
+ * it can be restored.
  */
 public final class NativeText {
     private static final Charset LOCALE_CHARSET =

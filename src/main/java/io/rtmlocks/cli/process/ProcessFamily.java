@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public class ProcessFamily {
     static final long POLL_MILLIS = 20;
 
-    /** A process that runs as another user, or waits for a broken disk, survives SIGKILL. */
+    /** How long to wait for SIGKILL to take effect. A process survives it if it runs as another user, or is blocked on a broken disk. */
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
     private static final ProcessHandle SELF = ProcessHandle.current();
@@ -47,8 +47,10 @@ public class ProcessFamily {
     }
 
     /**
-     * A variable that also identifies the processes of the command. An inner {@code exec} for a second lock overwrites the marks, but not
-     * this variable, whose name depends on them. The name does not begin with {@code RTM_}, because a node would take it for a setting.
+     * Returns an extra environment variable that identifies the processes of the command. An inner {@code exec} for a second lock
+     * overwrites the marks, but not this variable, because its name is derived from the marks. The marks are still needed for a process
+     * that was given only the documented variables, as with {@code env -i} or {@code docker run -e}. The name does not begin with
+     * {@code RTM_}, because a node would take it for a setting.
      */
     static Map<String, String> lastingVariable(List<byte[]> environmentMarks) {
         String value = environmentMarks.stream().map(HexFormat.of()::formatHex).collect(Collectors.joining("."));
@@ -111,7 +113,7 @@ public class ProcessFamily {
      * reset or unreadable. It is recognized because it began after the command, and is in our process group while its parent is not.
      */
     private boolean isForeignOrphan(ProcessHandle other) {
-        // The users come last, because looking up their names may ask a directory server.
+        // Compare the users last, because looking up their names may query a directory server.
         return ProcessStatus.of(other.pid())
                         .filter(status -> status.startTicks() >= startTicks)
                         .filter(status -> groupOf(SELF.pid()).equals(Optional.of(status.processGroup())))
@@ -142,7 +144,10 @@ public class ProcessFamily {
                 .toList();
     }
 
-    /** Ends a process that {@code exec} runs for itself, so that an outer {@code exec} does not find it left behind. */
+    /**
+     * Kills a helper process of {@code exec} and waits for it to exit, so that an outer {@code exec} does not report it as a leftover
+     * background process.
+     */
     static void killAndAwait(Process process) {
         process.destroyForcibly()
                 .onExit()

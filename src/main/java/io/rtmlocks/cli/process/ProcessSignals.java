@@ -18,9 +18,9 @@ public final class ProcessSignals {
     public enum Meaning {
         /** People and service managers send it to end a program. */
         END,
-        /** A program may take it as an order. It ends a program that does not expect it. */
+        /** A program may handle it as a command of its own. Without a handler, it ends the program. */
         ORDER,
-        /** A program that does not expect it ignores it. */
+        /** A notification, which is ignored unless the program has a handler. */
         NEWS,
         /** It suspends a program that does not expect it. */
         SUSPEND;
@@ -152,7 +152,7 @@ public final class ProcessSignals {
         }
     }
 
-    /** The numbers differ between systems. */
+    /** Asks Java for the number of a signal, because the numbers differ between systems. */
     private static int numberOf(Kind kind) {
         try {
             Class<?> signalType = Class.forName("sun.misc.Signal");

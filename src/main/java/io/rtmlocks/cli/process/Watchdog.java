@@ -43,7 +43,7 @@ public final class Watchdog {
 
     private @Nullable Process process;
 
-    /** On the wall clock, which is the only one that two processes surely share; 0 before the first. */
+    /** The latest deadline, or 0 if there is none yet. It is on the wall clock, the only clock that two processes are sure to share. */
     private long deadlineEpochMillis;
 
     private boolean isReady;
@@ -51,7 +51,7 @@ public final class Watchdog {
 
     /**
      * @param program see {@link WatchdogProcess#program}
-     * @param messages to the user; must not block
+     * @param messages receives the messages for the user; must not block
      */
     public Watchdog(ProcessBuilder program, Consumer<String> messages) {
         this.program = program;
@@ -99,7 +99,7 @@ public final class Watchdog {
         return process;
     }
 
-    /** Java prints its warnings, and why it cannot start, on standard output. */
+    /** Waits for the process to report that it is ready. Lines before that are warnings of Java, or explain why Java cannot start. */
     private static void awaitReport(Process starting) throws IOException {
         CompletableFuture<Void> timeout = CompletableFuture.runAsync(
                 starting.toHandle()::destroyForcibly,
@@ -197,7 +197,7 @@ public final class Watchdog {
             process.getOutputStream().write((order + '\n').getBytes(StandardCharsets.US_ASCII));
             process.getOutputStream().flush();
         } catch (IOException e) {
-            // The process has ended, and the next one gets the order.
+            // The watchdog process has exited. Its replacement will get the order.
         }
     }
 

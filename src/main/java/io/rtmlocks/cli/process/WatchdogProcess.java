@@ -23,15 +23,18 @@ import java.util.stream.Stream;
  * The program that ends a command before its lock expires if {@code exec} cannot: because it has died, as by SIGKILL or a crash, or is
  * suspended.
  *
- * <p>It prints {@link #READY}, and reads orders from standard input: the {@link #announcement} of the command, and then each
- * new deadline of the lock, in milliseconds since the epoch. The process id comes among them, after {@link #PROCESS}. The end of the input
- * means that {@code exec} has died.
+ * <p>It prints {@link #READY}, and then reads one order per line from standard input. The first is the {@link #announcement} of the
+ * command. Each later line is either a new deadline of the lock, in milliseconds since the epoch, or {@link #PROCESS} followed by the
+ * command's process id. The end of the input means that {@code exec} has died.
  */
 public final class WatchdogProcess {
     static final String READY = "watchdog ready";
     static final String PROCESS = "process ";
 
-    /** Their options are meant for other programs. They may contradict those below, or name a port that {@code exec} already uses. */
+    /**
+     * The variables that the watchdog does not inherit. They hold Java options that are meant for other programs, and that may conflict
+     * with the watchdog's own options or name a port that {@code exec} already uses.
+     */
     private static final List<String> JAVA_OPTION_VARIABLES = List.of(
             "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "OPENJ9_JAVA_OPTIONS", "IBM_JAVA_OPTIONS");
 
@@ -111,7 +114,7 @@ public final class WatchdogProcess {
     /**
      * Kills the command whenever a deadline passes, until {@code exec} dies.
      *
-     * @return the time that is left then
+     * @return the time that is left until the deadline when {@code exec} dies
      */
     private Duration enforceDeadlines(BufferedReader input) throws InterruptedException {
         BlockingQueue<String> orders = new LinkedBlockingQueue<>();
