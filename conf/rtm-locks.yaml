@@ -149,7 +149,8 @@ cluster:
   name: rtm-locks
   # The secret that authenticates the nodes and encrypts the messages between them. Use at least 32 random bytes (openssl rand -hex 32). A
   # node with a different secret cannot join, and logs the reason. Nodes on a single machine do not need a secret, but without one any local
-  # process can join. The secret is never printed. Prefer RTM_CLUSTER_SECRET to writing it in this file.
+  # process can join. Set it in every production cluster, because it also signs tickets and the tokens with which sessions resume. The
+  # secret is never printed. Prefer RTM_CLUSTER_SECRET to writing it in this file.
   secret: ""
   # A second secret that other nodes can also join with. Rotating the secret of a running cluster takes three rolling restarts: first set
   # the new secret here on all nodes, then swap the two secrets on all nodes, and finally clear this setting.

@@ -8,6 +8,7 @@ import static io.rtmlocks.wire.RequestFields.LOCK_NAMES;
 import static io.rtmlocks.wire.RequestFields.MODE;
 import static io.rtmlocks.wire.RequestFields.REF;
 import static io.rtmlocks.wire.RequestFields.RETRY;
+import static io.rtmlocks.wire.RequestFields.REVISION;
 import static io.rtmlocks.wire.RequestFields.TAKE_OVER;
 import static io.rtmlocks.wire.RequestFields.WAIT_MS;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -20,7 +21,10 @@ import io.rtmlocks.lock.model.Request;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * read.
  */
 public final class CallFields {
+
+    private static final Pattern LIKE_REVISION = Pattern.compile("(?i)^rev(is|s|$)|revision");
 
     private final FrameFields fields;
 
@@ -48,9 +54,15 @@ public final class CallFields {
             throw fields.malformed(problem.replace("a frame", "the body").replace("the frame", "the body"));
         }
         for (String name : values.keySet()) {
-            if (Field.named(name, bodyFields) == null) {
+            Field field = Field.named(name, bodyFields);
+            if (field == null) {
                 throw fields.malformed(
                         "the body has the unknown field '" + name + "'; this operation takes " + bodyFields);
+            }
+            Optional<String> member = unknownMember(field, values.get(name));
+            if (member.isPresent()) {
+                throw fields.malformed(
+                        "'" + name + "' has the unknown field '" + member.get() + "'; it takes " + field.members());
             }
         }
         if (values.containsKey(LOCK_NAME.name())) {
@@ -59,6 +71,27 @@ public final class CallFields {
         }
         values.putAll(urlFields);
         return new CallFields(fields);
+    }
+
+    /**
+     * Finds a misspelt name inside a field, because ignoring it would make a take-over or a write unconditional. A storage item may have
+     * other members, since programs send back the items that they have read, unless such a member looks like its missing revision.
+     */
+    private static Optional<String> unknownMember(Field field, @Nullable Object value) {
+        Stream<String> names = Stream.empty();
+        if (field.type() instanceof FieldType.Group) {
+            names = namesIn(value);
+        } else if (field.type() instanceof FieldType.Items && value instanceof List<?> items) {
+            names = items.stream()
+                    .filter(item -> namesIn(item).noneMatch(REVISION.name()::equals))
+                    .flatMap(CallFields::namesIn)
+                    .filter(LIKE_REVISION.asPredicate());
+        }
+        return names.filter(name -> Field.named(name, field.members()) == null).findFirst();
+    }
+
+    private static Stream<String> namesIn(@Nullable Object value) {
+        return value instanceof Map<?, ?> object ? object.keySet().stream().map(String::valueOf) : Stream.empty();
     }
 
     /** A canonical form of the fields, which does not depend on their order or on whitespace. Different fields never have the same form. */

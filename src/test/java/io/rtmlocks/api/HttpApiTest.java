@@ -427,6 +427,18 @@ class HttpApiTest {
                 .contains(detail);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            PATCH | storage | {"data":[{"key":"k","value":"1"}]} | {"data":[{"key":"k","value":"2","revison":0}]}
+            POST  | leases  | {"lockName":"a","seconds":60,"create":true,"for":"bob"} | {"lockName":"a","seconds":9,"takeOver":{"onw":true}}
+            POST  | leases  | {"lockName":"b","seconds":60,"create":true,"for":"bob"} | {"lockName":"b","seconds":9,"takeOver":{"notice":5}}
+            """)
+    void misspeltNestedGuard_isRefused(String method, String path, String first, String misspelt) {
+        shop.start(method, "channels/misspelt/" + path, first).join().expect(method.equals("POST") ? 201 : 200);
+
+        shop.start(method, "channels/misspelt/" + path, misspelt).join().expect(400);
+    }
+
     @Test
     void bodyOrStorageThatIsTooLarge_gets413() {
         shop.send("PATCH", "channels/large/storage", JsonObject.of("data", items("k", "v".repeat(20_000))))
