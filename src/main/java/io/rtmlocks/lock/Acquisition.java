@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * one is busy, or somebody waits for it | the same               | rejected: busy
  *   the same, with retry                | one more waiter in all | SET of new ones, queues changed
  *   the same, take over of one lock     | see TakeOver           |
- *   the same, a lease takes its user's  | see LeaseConversion           |
+ *   the same, a lease takes its user's  | see LeaseConversion    |
  * </pre>
  *
  * <p>A request for a list waits in the queues of all its locks, and is granted when it is the first online waiter in each of them and each
@@ -105,9 +105,9 @@ final class Acquisition {
                     .filter(lock -> !isConverted(lock) && lock.grants.keptFor(session, false) == null)
                     .count();
         }
-        // Counted per shard, because a global count would need several Raft groups to decide each acquire. It is not
-        // checked again when a
-        // waiter gets the lock: a queue that skipped users would no longer be first come, first served.
+        // Counted per shard, because a global count would need several Raft groups to decide each acquire.
+        // It is not checked again when a waiter gets the lock: a queue that skipped users would no longer be first
+        // come, first served.
         if (added > 0 && session.usage.locks + added > context.limits.locksPerUserMax()) {
             return Rejections.tooManyHeld(session, context.limits);
         }
@@ -154,7 +154,7 @@ final class Acquisition {
 
     /** Whether the request renews a grant, reclaims a kept lock, or moves a lock from another session or lease of its user. */
     private boolean isHeldByCaller(Lock lock) {
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         boolean isMove = request.takeOver() != null && !request.revokes();
         return lock.grantOf(session) != null
                 || lock.grants.keptFor(session, false) != null
@@ -191,7 +191,7 @@ final class Acquisition {
         boolean isAdmitted = busy == null || admitWaiter(busy);
         if (isAdmitted && (!request.hasList() || setLocks())) {
             if (busy == null) {
-                grant();
+                grantAtOnce();
             } else {
                 Waiter.begin(session, locks, request, context);
             }
@@ -233,11 +233,11 @@ final class Acquisition {
         return false;
     }
 
-    private void grant() {
+    private void grantAtOnce() {
         for (Lock lock : locks) {
             if (isConverted(lock)) {
                 String reason = Objects.requireNonNull(request.takeOver()).reason();
-                LeaseConversion.toLease(Objects.requireNonNull(lock.grant()), reason, context);
+                LeaseConversion.toLease(Objects.requireNonNull(lock.firstGrant()), reason, context);
             }
         }
         List<Grant> grants = grantAll(session, locks, request.terms(), context.requestId(), context);

@@ -40,7 +40,7 @@ final class AttentionSearch implements Search {
     }
 
     private void offer(Lock lock, Predicate<Waiter> isStuck) {
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         if (grant != null) {
             holds.offer(-grant.sinceUtcMillis, entry("holds", lock));
         }

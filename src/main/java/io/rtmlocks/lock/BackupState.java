@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * a lease that has time left                | the same lease, until the same time
  * a grant that outlives its session         | kept until the same time, as if its session had logged out
  * any other grant, waiters, sessions        | gone
- * a temporary lock without such an owner    | gone
+ * a temporary lock without such a grant     | gone
  * event numbers and revisions               | the time in microseconds, which is above all that clients have seen
  * which grants a lock has had               | not known; fencing tokens follow the clock
  * </pre>
@@ -113,15 +113,15 @@ final class BackupState {
     }
 
     private LockState restore(LockState lock, LockRef ref) {
-        List<OwnerState> owners = new ArrayList<>();
-        for (OwnerState owner : lock.owners()) {
-            if (lasts(owner)) {
+        List<OwnerState> grants = new ArrayList<>();
+        for (OwnerState grant : lock.owners()) {
+            if (lasts(grant)) {
                 locksBySession
-                        .computeIfAbsent(owner.sessionId(), id -> new ArrayList<>())
+                        .computeIfAbsent(grant.sessionId(), id -> new ArrayList<>())
                         .add(ref);
-                owners.add(restore(owner));
-                if (owner.terms().lease() != null) {
-                    leaseSessions.add(owner.sessionId());
+                grants.add(restore(grant));
+                if (grant.terms().lease() != null) {
+                    leaseSessions.add(grant.sessionId());
                 }
             }
         }
@@ -131,41 +131,41 @@ final class BackupState {
                 lock.limits(),
                 lock.isTemporary(),
                 null,
-                List.copyOf(owners),
+                List.copyOf(grants),
                 List.of(),
                 0,
                 null,
                 lock.creator());
     }
 
-    private boolean lasts(OwnerState owner) {
-        if (owner.terms().lease() != null) {
-            return Stream.of(owner.holdEnd(), owner.leaseEnd())
+    private boolean lasts(OwnerState grant) {
+        if (grant.terms().lease() != null) {
+            return Stream.of(grant.holdEnd(), grant.leaseEnd())
                     .allMatch(end -> end == null || end.dueMillis() > nowMillis);
         }
-        DeadlineState end = owner.keep() == null ? null : owner.keep().end();
+        DeadlineState end = grant.keep() == null ? null : grant.keep().end();
         return end != null && end.dueMillis() > nowMillis;
     }
 
-    private static OwnerState restore(OwnerState owner) {
-        KeepState keep = owner.keep();
+    private static OwnerState restore(OwnerState grant) {
+        KeepState keep = grant.keep();
         return new OwnerState(
-                keep == null ? owner.sessionId() : ENDED_SESSION + owner.sessionId(),
-                owner.fencingToken(),
-                owner.sinceUtcMillis(),
-                owner.ttlSeconds(),
-                owner.leftChannel(),
+                keep == null ? grant.sessionId() : ENDED_SESSION + grant.sessionId(),
+                grant.fencingToken(),
+                grant.sinceUtcMillis(),
+                grant.ttlSeconds(),
+                grant.leftChannel(),
                 null,
-                owner.terms().withoutWaiters(),
-                owner.holdEnd(),
-                owner.isEnding(),
+                grant.terms().withoutWaiters(),
+                grant.holdEnd(),
+                grant.isEnding(),
                 keep == null ? null : new KeepState(keep.isForUser(), true, keep.end()),
-                owner.acquireId(),
-                owner.previousToken(),
-                owner.holdStart(),
-                owner.acquireReply(),
-                owner.answeredUpToId(),
-                owner.leaseEnd());
+                grant.acquireId(),
+                grant.previousToken(),
+                grant.holdStart(),
+                grant.acquireReply(),
+                grant.answeredUpToId(),
+                grant.leaseEnd());
     }
 
     /** The session of a lease keeps its reply, for a retry of the request. */

@@ -51,7 +51,7 @@ final class CallEnds {
         }
     }
 
-    /** @param owner of the session of a call; leased, or kept after its lease */
+    /** @param grant of the session of a call; leased, or kept after its lease */
     void onGrantEnded(Grant grant) {
         changed.add(grant.session);
         Lease lease = grant.terms.lease();

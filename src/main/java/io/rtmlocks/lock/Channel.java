@@ -108,20 +108,20 @@ final class Channel {
         Lock lock = locks.get(guard.lockName());
         String reason = guard.ticketUserId().isEmpty()
                 ? problemOfOwner(lock == null ? null : lock.grantOf(session), guard)
-                : problemOfTicket(lock == null ? null : lock.grant(), guard);
+                : problemOfTicket(lock == null ? null : lock.firstGrant(), guard);
         return reason == null ? null : Rejection.of(Rejection.Kind.LOCK_GUARD, reason);
     }
 
-    /** @param own the grant that the session has, null for none */
-    private static @Nullable String problemOfOwner(@Nullable Grant own, Request.LockGuard guard) {
+    /** @param grant that of the session, null for none */
+    private static @Nullable String problemOfOwner(@Nullable Grant grant, Request.LockGuard guard) {
         String lock = "the lock '" + guard.lockName() + "'";
-        if (own == null) {
+        if (grant == null) {
             return "you do not own " + lock;
         }
-        if (guard.fencingToken() != 0 && guard.fencingToken() != own.fencingToken) {
-            return "you own " + lock + " with token " + own.fencingToken + ", not " + guard.fencingToken();
+        if (guard.fencingToken() != 0 && guard.fencingToken() != grant.fencingToken) {
+            return "you own " + lock + " with token " + grant.fencingToken + ", not " + guard.fencingToken();
         }
-        return own.terms.isShared() && !guard.isShared() ? "you own " + lock + " in 'shared' mode" : null;
+        return grant.terms.isShared() && !guard.isShared() ? "you own " + lock + " in 'shared' mode" : null;
     }
 
     /** A ticket is about one grant. */

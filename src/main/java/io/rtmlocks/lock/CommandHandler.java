@@ -97,13 +97,13 @@ final class CommandHandler implements Command.Visitor {
     /** @return the answer to a request whose reply may have been dropped; null for a release that is plainly not executed yet */
     private @Nullable StampedReply substituteFor(Command.ClientRequest command, Session session) {
         Request request = command.request();
-        Grant own = context.channels.findGrant(request.channel(), request.lockName(), session);
-        if (own != null
+        Grant grant = context.channels.findGrant(request.channel(), request.lockName(), session);
+        if (grant != null
                 && request instanceof Request.ReleaseLock release
-                && own.isNewRelease(release, context.requestId())) {
+                && grant.isNewRelease(release, context.requestId())) {
             return null;
         }
-        StampedReply kept = own != null && own.acquireId == context.requestId() ? own.acquireReply : null;
+        StampedReply kept = grant != null && grant.acquireId == context.requestId() ? grant.acquireReply : null;
         return kept != null && request instanceof Request.AcquireLock
                 ? kept
                 : context.stamp(Reply.Rejected.of(request, Rejection.replyForgotten()));

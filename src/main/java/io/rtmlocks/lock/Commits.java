@@ -24,7 +24,7 @@ final class Commits {
         Session author = grants.get(0).session;
         Channel channel = grants.get(0).lock.channel();
         Grant shared =
-                grants.stream().filter(own -> own.terms.isShared()).findFirst().orElse(null);
+                grants.stream().filter(grant -> grant.terms.isShared()).findFirst().orElse(null);
         Rejection illegalKey = Metadata.checkKeys(commit.items());
         if (shared != null) {
             context.reply(
@@ -34,15 +34,15 @@ final class Commits {
         } else if (illegalKey != null) {
             context.reject(caller, illegalKey);
         } else if (channel.write(commit.toWrite(channel.key), author.userId, caller, context)) {
-            context.holds().commit(() -> grants.forEach(own -> end(own, commit.removes(), context)));
+            context.holds().commit(() -> grants.forEach(grant -> end(grant, commit.removes(), context)));
         }
     }
 
-    private static void end(Grant own, boolean removes, ApplyContext context) {
+    private static void end(Grant grant, boolean removes, ApplyContext context) {
         if (removes) {
-            own.lock.remove(own.session, () -> {}, context);
+            grant.lock.remove(grant.session, () -> {}, context);
         } else {
-            own.lock.endOwnership(own, null, LockEvent.Cause.RELEASED, own.session.userId, context);
+            grant.lock.endOwnership(grant, null, LockEvent.Cause.RELEASED, grant.session.userId, context);
         }
     }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Deadline(TableClock clock, long tableMillis, long serial, Action action) implements Comparable<Deadline> {
 
-    /** What a deadline belongs to. That of an owner or a waiter belongs to its lock. */
+    /** What a deadline belongs to. That of a grant or a waiter belongs to its lock. */
     sealed interface Subject permits Lock, Session {}
 
     /**

@@ -15,7 +15,12 @@ import io.rtmlocks.version.FormatVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A session that owns a lock, with its grant, and what ends it: the ttl while the session is offline, and the longest time to hold. */
+/**
+ * One session's ownership of one lock, identified by its fencing token. The session, or its user, is the <em>owner</em>.
+ *
+ * <p>{@link Tenure} says what keeps a grant alive. It expires when the owner has been offline for the ttl, or when its maximum hold time or
+ * its lease runs out. With a {@link Keep} it outlives its session.
+ */
 final class Grant {
 
     private static final int WARNING_PART_OF_HOLD = 10;
@@ -44,16 +49,16 @@ final class Grant {
     /**
      * No earlier grant of the lock had a higher token; 0 if that is not known.
      *
-     * <p>A grant names this token instead of saying whether the lock changed hands, because only the client knows which grant its data is
-     * based on. That may be one of an earlier page or session.
+     * <p>A grant names this token instead of saying whether the lock had another owner, because only the client knows which grant its data
+     * is based on. That may be one of an earlier page or session.
      */
     long previousToken;
 
     /** Null if the {@link Hold} began with this grant. */
     Hold.@Nullable Start holdStart;
 
-    /** Whether the owner is among the first that clients see. */
-    boolean isShown;
+    /** Whether the grant is among the oldest {@value Grants#VISIBLE_MAX} of its lock, which are those that clients see. */
+    boolean isVisible;
 
     /** For how long the session keeps the lock at least while it is offline. A client relies on it, so it never becomes shorter. */
     int ttlSeconds;
@@ -136,10 +141,10 @@ final class Grant {
     }
 
     /** Tells the gateway of an online session that the grant begins or ends. */
-    void reportGrant(boolean isHeld, ApplyContext context) {
+    void reportHeld(boolean isHeld, ApplyContext context) {
         if (context.hasExplicitGrants() && hasClient()) {
-            GrantRef grant = new GrantRef(lock.channelKey(), lock.name(), fencingToken);
-            context.effects.add(new Effect.GrantChanged(session.gateway, session.id, grant, isHeld));
+            GrantRef ref = new GrantRef(lock.channelKey(), lock.name(), fencingToken);
+            context.effects.add(new Effect.GrantChanged(session.gateway, session.id, ref, isHeld));
         }
     }
 
@@ -174,14 +179,14 @@ final class Grant {
 
     /** The session leaves the lock, which is kept. */
     void leave(ApplyContext context) {
-        reportGrant(false, context);
+        reportHeld(false, context);
         tenure = Tenure.KEPT;
         context.deadlines.cancel(expiry);
         expiry = null;
         terms = terms.withoutWaiters();
     }
 
-    /** The next session of the user has the lock until the same times as the former one. A lease inherits only the lock's limit. */
+    /** This grant continues an earlier one of its user, and ends at the same times. A lease inherits only the lock's limit. */
     void inheritFrom(Grant former, ApplyContext context) {
         if (tenure == Tenure.LEASED) {
             long leftMillis = Math.max(0, former.holdLeftMillis(context.moment.monotonicMillis()));
@@ -209,7 +214,7 @@ final class Grant {
         return tenure == Tenure.LEASED || (hasClient() && !leftChannel);
     }
 
-    /** Whether others wait until this owner gives the lock back. */
+    /** Whether others wait until the owner releases the lock. */
     boolean isBlocking() {
         return session.online && !isKept();
     }

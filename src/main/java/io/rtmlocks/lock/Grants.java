@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The owners of one lock in the order of their grants: one, or several that share it. */
+/** The grants of one lock, the oldest first. There are several only if the lock is shared. */
 final class Grants {
 
-    /** How many owners clients see at most. */
-    static final int SHOWN_MAX = 100;
+    /** How many of the grants clients see at most. */
+    static final int VISIBLE_MAX = 100;
 
     private @Nullable Grant first;
 
     /** All but the first. Empty for a lock that is not shared, which is nearly every lock. */
     private Set<Grant> others = Set.of();
 
-    /** @return the owner that has owned the lock longest, null while the lock is free */
+    /** @return the oldest grant, null while the lock is free */
     @Nullable
     Grant first() {
         return first;
@@ -36,7 +36,7 @@ final class Grants {
         return first.terms.isShared() ? session.ownedLocks.get(first.lock) : null;
     }
 
-    /** @return the grant that the next session of this user goes on with, null for none */
+    /** @return the kept grant that this session can reclaim, null for none */
     @Nullable
     Grant keptFor(Session session, boolean isShared) {
         return first != null && !isShared && first.isKeptFor(session.userId) ? first : null;
@@ -45,8 +45,8 @@ final class Grants {
     /** @return the grant that a release by this session ends: its own, or one that is kept for its user; null for none */
     @Nullable
     Grant releasedBy(Session session, Request.ReleaseLock request) {
-        Grant own = grantOf(session);
-        return own != null || request.keep() ? own : keptFor(session, false);
+        Grant grant = grantOf(session);
+        return grant != null || request.keep() ? grant : keptFor(session, false);
     }
 
     /** @return the request of a user that waits for this lock alone, and has room as soon as an owner leaves; null for none */
@@ -66,7 +66,7 @@ final class Grants {
                 : queue.firstThat(waiter -> kept.isKeptFor(waiter.session.userId) && waiter.canBegin(context));
     }
 
-    /** @param staying how many of the present owners stay */
+    /** @param staying how many of the present grants stay */
     boolean hasRoomBeside(int staying, boolean isShared, LockLimits limits) {
         return first == null
                 || staying == 0
@@ -78,7 +78,7 @@ final class Grants {
     }
 
     void add(Grant grant) {
-        grant.isShown = size() < SHOWN_MAX;
+        grant.isVisible = size() < VISIBLE_MAX;
         if (first == null) {
             first = grant;
         } else {
@@ -97,24 +97,24 @@ final class Grants {
             others.remove(first);
         }
         others = others.isEmpty() ? Set.of() : others;
-        if (grant.isShown && size() >= SHOWN_MAX) {
-            firstOnes().get(SHOWN_MAX - 1).isShown = true;
+        if (grant.isVisible && size() >= VISIBLE_MAX) {
+            visible().get(VISIBLE_MAX - 1).isVisible = true;
         }
     }
 
-    /** @return the owners that clients see */
-    List<Grant> firstOnes() {
-        return copy(SHOWN_MAX);
+    /** @return a copy of the grants that clients see */
+    List<Grant> visible() {
+        return copy(VISIBLE_MAX);
     }
 
     /** Whether one of the owners that clients see asked for {@code LOCK_WANTED}. */
     boolean areToldOfWaiters() {
         return first != null
                 && (first.terms.withWaiters()
-                        || (!others.isEmpty() && firstOnes().stream().anyMatch(each -> each.terms.withWaiters())));
+                        || (!others.isEmpty() && visible().stream().anyMatch(each -> each.terms.withWaiters())));
     }
 
-    /** @return a copy, for loops that remove owners */
+    /** @return a copy, for loops that remove grants */
     List<Grant> toList() {
         return copy(Integer.MAX_VALUE);
     }

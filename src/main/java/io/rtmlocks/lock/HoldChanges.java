@@ -40,7 +40,7 @@ final class HoldChanges {
         }
     }
 
-    /** The lock does not stay with the owner. */
+    /** The grant has ended, and the lock is not kept. */
     void onEnded(Grant grant, LockEvent.Cause cause) {
         changes.add(Views.hold(grant, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation)));
     }

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates every monotonic time of a table when another leader's clock takes over.
+ * Translates every monotonic time of a table to the clock of a new leader.
  *
  * <p>Times of both clocks are never compared. Each time keeps its distance to the last command of the former leader, so that an absence, a
  * wait or the age of a reply may seem shorter than it was, but never longer. {@link LockTable#nextTickMillis} keeps the difference small.

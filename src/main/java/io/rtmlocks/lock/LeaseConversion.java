@@ -43,7 +43,7 @@ final class LeaseConversion {
      * themselves, and must exclude each other.
      */
     static boolean mayTake(Lock lock, Session session, Lease lease) {
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         return grant != null
                 && grant.session.userId.equals(session.userId)
                 && mayBeKept(grant)

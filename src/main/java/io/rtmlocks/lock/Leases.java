@@ -18,8 +18,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests for a {@link Lease} that exists. A lease begins like any other grant, in {@link Acquisition}, and loses a lock like any
- * other owner: to its deadline, a revocation, a take-over or a removal. Its other locks stay, because the backend may be working on them.
+ * The requests for a {@link Lease} that exists. A lease begins like any other grant, in {@link Acquisition}, and loses a lock in the
+ * same ways: to its deadline, a revocation, a take-over or a removal. Its other locks stay, because the backend may be working on them.
  *
  * <pre>
  * the lease has      | get      | extend             | commit             | end
@@ -52,7 +52,7 @@ final class Leases {
             commit(grants, finish.commit(), caller);
         } else if (request instanceof Lease.End end) {
             context.reply(caller, new Reply.LocksReleased(request.channel()));
-            grants.forEach(own -> release(own, end.keepSeconds()));
+            grants.forEach(grant -> release(grant, end.keepSeconds()));
         } else {
             context.reply(caller, view(grants));
         }
@@ -68,26 +68,26 @@ final class Leases {
         }
     }
 
-    private void release(Grant own, long keepSeconds) {
-        if (keepSeconds == 0 || !LeaseConversion.toUser(own, keepSeconds, context)) {
-            own.lock.endOwnership(own, null, LockEvent.Cause.RELEASED, own.session.userId, context);
+    private void release(Grant grant, long keepSeconds) {
+        if (keepSeconds == 0 || !LeaseConversion.toUser(grant, keepSeconds, context)) {
+            grant.lock.endOwnership(grant, null, LockEvent.Cause.RELEASED, grant.session.userId, context);
         }
     }
 
     private void extend(List<Grant> grants, long seconds, Session caller) {
         long nowMillis = context.moment.monotonicMillis();
         List<Grant> tooShort = grants.stream()
-                .filter(own -> own.ownLeftMillis(nowMillis) < SECONDS.toMillis(seconds))
+                .filter(grant -> grant.ownLeftMillis(nowMillis) < SECONDS.toMillis(seconds))
                 .toList();
-        for (Grant own : tooShort) {
-            if (!LeaseTimes.canExtend(own, context)) {
-                String reason = "the lock '" + own.lock.name() + "' has a maximum hold time, and "
-                        + (own.lock.limits.isFixed() ? "is not renewable" : "others are waiting for it");
-                context.reject(caller, Rejections.notAcquired(own.lock, Rejection.Cause.DEADLINE, reason));
+        for (Grant grant : tooShort) {
+            if (!LeaseTimes.canExtend(grant, context)) {
+                String reason = "the lock '" + grant.lock.name() + "' has a maximum hold time, and "
+                        + (grant.lock.limits.isFixed() ? "is not renewable" : "others are waiting for it");
+                context.reject(caller, Rejections.notAcquired(grant.lock, Rejection.Cause.DEADLINE, reason));
                 return;
             }
         }
-        tooShort.forEach(own -> LeaseTimes.extend(own, seconds, context));
+        tooShort.forEach(grant -> LeaseTimes.extend(grant, seconds, context));
         context.reply(caller, view(grants));
     }
 
@@ -135,11 +135,11 @@ final class Leases {
                 leaseOf(grants),
                 context.moment.utcMillis()
                         + grants.stream()
-                                .mapToLong(own -> own.endsInMillis(context))
+                                .mapToLong(grant -> grant.endsInMillis(context))
                                 .min()
                                 .orElseThrow(),
                 grants.stream()
-                        .map(own -> new Lease.Member(own.lock.name(), own.fencingToken))
+                        .map(grant -> new Lease.Member(grant.lock.name(), grant.fencingToken))
                         .toList());
     }
 

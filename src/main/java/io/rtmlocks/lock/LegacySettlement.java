@@ -26,7 +26,7 @@ final class LegacySettlement extends Settlement {
     @Override
     void serveFirst(Lock lock, @Nullable Waiter waiter) {
         if (waiter != null) {
-            waiter.grant(lock, context);
+            waiter.grantLocks(lock, context);
         }
     }
 

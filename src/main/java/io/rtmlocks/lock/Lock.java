@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named lock: its owner, the expiry countdown that runs while the owner is offline, and its queue.
+ * A named lock: its {@link Grants}, its limits, and its queue of waiters.
  *
  * <pre>
  * state     | input                        | next state             | effects, in order
@@ -136,10 +136,15 @@ final class Lock implements Deadline.Subject {
         return isTemporary;
     }
 
-    /** @return the owner; of several, the one that has owned the lock longest; null while the lock is free */
+    /** @return the only grant, or the oldest one of a shared lock; null while the lock is free */
     @Nullable
-    Grant grant() {
+    Grant firstGrant() {
         return grants.first();
+    }
+
+    /** Whether the lock has no grant, not even a kept one. */
+    boolean isFree() {
+        return grants.first() == null;
     }
 
     /** @return the grant of this session, null when it does not own the lock */
@@ -150,11 +155,11 @@ final class Lock implements Deadline.Subject {
 
     /** Whether the present owners share the lock. */
     boolean isShared() {
-        Grant grant = grant();
+        Grant grant = firstGrant();
         return grant != null && grant.terms.isShared();
     }
 
-    /** @return the online owners that wait for another lock of the channel, in an order that differs between replicas */
+    /** @return the grants of online owners that wait for another lock of the channel, in an order that differs between replicas */
     List<Grant> waitingGrants() {
         Set<Session> waiting = channel.waitCounts.keySet();
         List<Grant> found = grants.size() <= waiting.size()
@@ -166,7 +171,7 @@ final class Lock implements Deadline.Subject {
 
     /** Whether the lock is temporary, free and without waiters. */
     boolean isUnused() {
-        return isTemporary && grant() == null && queue.size() == 0;
+        return isTemporary && isFree() && queue.size() == 0;
     }
 
     /** Makes a temporary lock stay when it is free. */
@@ -205,19 +210,20 @@ final class Lock implements Deadline.Subject {
 
     /** @param reply runs after the owners are told */
     void remove(Session session, Runnable reply, ApplyContext context) {
-        Grant last = grant();
+        Grant first = firstGrant();
         leaveChannel(context);
         for (Grant grant : grants.toList()) {
             grant.sendLoss(LockEvent.Cause.REMOVED, context);
             context.holds().onEnded(grant, LockEvent.Cause.REMOVED);
-            removeOwner(grant, context);
+            removeGrant(grant, context);
         }
         reply.run();
         List<Waiter> waiters = queue.toList();
         waiters.forEach(waiter -> waiter.rejectForRemoval(this, session, context));
         FormerOwner former =
-                last == null ? FormerOwner.FREE : new FormerOwner(last.session.userId, LockEvent.Cause.REMOVED);
-        publish(LockEvent.Type.REMOVED, last == null || last.isKept() ? null : last, session.userId, former, context);
+                first == null ? FormerOwner.FREE : new FormerOwner(first.session.userId, LockEvent.Cause.REMOVED);
+        Grant ended = first == null || first.isKept() ? null : first;
+        publish(LockEvent.Type.REMOVED, ended, session.userId, former, context);
         if (!waiters.isEmpty()) {
             queueChanged(context);
         }
@@ -231,7 +237,7 @@ final class Lock implements Deadline.Subject {
     }
 
     /**
-     * The session of an owner loses the lock. Waiters may have room now, unless the lock is kept.
+     * The owner loses the lock. The grant ends and waiters may have room now, unless the lock is kept.
      *
      * @param heir the waiter that comes before all others, null for none
      */
@@ -244,7 +250,7 @@ final class Lock implements Deadline.Subject {
             return;
         }
         context.holds().onEnded(grant, cause);
-        removeOwner(grant, context);
+        removeGrant(grant, context);
         publish(typeOf(cause), grant.isKept() ? null : grant, publisher, former, context);
         if (cause == LockEvent.Cause.DEADLINE) {
             endWaitsOf(grant.session.userId, context);
@@ -262,7 +268,7 @@ final class Lock implements Deadline.Subject {
         removeWhenUnused(context);
     }
 
-    /** The session of the owner loses the lock, which stays taken for as long as its {@link Keep} says. */
+    /** The owner loses the lock, but the grant stays for as long as its {@link Keep} says. */
     void keepAfter(Grant grant, LockEvent.Cause cause, String publisher, ApplyContext context) {
         grant.leave(context);
         publish(typeOf(cause), grant, publisher, new FormerOwner(grant.session.userId, cause), context);
@@ -286,7 +292,7 @@ final class Lock implements Deadline.Subject {
 
     /** Starts the countdown to the removal of a temporary lock, if the lock is free. */
     void removeWhenUnused(ApplyContext context) {
-        if (isTemporary && grant() == null) {
+        if (isTemporary && isFree()) {
             scheduleRemoval(context);
         }
     }
@@ -323,21 +329,21 @@ final class Lock implements Deadline.Subject {
         });
     }
 
-    private void removeOwner(Grant grant, ApplyContext context) {
+    private void removeGrant(Grant grant, ApplyContext context) {
         grant.cancelDeadlines(context);
-        grant.reportGrant(false, context);
+        grant.reportHeld(false, context);
         grant.session.removeGrant(grant);
         if (context.keepsRecordOf(grant.session)) {
             context.callEnds().onGrantEnded(grant);
         }
         grants.remove(grant);
-        channel.totals.held -= grant() == null ? 1 : 0;
+        channel.totals.held -= isFree() ? 1 : 0;
     }
 
     /** Grants the lock to the online waiters that have waited longest, as long as they have room. Only {@link Settlement} calls this. */
     void grantToWaiters(ApplyContext context) {
         for (Waiter next = nextWithRoom(context); next != null; next = nextWithRoom(context)) {
-            next.grant(this, context);
+            next.grantLocks(this, context);
         }
     }
 
@@ -356,7 +362,7 @@ final class Lock implements Deadline.Subject {
     Grant grantTo(Session session, GrantTerms terms, long acquireId, ApplyContext context) {
         Grant kept = grants.keptFor(session, terms.isShared());
         if (kept != null) {
-            removeOwner(kept, context);
+            removeGrant(kept, context);
             ownersChanged(context);
         }
         cancelRemoval(context);
@@ -364,10 +370,10 @@ final class Lock implements Deadline.Subject {
         Grant grant = new Grant(this, session, fencingToken, context.moment.utcMillis(), ttlSeconds, terms);
         grant.previousToken = lastToken;
         lastToken = context.knows(FormatVersion.GRANT_HISTORY) ? fencingToken : 0;
-        addOwner(grant);
+        addGrant(grant);
         grant.acquiredBy(acquireId, context);
         grant.noteAnswered(session.replyCache.highestCachedRequestId(), context);
-        grant.reportGrant(true, context);
+        grant.reportHeld(true, context);
         if (!session.waiters.isEmpty() || !queue.isEmpty()) {
             Settlement settlement = context.settlement();
             session.waiters.values().forEach(waiter -> waiter.locks.forEach(settlement::grantLater));
@@ -387,9 +393,9 @@ final class Lock implements Deadline.Subject {
         return grant;
     }
 
-    /** Adds an owner to the lock and to its session. */
-    void addOwner(Grant grant) {
-        channel.totals.held += grant() == null ? 1 : 0;
+    /** Adds the grant to the lock and to its session. */
+    void addGrant(Grant grant) {
+        channel.totals.held += isFree() ? 1 : 0;
         grants.add(grant);
         grant.session.addGrant(grant);
     }

@@ -396,7 +396,7 @@ public final class LockTable {
         }
         Waiter next = lock.queue.firstOnline();
         QueueView queue = Views.queue(lock, QueueView.WAITERS_MAX, null);
-        return lock.grants.firstOnes().stream()
+        return lock.grants.visible().stream()
                 .filter(grant -> grant.terms.withWaiters() && grant.session.online)
                 .map(grant -> new Effect.LockWanted(
                         grant.session.gateway,

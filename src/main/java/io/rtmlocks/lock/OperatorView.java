@@ -85,7 +85,7 @@ public final class OperatorView {
 
         /** @param nowMillis the monotonic time, null to leave out countdowns */
         static LockSummary of(Lock lock, @Nullable Long nowMillis) {
-            Grant grant = lock.grant();
+            Grant grant = lock.firstGrant();
             return new LockSummary(
                     lock.channelKey(),
                     Views.lock(lock, null, null, nowMillis),
@@ -218,7 +218,7 @@ public final class OperatorView {
         int held = 0;
         int waiters = 0;
         for (Lock lock : channel.locks.values()) {
-            held += lock.grant() == null ? 0 : 1;
+            held += lock.isFree() ? 0 : 1;
             waiters += lock.queue.size();
         }
         return new ChannelSummary(
@@ -233,7 +233,7 @@ public final class OperatorView {
     public Listing locks(ListQuery query) {
         return new Listing(query, (channel, listing) -> {
             for (Lock lock : channel.locks.values()) {
-                if ((lock.grant() != null || !query.heldOnly) && matchesText(lock, query.text)) {
+                if ((!lock.isFree() || !query.heldOnly) && matchesText(lock, query.text)) {
                     listing.offer(new Cursor(channel.key, lock.name()), () -> LockSummary.of(lock, null));
                 }
             }
@@ -310,7 +310,7 @@ public final class OperatorView {
                         each.since().utcMillis(),
                         each.message))
                 .toList();
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         Deadline removal = grant == null ? lock.removal : null;
         return new LockDetail(
                 LockSummary.of(lock, nowMillis),
@@ -321,12 +321,12 @@ public final class OperatorView {
                 queue);
     }
 
-    /** @return the holds of the first owners of a lock */
+    /** @return the holds of the oldest grants of a lock */
     public List<Hold> lastingHolds(ChannelKey key, String lockName) {
         Lock lock = table.channels.findLock(key, lockName);
         return lock == null
                 ? List.of()
-                : lock.grants.firstOnes().stream()
+                : lock.grants.visible().stream()
                         .map(grant -> Views.hold(grant, null))
                         .toList();
     }

@@ -37,7 +37,7 @@ final class Rejections {
     }
 
     static Rejection busy(Lock lock) {
-        String reason = lock.grant() == null && lock.queue.isEmpty()
+        String reason = lock.isFree() && lock.queue.isEmpty()
                 ? "the node has restarted, and a client from before the restart may still hold the lock"
                 : ownerText(lock);
         return notAcquired(lock, Cause.BUSY, reason);
@@ -53,11 +53,11 @@ final class Rejections {
     /**
      * An owner cannot change its mode: two readers that both asked for the exclusive mode would wait for each other forever.
      *
-     * @param own the grant that the session has
+     * @param grant that of the session
      */
-    static Rejection otherMode(Grant own) {
-        String mode = own.terms.isShared() ? "shared" : "exclusive";
-        return notAcquired(own.lock, Cause.OTHER_MODE, "you own the lock in '" + mode + "' mode: release it first");
+    static Rejection otherMode(Grant grant) {
+        String mode = grant.terms.isShared() ? "shared" : "exclusive";
+        return notAcquired(grant.lock, Cause.OTHER_MODE, "you own the lock in '" + mode + "' mode: release it first");
     }
 
     static Rejection notCommittable(Grant shared) {
@@ -116,7 +116,7 @@ final class Rejections {
     }
 
     static Rejection notOwner(Lock lock, Session session) {
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         if (grant == null) {
             return notOwner(lock, "nobody owns the lock");
         }
@@ -130,7 +130,7 @@ final class Rejections {
     /** @param userId the user who should lose the lock, null for any */
     static Rejection nothingToRevoke(Lock lock, @Nullable String userId) {
         return notOwner(
-                lock, lock.grant() == null ? "nobody owns the lock" : ownerText(lock) + ", not by '" + userId + "'");
+                lock, lock.isFree() ? "nobody owns the lock" : ownerText(lock) + ", not by '" + userId + "'");
     }
 
     static Rejection notOwner(Lock lock, String reason) {
@@ -138,7 +138,7 @@ final class Rejections {
     }
 
     static String ownerText(Lock lock) {
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         if (grant == null) {
             Waiter next = lock.queue.firstOnline();
             return next == null
@@ -156,7 +156,7 @@ final class Rejections {
     }
 
     private static Detail detailOf(Lock lock, @Nullable Cause cause) {
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         CurrentOwner current = grant == null
                 ? new CurrentOwner("", 0, lock.queue.size(), null)
                 : new CurrentOwner(

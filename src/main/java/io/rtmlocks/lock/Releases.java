@@ -20,25 +20,25 @@ final class Releases {
     private Releases() {}
 
     static void release(Lock lock, Session session, Request.ReleaseLock request, ApplyContext context) {
-        Grant own = lock.grants.releasedBy(session, request);
+        Grant grant = lock.grants.releasedBy(session, request);
         Waiter heir = request.to().isEmpty() ? null : lock.grants.heir(request.to(), lock);
-        if (own == null) {
+        if (grant == null) {
             context.reject(session, Rejections.notOwner(lock, session));
-        } else if (request.fencingToken() != 0 && request.fencingToken() != own.fencingToken) {
-            context.reject(session, otherToken(own, request.fencingToken()));
-        } else if (isOutdated(request, session, own)) {
+        } else if (request.fencingToken() != 0 && request.fencingToken() != grant.fencingToken) {
+            context.reject(session, otherToken(grant, request.fencingToken()));
+        } else if (isOutdated(request, session, grant)) {
             context.reject(session, Rejections.laterGrant(lock));
         } else if (heir == null && !request.to().isEmpty()) {
             context.reject(session, Rejections.noHeir(lock, request.to()));
         } else {
             context.reply(session, new Reply.Released(lock.channelKey(), lock.name()));
-            lock.endOwnership(own, heir, causeOf(request, own, context), session.userId, context);
+            lock.endOwnership(grant, heir, causeOf(request, grant, context), session.userId, context);
         }
     }
 
-    private static Rejection otherToken(Grant own, long fencingToken) {
+    private static Rejection otherToken(Grant grant, long fencingToken) {
         return Rejections.notOwner(
-                own.lock, "you own the lock with token " + own.fencingToken + ", not " + fencingToken);
+                grant.lock, "you own the lock with token " + grant.fencingToken + ", not " + fencingToken);
     }
 
     /** Commits all locks of the request, or none because the session does not own one of them. */
@@ -46,15 +46,17 @@ final class Releases {
         List<Grant> grants = new ArrayList<>();
         for (String name : request.hasList() ? request.lockNames() : List.of(request.lockName())) {
             Lock lock = context.channels.findLock(request.channel(), name);
-            Grant own = lock == null ? null : lock.grantOf(session);
-            if (own == null || (request.fencingToken() != 0 && request.fencingToken() != own.fencingToken)) {
+            Grant grant = lock == null ? null : lock.grantOf(session);
+            if (grant == null || (request.fencingToken() != 0 && request.fencingToken() != grant.fencingToken)) {
                 Rejection rejection = lock == null
                         ? Rejection.noSuchLock(name)
-                        : own == null ? Rejections.notOwner(lock, session) : otherToken(own, request.fencingToken());
+                        : grant == null
+                                ? Rejections.notOwner(lock, session)
+                                : otherToken(grant, request.fencingToken());
                 context.reply(session, new Reply.Rejected(request.operation(), request.channel(), name, rejection));
                 return;
             }
-            grants.add(own);
+            grants.add(grant);
         }
         Commits.apply(request.commit(), grants, session, context);
     }
@@ -78,13 +80,13 @@ final class Releases {
     }
 
     /** Whether the owner has asked for the lock after the acquire that its release means. The ids of other sessions say nothing. */
-    static boolean isOutdated(Request.ReleaseLock request, Session sender, Grant own) {
-        return own.session == sender && Request.isLater(own.acquireId, request.acquireId());
+    static boolean isOutdated(Request.ReleaseLock request, Session sender, Grant grant) {
+        return grant.session == sender && Request.isLater(grant.acquireId, request.acquireId());
     }
 
     /** A release that leaves the lock to the user counts as a logout. */
-    static LockEvent.Cause causeOf(Request.ReleaseLock request, Grant own, ApplyContext context) {
-        return request.keep() && request.to().isEmpty() && own.outlasts(LockEvent.Cause.LOGOUT, context)
+    static LockEvent.Cause causeOf(Request.ReleaseLock request, Grant grant, ApplyContext context) {
+        return request.keep() && request.to().isEmpty() && grant.outlasts(LockEvent.Cause.LOGOUT, context)
                 ? LockEvent.Cause.LOGOUT
                 : LockEvent.Cause.RELEASED;
     }

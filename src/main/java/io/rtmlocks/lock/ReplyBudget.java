@@ -15,7 +15,7 @@ import java.util.Set;
  * one, so refusing cannot bound them. They give way instead.
  *
  * <p>The first {@value #RESERVED_BYTES} bytes of a session's cache count for its user. The rest is <em>spare</em>. When a user has more
- * spare replies than allowed, their largest cache {@linkplain ReplyCache#forgetOlderHalf forgets its older half}. A grant takes over
+ * spare replies than allowed, their largest cache {@linkplain ReplyCache#forgetOlderHalf forgets its older half}. A grant then keeps
  * the reply to its acquire, because the client must be able to learn of a lock that it owns.
  */
 final class ReplyBudget {
@@ -86,10 +86,10 @@ final class ReplyBudget {
     }
 
     private static void passToGrant(Snapshot.CachedReply cached, Session session, ApplyContext context) {
-        Grant own = context.channels.findGrant(cached.stampedReply().reply().channel(), cached.lockName(), session);
-        if (own != null && own.acquireId == cached.requestId()) {
-            context.openScans.beforeChange(own.lock);
-            own.setAcquireReply(cached.stampedReply());
+        Grant grant = context.channels.findGrant(cached.stampedReply().reply().channel(), cached.lockName(), session);
+        if (grant != null && grant.acquireId == cached.requestId()) {
+            context.openScans.beforeChange(grant.lock);
+            grant.setAcquireReply(cached.stampedReply());
         }
     }
 

@@ -168,9 +168,9 @@ final class RequestExecution {
     }
 
     private void releaseLock(Request.ReleaseLock request) {
-        Grant own = channels.findGrant(request.channel(), request.lockName(), session);
-        if (own != null) {
-            own.noteAnswered(context.requestId(), context);
+        Grant grant = channels.findGrant(request.channel(), request.lockName(), session);
+        if (grant != null) {
+            grant.noteAnswered(context.requestId(), context);
         }
         if (request.hasList()) {
             releaseAll(request);
@@ -184,19 +184,20 @@ final class RequestExecution {
         List<Grant> grants = new ArrayList<>();
         for (String name : request.lockNames()) {
             Lock lock = channels.findLock(request.channel(), name);
-            Grant own = lock == null ? null : lock.grants.releasedBy(session, request);
-            if (own == null || Releases.isOutdated(request, session, own)) {
+            Grant grant = lock == null ? null : lock.grants.releasedBy(session, request);
+            if (grant == null || Releases.isOutdated(request, session, grant)) {
                 Rejection rejection = lock == null
                         ? Rejection.noSuchLock(name)
-                        : own == null ? Rejections.notOwner(lock, session) : Rejections.laterGrant(lock);
+                        : grant == null ? Rejections.notOwner(lock, session) : Rejections.laterGrant(lock);
                 context.reply(session, new Reply.Rejected(request.operation(), request.channel(), name, rejection));
                 return;
             }
-            grants.add(own);
+            grants.add(grant);
         }
         context.reply(session, new Reply.LocksReleased(request.channel()));
-        grants.forEach(own ->
-                own.lock.endOwnership(own, null, Releases.causeOf(request, own, context), session.userId, context));
+        for (Grant grant : grants) {
+            grant.lock.endOwnership(grant, null, Releases.causeOf(request, grant, context), session.userId, context);
+        }
     }
 
     private void revokeLock(Request.RevokeLock request) {
@@ -205,7 +206,7 @@ final class RequestExecution {
 
     private void removeLock(Request.RemoveLock request) {
         withLock(request, lock -> {
-            if (request.onlyIfFree() && (lock.grant() != null || context.grantsPaused)) {
+            if (request.onlyIfFree() && (!lock.isFree() || context.grantsPaused)) {
                 context.reject(session, Rejections.busy(lock));
             } else {
                 lock.remove(

@@ -37,7 +37,7 @@ final class Session implements Deadline.Subject {
     final TableClock clock;
     final ReplyCache replyCache;
 
-    /** The locks that the session owns, or has left before their time, with its grants, in the order in which they were granted. */
+    /** The grants of the session by lock, the oldest first. This includes those that are kept after the session has left them. */
     final Map<Lock, Grant> ownedLocks = new LinkedHashMap<>();
 
     /** The waits of the session by request id, in the order in which they began. */

@@ -74,7 +74,7 @@ sealed class Settlement permits LegacySettlement {
         heir = waiter;
     }
 
-    /** An owner has left the lock to another session of its user, which waits at the head of the queue. */
+    /** The grant has ended, and the lock moves to another session of its user, which waits at the head of the queue. */
     void onGrantMoved(Grant grant) {
         movedGrants.put(grant.lock, grant);
     }
@@ -115,7 +115,7 @@ sealed class Settlement permits LegacySettlement {
             }
         }
         if (heir != null) {
-            heir.grant(heir.lock, context);
+            heir.grantLocks(heir.lock, context);
         }
         WaitGraph graph;
         do {
@@ -139,7 +139,7 @@ sealed class Settlement permits LegacySettlement {
         if (!context.grantsPaused) {
             for (Waiter waiter : graph.waitersOnCycles()) {
                 if (graph.mayPass(waiter)) {
-                    waiter.grant(null, context);
+                    waiter.grantLocks(null, context);
                     hasGranted = true;
                 }
             }

@@ -103,7 +103,7 @@ public record Snapshot(
     /** See {@link HoldRemainder}. */
     public record RemainderState(String userId, DeadlineState end) {}
 
-    /** An owner of a lock, see {@link Grant}. */
+    /** A {@link Grant}. */
     public record OwnerState(
             String sessionId,
             long fencingToken,

@@ -71,7 +71,7 @@ final class SnapshotRestorer {
             HoldRemainder.set(lock, new HoldRemainder(state.remainder().userId(), Objects.requireNonNull(end)));
         }
         lock.removal = restoreDeadline(state.removal(), lock.removalAction());
-        state.owners().forEach(owner -> lock.addOwner(restoreGrant(lock, owner)));
+        state.owners().forEach(grant -> lock.addGrant(restoreGrant(lock, grant)));
         return lock;
     }
 

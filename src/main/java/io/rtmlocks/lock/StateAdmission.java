@@ -71,7 +71,7 @@ final class StateAdmission {
             Request.TakeOverTerms takeOver = request.takeOver();
             boolean isMove = takeOver != null && takeOver.isOwn() && lock.takeOver == null && !hasReason(takeOver);
             present = isMove
-                    ? lock.grant()
+                    ? lock.firstGrant()
                     : lock.grants.keptFor(session, request.terms().isShared());
         }
         String note = request.terms().note();

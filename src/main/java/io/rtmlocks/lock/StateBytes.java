@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * item                                | estimate
  * ------------------------------------+-----------------------------------------------------------------------------
  * a channel with locks or storage     | 0.8 KiB
- * a lock                              | 0.4 KiB, and 0.7 KiB more for each owner
+ * a lock                              | 0.4 KiB, and 0.7 KiB more for each grant
  * a waiter                            | 1 KiB
  * a session                           | 2 KiB in each shard to which it has sent a request other than subscribe,
  *                                     |   until session.rememberedMs after its end
@@ -54,7 +54,7 @@ public final class StateBytes {
     private static final int ACCOUNT = 130;
     private static final int CHANNEL = 750;
     private static final int LOCK = 350;
-    private static final int OWNER = 540;
+    private static final int GRANT = 540;
     private static final int WAITER = 700;
     private static final int ITEM = 290;
     private static final int CACHED_REPLY = 400;
@@ -111,7 +111,7 @@ public final class StateBytes {
     }
 
     static long of(Grant grant) {
-        return OWNER
+        return GRANT
                 + TextBytes.of(grant.session.id)
                 + TextBytes.of(grant.lock.channelKey().name())
                 + TextBytes.of(grant.lock.name())

@@ -4,7 +4,7 @@ package io.rtmlocks.lock;
 import java.util.function.Supplier;
 
 /**
- * Translates between the monotonic clock of the present leader and the times that a table keeps in memory. When another leader takes over,
+ * Translates between the monotonic clock of the present leader and the times that a table keeps in memory. When the leader changes,
  * one offset changes instead of every deadline, wait and cached reply. Snapshots have the times of the leader, so the offset is not part of
  * the replicated state.
  */

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * A <em>move</em> is a take over from another session of the same user. It needs no right, so it must cost the other users nothing: the
  * caller goes on with the times of the grant, and has its former place again as soon as the grant does not pass straight to it.
  *
- * <p>The notice applies to the lock, not to the owner that was notified. Otherwise that owner could hand the lock to somebody else, and the
- * caller would have to start over.
+ * <p>The notice applies to the lock, not to the owner that was notified. Otherwise that owner could hand the lock over to somebody else,
+ * and the caller would have to start over.
  */
 final class TakeOver {
 
@@ -68,7 +68,7 @@ final class TakeOver {
         if (terms == null || !terms.isOwn()) {
             return true;
         }
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         return grant != null
                 && grant.session.userId.equals(session.userId)
                 && !grant.terms.isShared()
@@ -107,7 +107,7 @@ final class TakeOver {
         if (former != null && former.isOwn && former.caller != caller) {
             former.caller.demote(context);
         }
-        if (noticeMillis <= 0 || lock.grant() == null) {
+        if (noticeMillis <= 0 || lock.isFree()) {
             context.settlement().onTakeOverDue(takeOver);
         } else {
             takeOver.noticeEnd = context.scheduleAfter(noticeMillis, takeOver.noticeEndAction());

@@ -7,14 +7,14 @@ import io.rtmlocks.lock.model.Lease;
  * What keeps a {@link Grant} alive.
  *
  * <pre>
- * tenure    | input                                                    | next
- * ----------+----------------------------------------------------------+------
- * CONNECTED | its session leaves, and the lock has a {@link Keep}      | KEPT
- * CONNECTED | a {@link LeaseConversion} to a lease                            | KEPT
- * LEASED    | a {@link LeaseConversion} to another lease, or back to the user | KEPT
+ * tenure    | input                                                   | next
+ * ----------+---------------------------------------------------------+-----
+ * CONNECTED | its session leaves, and the grant has a Keep            | KEPT
+ * CONNECTED | a LeaseConversion to a lease                            | KEPT
+ * LEASED    | a LeaseConversion to another lease, or back to the user | KEPT
  * </pre>
  *
- * <p>A grant never leaves KEPT: whoever goes on with the lock gets a grant of their own.
+ * <p>A grant never leaves KEPT: whoever reclaims the lock gets a new grant. See {@link Keep} and {@link LeaseConversion}.
  */
 enum Tenure {
     /** A session that has logged in. It loses the lock after it has been away for the ttl. */

@@ -23,7 +23,7 @@ final class Views {
      */
     static LockView lock(
             Lock lock, @Nullable Session viewer, @Nullable List<LockView.WaiterView> queue, @Nullable Long nowMillis) {
-        Grant grant = lock.grant();
+        Grant grant = lock.firstGrant();
         boolean isShared = lock.isShared();
         return new LockView(
                 lock.name(),
@@ -51,23 +51,23 @@ final class Views {
     }
 
     private static List<OwnerView> ownersSeenBy(Lock lock, @Nullable Session viewer, @Nullable Long nowMillis) {
-        List<Grant> holders = lock.grants.firstOnes();
-        Grant own = viewer == null ? null : lock.grantOf(viewer);
-        if (own != null && !own.isShown) {
-            holders.add(own);
+        List<Grant> grants = lock.grants.visible();
+        Grant viewersGrant = viewer == null ? null : lock.grantOf(viewer);
+        if (viewersGrant != null && !viewersGrant.isVisible) {
+            grants.add(viewersGrant);
         }
-        return owners(holders, nowMillis);
+        return owners(grants, nowMillis);
     }
 
-    static List<OwnerView> owners(List<Grant> holders, @Nullable Long nowMillis) {
-        return IntStream.range(0, holders.size())
-                .mapToObj(i -> owner(holders.get(i), i < Profile.LISTED_MAX, nowMillis))
+    static List<OwnerView> owners(List<Grant> grants, @Nullable Long nowMillis) {
+        return IntStream.range(0, grants.size())
+                .mapToObj(i -> owner(grants.get(i), i < Profile.LISTED_MAX, nowMillis))
                 .toList();
     }
 
     /** @param nowMillis the monotonic time, null to leave out the owners */
     static QueueView queue(Lock lock, int waitersMax, @Nullable Long nowMillis) {
-        List<Grant> grants = nowMillis == null ? List.of() : lock.grants.firstOnes();
+        List<Grant> grants = nowMillis == null ? List.of() : lock.grants.visible();
         return new QueueView(
                 lock.channelKey(),
                 lock.name(),
@@ -93,7 +93,7 @@ final class Views {
     /**
      * The event for a lock that is in its new state already, under the present event number of its channel.
      *
-     * @param changed the owner that came or left, null for none
+     * @param changed the grant that began or ended, null for none
      */
     static LockEvent event(
             LockEvent.Type type,
@@ -102,15 +102,15 @@ final class Views {
             String publisher,
             Lock.FormerOwner former,
             ApplyContext context) {
-        Grant grant = lock.grant();
-        Grant described = changed == null ? grant : changed;
-        boolean changesList = changed != null && changed.terms.isShared() && changed.isShown;
+        Grant first = lock.firstGrant();
+        Grant described = changed == null ? first : changed;
+        boolean changesList = changed != null && changed.terms.isShared() && changed.isVisible;
         long nowMillis = context.moment.monotonicMillis();
         return new LockEvent(
                 type,
                 lock.channelKey(),
                 lock.name(),
-                grant == null ? "" : grant.session.userId,
+                first == null ? "" : first.session.userId,
                 lock.ttlSeconds,
                 changed == null ? 0 : changed.fencingToken,
                 publisher,
@@ -120,12 +120,12 @@ final class Views {
                 context.moment.utcMillis(),
                 described != null && described.terms.isShared(),
                 lock.grants.size(),
-                changesList ? owners(lock.grants.firstOnes(), nowMillis) : List.of(),
+                changesList ? owners(lock.grants.visible(), nowMillis) : List.of(),
                 type == LockEvent.Type.RELEASED ? context.revocation : null,
                 type == LockEvent.Type.SET ? lock.limits : null,
-                grant != null && grant.isKept() ? grant.expiresInMillis(nowMillis) : 0,
+                first != null && first.isKept() ? first.expiresInMillis(nowMillis) : 0,
                 type == LockEvent.Type.ACQUIRED && changed != null ? changed.note() : "",
-                grant == null ? null : grant.terms.profile());
+                first == null ? null : first.terms.profile());
     }
 
     static Hold hold(Grant grant, Hold.@Nullable End end) {

@@ -84,7 +84,7 @@ final class WaitGraph {
                 starts.add(new Wait(first));
             }
             lock.waitingGrants().forEach(grant -> starts.add(new Waits(grant.session, lock.channel())));
-            Grant grant = lock.grant();
+            Grant grant = lock.firstGrant();
             if (grant != null && grant.isKept()) {
                 lock.queue.stream()
                         .filter(waiter -> waiter.isKeptFor(lock))
@@ -180,7 +180,7 @@ final class WaitGraph {
                                 && isOnCycleWith(Objects.requireNonNull(lock.queue.firstOnline()), waiter)));
     }
 
-    /** @return the waits in cycles of owners that cannot open by themselves, each with the first such owner that it waits for */
+    /** @return the waits in cycles of owners that cannot open by themselves, each with the first grant that it waits for there */
     Map<Waiter, Grant> deadlocks() {
         if (graph.nodes().isEmpty()) {
             return Map.of();

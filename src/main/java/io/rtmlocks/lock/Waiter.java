@@ -151,7 +151,7 @@ final class Waiter {
      *
      * @param granting the lock whose other waiters the caller serves next, null for none
      */
-    void grant(@Nullable Lock granting, ApplyContext context) {
+    void grantLocks(@Nullable Lock granting, ApplyContext context) {
         leaveQueues(context);
         List<Grant> grants = Acquisition.grantAll(session, locks, terms, requestId, context);
         long waitedMillis = Math.max(0, context.moment.monotonicMillis() - since().monotonicMillis());
@@ -284,7 +284,7 @@ final class Waiter {
 
     /** @return the first of its locks that has an owner, else the first */
     private Lock busyLock() {
-        return locks.stream().filter(each -> each.grant() != null).findFirst().orElse(lock);
+        return locks.stream().filter(each -> !each.isFree()).findFirst().orElse(lock);
     }
 
     private void leaveQueues(ApplyContext context) {

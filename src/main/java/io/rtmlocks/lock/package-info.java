@@ -8,15 +8,17 @@
  *
  * <ul>
  *   <li>What can happen to a lock? {@link Lock}
+ *   <li>What does an owner have, and what keeps it alive? {@link Grant}, {@link Tenure}
  *   <li>In which order does the queue serve its waiters? {@link WaitQueue}, {@link LockRules}
  *   <li>What does an acquire do, for one lock or for several? {@link Acquisition}
  *   <li>What happens at the end of every command? {@link Settlement}; for old logs, {@link LegacySettlement}
  *   <li>Who waits for whom, and which cycles are resolved or reported as deadlocks? {@link WaitGraph}
  *   <li>How is a lock taken over, or moved to another session of its user? {@link TakeOver}
+ *   <li>How is a lock released, revoked, or handed over to a waiter? {@link Releases}
  *   <li>Why does a deadline outlast a release? {@link HoldRemainder}
  *   <li>How does a lock outlive its session? {@link Keep}
  *   <li>What can happen to a lease, and when is a commit refused? {@link Leases}, {@link LeaseTimes}, {@link Commits}
- *   <li>How does a lock pass from a page to a lease and back? {@link LeaseConversion}, {@link Tenure}
+ *   <li>How does a lock pass from a page to a lease and back? {@link LeaseConversion}
  *   <li>Why does a repeated HTTP request take effect once? {@link Calls}, {@link CallRecords}, and outside this package {@code api.Callers}
  *       and {@code gateway.ShardCalls}
  *   <li>What happens to locks and waiters when a session goes offline and comes back? {@link Sessions}

@@ -1058,7 +1058,7 @@ final class Oracle implements Command.Visitor {
     }
 
     /** Whether the lease of this request may take the lock from a session or a lease of its user. */
-    private boolean isHandedOver(@Nullable ModelLock lock, ModelSession session, Request.AcquireLock request) {
+    private boolean isConverted(@Nullable ModelLock lock, ModelSession session, Request.AcquireLock request) {
         ModelHolder owner = owner(lock);
         return asksForConversion(request)
                 && owner != null
@@ -1071,7 +1071,7 @@ final class Oracle implements Command.Visitor {
 
     private void convertAll(List<ModelLock> wanted, ModelSession session, Request.AcquireLock request) {
         for (ModelLock lock : wanted) {
-            if (isHandedOver(lock, session, request)) {
+            if (isConverted(lock, session, request)) {
                 ModelHolder owner = owner(lock);
                 conversion = new Revocation(session.userId, request.takeOver().reason());
                 sendLoss(owner, LockEvent.Cause.REVOKED);
@@ -1083,7 +1083,7 @@ final class Oracle implements Command.Visitor {
         }
     }
 
-    private void handBack(ModelHolder own, long seconds) {
+    private void endLease(ModelHolder own, long seconds) {
         if (seconds == 0 || own.isShared || own.lock.takeOver != null) {
             release(own);
             return;
@@ -1478,7 +1478,7 @@ final class Oracle implements Command.Visitor {
             reply(session, request, leaseView(grants));
         } else if (request instanceof Lease.End end && !grants.isEmpty()) {
             reply(session, request, new Reply.LocksReleased(request.channel()));
-            grants.forEach(own -> handBack(own, end.keepSeconds()));
+            grants.forEach(own -> endLease(own, end.keepSeconds()));
         } else if (request instanceof Lease.Extend extend && isIntact) {
             extendLease(session, extend, grants);
         } else if (request instanceof Lease.Finish && isIntact) {
@@ -1838,7 +1838,7 @@ final class Oracle implements Command.Visitor {
                 reject(session, command, Rejection.Kind.NO_SUCH_LOCK, null, null);
             } else if (findHolder(lock, session) == null
                     && (lock == null || keptFor(lock, session, false) == null)
-                    && !isHandedOver(lock, session, command)
+                    && !isConverted(lock, session, command)
                     && countLocksOfUser(session.userId) >= limits.locksPerUserMax()) {
                 reject(session, command, Rejection.Kind.FAILED, Rejection.Cause.TOO_MANY_HELD, null);
             } else if (lock != null && findHolder(lock, session) == null && crowdsHolders(lock, session, command)) {
@@ -1890,7 +1890,7 @@ final class Oracle implements Command.Visitor {
                             endsInMillis(own),
                             own.previousToken,
                             lock.isFixed));
-        } else if (isAvailable(lock, session, command.terms().isShared()) || isHandedOver(lock, session, command)) {
+        } else if (isAvailable(lock, session, command.terms().isShared()) || isConverted(lock, session, command)) {
             convertAll(List.of(lock), session, command);
             ModelHolder holder = grant(lock, session, command.terms(), caller().requestId());
             reply(session, command, granted(List.of(holder), false, moment.monotonicMillis()));
@@ -1971,7 +1971,7 @@ final class Oracle implements Command.Visitor {
                 .filter(Objects::nonNull)
                 .toList();
         long added = wanted.stream()
-                .filter(lock -> !isHandedOver(lock, session, command))
+                .filter(lock -> !isConverted(lock, session, command))
                 .filter(lock -> !asksForConversion(command) || keptFor(lock, session, false) == null)
                 .count();
         if (awaited != null) {
@@ -2027,7 +2027,7 @@ final class Oracle implements Command.Visitor {
         ModelLock busy = first(
                 wanted,
                 lock -> !isAvailable(lock, session, command.terms().isShared())
-                        && !isHandedOver(lock, session, command));
+                        && !isConverted(lock, session, command));
         ModelLock full = first(wanted, lock -> queue(lock).size() >= limits.waitersPerLockMax());
         if (busy != null && (!command.waiting().retry() || asksForConversion(command))) {
             rejectFor(busy, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY);

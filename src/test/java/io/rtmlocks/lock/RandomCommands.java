@@ -256,7 +256,7 @@ final class RandomCommands {
                 plain.terms().asLease(random.nextLong(1, 120), lease),
                 new Request.WaitTerms(plain.mayWait(), random.nextLong(1, 60) * 1_000, false),
                 plain.newLock(),
-                !plain.terms().isShared() && option("handover", 30)
+                !plain.terms().isShared() && option("toLease", 30)
                         ? new Request.TakeOverTerms(0, chance(50) ? "" : "checkout", true)
                         : plain.takeOver(),
                 plain.locksMax());
@@ -268,7 +268,7 @@ final class RandomCommands {
         return switch (random.nextInt(4)) {
             case 0 -> new Lease.Get(channel, id);
             case 1 -> new Lease.Extend(channel, id, random.nextLong(1, 120));
-            case 2 -> new Lease.End(channel, id, option("handBack", 40) ? random.nextLong(1, 120) : 0);
+            case 2 -> new Lease.End(channel, id, option("toUser", 40) ? random.nextLong(1, 120) : 0);
             default -> new Lease.Finish(channel, id, commit());
         };
     }
