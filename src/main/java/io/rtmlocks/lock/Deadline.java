@@ -67,6 +67,12 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
             return add(dueMillis, ++lastSerial, action);
         }
 
+        /** @return the deadline of a snapshot, null for none */
+        @Nullable
+        Deadline restore(Snapshot.@Nullable DeadlineState state, Action action) {
+            return state == null ? null : add(state.dueMillis(), state.serial(), action);
+        }
+
         Deadline add(long dueMillis, long serial, Action action) {
             Deadline deadline = new Deadline(clock, clock.toTable(dueMillis), serial, action);
             pending.add(deadline);
@@ -77,6 +83,12 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
         Deadline reschedule(Deadline deadline, long dueMillis) {
             cancel(deadline);
             return add(dueMillis, deadline.serial, deadline.action);
+        }
+
+        /** @return the same deadline, pending again if it was suspended, and not due before this time; null for none */
+        @Nullable
+        Deadline resume(@Nullable Deadline deadline, long earliestMillis) {
+            return deadline == null ? null : reschedule(deadline, Math.max(deadline.dueMillis(), earliestMillis));
         }
 
         void cancel(@Nullable Deadline deadline) {

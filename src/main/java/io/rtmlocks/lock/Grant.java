@@ -18,13 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One session's ownership of one lock, identified by its fencing token. The session, or its user, is the <em>owner</em>.
  *
- * <p>{@link Tenure} says what keeps a grant alive. It expires when the owner has been offline for the ttl, or when its maximum hold time or
- * its lease runs out. With a {@link Keep} it outlives its session.
+ * <p>{@link Tenure} says what keeps a grant alive. It expires when the owner has been offline for the ttl, or when one of its
+ * {@link GrantTimers} runs out. With a {@link Keep} it outlives its session.
  */
 final class Grant {
-
-    private static final int WARNING_PART_OF_HOLD = 10;
-    private static final long WARNING_MILLIS_MIN = 10_000;
 
     final Lock lock;
     final Session session;
@@ -70,16 +67,9 @@ final class Grant {
     @Nullable
     Deadline expiry;
 
-    /** When the session is warned that its time ends, or when it ends; null without a limit. */
+    /** Null as long as the grant has had no time limit. Only {@link GrantTimers} sets it. */
     @Nullable
-    Deadline holdEnd;
-
-    /** When a lease has used its own time, see {@link LeaseTimes}. */
-    @Nullable
-    Deadline leaseEnd;
-
-    /** Whether the session was warned. */
-    boolean isEnding;
+    GrantTimers timers;
 
     /** Null for a grant that ends with its session. */
     @Nullable
@@ -186,18 +176,13 @@ final class Grant {
         terms = terms.withoutWaiters();
     }
 
-    /** This grant continues an earlier one of its user, and ends at the same times. A lease inherits only the lock's limit. */
+    /** This grant continues an earlier one of its user, and ends at the same times. A lease has its own terms. */
     void inheritFrom(Grant former, ApplyContext context) {
-        if (tenure == Tenure.LEASED) {
-            long leftMillis = Math.max(0, former.holdLeftMillis(context.moment.monotonicMillis()));
-            startHold(lock.limits.maxHoldSeconds() == 0 ? Long.MAX_VALUE : leftMillis, context);
-            return;
+        if (tenure != Tenure.LEASED) {
+            setTerms(former.terms.withoutWaiters().renewed(terms, true));
+            keep = former.keep == null ? null : former.keep.passTo(this, context);
         }
-        setTerms(former.terms.withoutWaiters().renewed(terms, true));
-        keep = former.keep == null ? null : former.keep.passTo(this, context);
-        isEnding = former.isEnding;
-        holdEnd =
-                former.holdEnd == null ? null : context.deadlines.schedule(former.holdEnd.dueMillis(), holdEndAction());
+        GrantTimers.inherit(this, former, context);
     }
 
     /** Tells the session that it does not own the lock any more. */
@@ -261,7 +246,7 @@ final class Grant {
     /** The session acquires the lock again: its times start anew, if it wants that, the lock allows it and nobody waits. */
     void renew(GrantTerms latest, long requestId, ApplyContext context) {
         acquiredBy(requestId, context);
-        boolean timesGoOn = latest.keepsTimes() || !mayRestartHold(context);
+        boolean timesGoOn = latest.keepsTimes() || !GrantTimers.mayRestart(this, context);
         boolean asksForWaiters = latest.withWaiters() && !terms.withWaiters();
         boolean hasOtherProfile = !Objects.equals(latest.profile(), terms.profile());
         String formerNote = note();
@@ -272,7 +257,7 @@ final class Grant {
             lock.ownersChanged(context);
         }
         if (!timesGoOn) {
-            startHold(Long.MAX_VALUE, context);
+            GrantTimers.start(this, Long.MAX_VALUE, context);
             restartKeep(latest, context);
         }
     }
@@ -283,40 +268,9 @@ final class Grant {
         session.charge(StateBytes.of(this) - bytesBefore);
     }
 
-    boolean mayRestartHold(ApplyContext context) {
-        return !lock.limits.isFixed() && context.rules.nextWaiter(lock.queue) == null;
-    }
-
     /** @return the note for all who see the lock, or an empty text */
     String note() {
         return terms.note() == null ? "" : terms.note();
-    }
-
-    /** Starts the time for which the session may keep the lock, if there is a limit, and gives it no more than this. */
-    void startHold(long millisMax, ApplyContext context) {
-        if (tenure == Tenure.LEASED) {
-            LeaseTimes.start(this, millisMax, context);
-            return;
-        }
-        context.deadlines.cancel(holdEnd);
-        long millis = Math.min(holdMillis(), millisMax);
-        isEnding = millis < warningMillis();
-        holdEnd = holdMillis() == 0
-                ? null
-                : context.scheduleAfter(isEnding ? millis : millis - warningMillis(), holdEndAction());
-    }
-
-    /** The lock has another longest time to hold: the time starts anew, and a client that counts on an end is told. */
-    void holdLimitChanged(ApplyContext context) {
-        if (tenure == Tenure.LEASED) {
-            LeaseTimes.limitChanged(this, context);
-            return;
-        }
-        boolean hadEnd = holdEnd != null;
-        startHold(Long.MAX_VALUE, context);
-        if (context.hasExplicitGrants() && (hadEnd || holdEnd != null)) {
-            reportEnd(context);
-        }
     }
 
     /** @param latest the terms that the session asks for now */
@@ -340,34 +294,10 @@ final class Grant {
 
     void cancelDeadlines(ApplyContext context) {
         context.deadlines.cancel(expiry);
-        context.deadlines.cancel(holdEnd);
-        context.deadlines.cancel(leaseEnd);
+        if (timers != null) {
+            timers.cancel(context);
+        }
         cancelKeep(context);
-    }
-
-    /** The shorter one of the limits of the lock and of the grant; 0 for none. */
-    private long holdMillis() {
-        long ofLock = lock.limits.maxHoldSeconds();
-        long ofGrant = terms.maxHoldSeconds();
-        return SECONDS.toMillis(ofLock == 0 || ofGrant == 0 ? Math.max(ofLock, ofGrant) : Math.min(ofLock, ofGrant));
-    }
-
-    /** How long before the end the session is warned. */
-    private long warningMillis() {
-        long millis = holdMillis();
-        return Math.min(millis, Math.max(millis / WARNING_PART_OF_HOLD, WARNING_MILLIS_MIN));
-    }
-
-    Deadline.Action holdEndAction() {
-        return new Deadline.Action(lock, context -> {
-            if (isEnding) {
-                lock.expire(this, lock.limits.isFixed() ? LockEvent.Cause.DEADLINE : LockEvent.Cause.MAX_HOLD, context);
-            } else {
-                isEnding = true;
-                holdEnd = context.scheduleAfter(warningMillis(), holdEndAction());
-                warn(context);
-            }
-        });
     }
 
     /** Repeats the events that a session may have missed while it was offline. */
@@ -386,7 +316,7 @@ final class Grant {
     }
 
     private boolean losesLockSoon() {
-        return isEnding || lock.takeOver != null;
+        return (timers != null && timers.isEnding()) || lock.takeOver != null;
     }
 
     /** Tells an online session when it loses the lock, or that it does not lose it soon any more. */
@@ -417,19 +347,13 @@ final class Grant {
 
     /** @return how long the session may still keep the lock, 0 without a limit */
     long leftMillis(long nowMillis) {
-        long ownMillis = ownLeftMillis(nowMillis);
+        long ownMillis = timers == null ? Long.MAX_VALUE : timers.leftMillis(nowMillis);
         long leftMillis = lock.takeOver == null ? ownMillis : Math.min(ownMillis, lock.takeOver.leftMillis(nowMillis));
         return leftMillis == Long.MAX_VALUE ? 0 : Math.max(1, leftMillis);
     }
 
-    /** @return how long the grant lasts unless somebody takes it over, {@code Long.MAX_VALUE} without a limit */
-    long ownLeftMillis(long nowMillis) {
-        return Math.min(
-                holdLeftMillis(nowMillis), leaseEnd == null ? Long.MAX_VALUE : leaseEnd.dueMillis() - nowMillis);
-    }
-
-    /** @return how much of the longest time to hold is left, {@code Long.MAX_VALUE} without one */
+    /** @return how much of the maximum hold time is left, {@code Long.MAX_VALUE} without one */
     long holdLeftMillis(long nowMillis) {
-        return holdEnd == null ? Long.MAX_VALUE : holdEnd.dueMillis() - nowMillis + (isEnding ? 0 : warningMillis());
+        return timers == null ? Long.MAX_VALUE : timers.holdLeftMillis(nowMillis);
     }
 }

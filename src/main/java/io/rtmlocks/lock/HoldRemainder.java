@@ -33,7 +33,7 @@ final class HoldRemainder {
                 && heir.session.userId.equals(grant.session.userId)
                 && lock.limits.maxHoldSeconds() != 0
                 && context.knows(FormatVersion.RELEASE_TO_OWN_USER);
-        if ((lock.limits.isFixed() || staysWithUser) && grant.holdEnd != null) {
+        if ((lock.limits.isFixed() || staysWithUser) && grant.timers != null && grant.timers.hasHoldLimit()) {
             cancel(lock, context);
             long leftMillis = Math.max(0, grant.holdLeftMillis(context.moment.monotonicMillis()));
             set(lock, new HoldRemainder(grant.session.userId, context.scheduleAfter(leftMillis, endAction(lock))));

@@ -48,8 +48,9 @@ final class LeaderClockChange {
         lock.removal = shift(lock.removal, announcementMillis);
         for (Grant grant : lock.grants.toList()) {
             grant.expiry = shift(grant.expiry, announcementMillis);
-            grant.holdEnd = shift(grant.holdEnd, 0);
-            grant.leaseEnd = shift(grant.leaseEnd, 0);
+            if (grant.timers != null) {
+                grant.timers.leaderChanged(nowMillis, table.deadlines);
+            }
             if (grant.keep != null) {
                 grant.keep.end = shift(grant.keep.end, 0);
             }
@@ -72,8 +73,6 @@ final class LeaderClockChange {
     }
 
     private @Nullable Deadline shift(@Nullable Deadline deadline, long remainingMillisMin) {
-        return deadline == null
-                ? null
-                : table.deadlines.reschedule(deadline, Math.max(deadline.dueMillis(), nowMillis + remainingMillisMin));
+        return table.deadlines.resume(deadline, nowMillis + remainingMillisMin);
     }
 }

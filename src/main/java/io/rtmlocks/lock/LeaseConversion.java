@@ -79,12 +79,11 @@ final class LeaseConversion {
         long holdLeftMillis = grant.holdLeftMillis(context.moment.monotonicMillis());
         context.callEnds().onGrantEnded(grant);
         grant.cancelDeadlines(context);
-        grant.leaseEnd = null;
         grant.session.removeGrant(grant);
         grant.terms = grant.terms.asKept(keepSeconds);
         grant.session.addGrant(grant);
         grant.tenure = Tenure.KEPT;
-        grant.startHold(Math.max(0, holdLeftMillis), context);
+        GrantTimers.of(grant).endLease(Math.max(0, holdLeftMillis), context);
         grant.keep = Keep.of(grant, grant.terms, context);
         grant.lock.keepAfter(grant, LockEvent.Cause.LOGOUT, grant.session.userId, context);
         return true;

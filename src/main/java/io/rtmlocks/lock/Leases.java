@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * none               | rejected: ended
  * </pre>
  *
- * <p>{@link LeaseTimes} has its timers. When it has lost its last lock, a {@link CallRecord} remembers how it has ended.
+ * <p>Each of its grants has {@link GrantTimers}. When it has lost its last lock, a {@link CallRecord} remembers how it has ended.
  */
 final class Leases {
 
@@ -77,17 +77,17 @@ final class Leases {
     private void extend(List<Grant> grants, long seconds, Session caller) {
         long nowMillis = context.moment.monotonicMillis();
         List<Grant> tooShort = grants.stream()
-                .filter(grant -> grant.ownLeftMillis(nowMillis) < SECONDS.toMillis(seconds))
+                .filter(grant -> GrantTimers.of(grant).leftMillis(nowMillis) < SECONDS.toMillis(seconds))
                 .toList();
         for (Grant grant : tooShort) {
-            if (!LeaseTimes.canExtend(grant, context)) {
+            if (!GrantTimers.of(grant).canExtendLease(context)) {
                 String reason = "the lock '" + grant.lock.name() + "' has a maximum hold time, and "
                         + (grant.lock.limits.isFixed() ? "is not renewable" : "others are waiting for it");
                 context.reject(caller, Rejections.notAcquired(grant.lock, Rejection.Cause.DEADLINE, reason));
                 return;
             }
         }
-        tooShort.forEach(grant -> LeaseTimes.extend(grant, seconds, context));
+        tooShort.forEach(grant -> GrantTimers.of(grant).extendLease(seconds, context));
         context.reply(caller, view(grants));
     }
 

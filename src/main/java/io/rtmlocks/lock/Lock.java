@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * as long as there is room: the lock is free, or shared by fewer owners than it may have. A wait that ends may make room as well.
  * A temporary lock becomes permanent when a setLock without "temporary" names it, or an acquire that neither creates nor renews it.
  * EXPIRING behaves like OWNED in all rows that do not name it. It lasts for the ttl, or longer as {@link Sessions} says.
- * An acquire by the owner starts the time to hold anew, if it is renewable and nobody waits online.
+ * An acquire by the owner starts the time to hold anew, if it is renewable and nobody waits online: see {@link GrantTimers}.
  * A longer ttl holds at once, a shorter one from the next grant on.
  * {@link Acquisition} has the checks of an acquire, and the rules for a list of locks.
  * The caller of a take over waits at the head of the queue: {@link TakeOver} has the rules.
@@ -191,7 +191,7 @@ final class Lock implements Deadline.Subject {
             HoldRemainder.cancel(this, context);
         }
         if (request.maxHoldSeconds() != 0) {
-            grants.toList().forEach(grant -> grant.holdLimitChanged(context));
+            grants.toList().forEach(grant -> GrantTimers.limitChanged(grant, context));
         }
         context.reply(session, new Reply.LockSet(channel.key, name, ttlSeconds));
         publishSet(session, context);
@@ -383,7 +383,7 @@ final class Lock implements Deadline.Subject {
         long remainderMillis = HoldRemainder.take(this, session, context);
         Grant former = kept == null ? context.grantMovedTo(this, session) : kept;
         if (former == null) {
-            grant.startHold(remainderMillis, context);
+            GrantTimers.start(grant, remainderMillis, context);
             grant.keep = Keep.of(grant, terms, context);
         } else {
             grant.inheritFrom(former, context);

@@ -303,6 +303,7 @@ public record Snapshot(
     }
 
     private static OwnerState stateOf(Grant grant) {
+        GrantTimers timers = grant.timers;
         return new OwnerState(
                 grant.session.id,
                 grant.fencingToken,
@@ -311,15 +312,15 @@ public record Snapshot(
                 grant.leftChannel,
                 deadlineState(grant.expiry),
                 grant.terms,
-                deadlineState(grant.holdEnd),
-                grant.isEnding,
+                timers == null ? null : timers.holdEndState(),
+                timers != null && timers.isEnding(),
                 keepOf(grant),
                 grant.acquireId,
                 grant.previousToken,
                 grant.holdStart,
                 grant.acquireReply,
                 grant.answeredUpToId,
-                deadlineState(grant.leaseEnd));
+                timers == null ? null : timers.leaseEndState());
     }
 
     private static @Nullable KeepState keepOf(Grant grant) {

@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotRestorer {
 
     private final LockTable table;
+    private final Deadline.Queue deadlines;
 
     private SnapshotRestorer(LockTable table) {
         this.table = table;
+        this.deadlines = table.deadlines;
     }
 
     static LockTable restore(Snapshot snapshot, LockRules rules) {
@@ -22,7 +24,7 @@ final class SnapshotRestorer {
         snapshot.sessions().forEach(restorer::restoreSession);
         snapshot.channels().forEach(restorer::restoreChannel);
         snapshot.sessions().forEach(restorer::restoreOrder);
-        restorer.table.skipped.restore(snapshot.header().skipped(), restorer.table.deadlines);
+        restorer.table.skipped.restore(snapshot.header().skipped(), restorer.deadlines);
         Journal.State journal = snapshot.header().journal();
         if (journal != null) {
             JournalSettings settings =
@@ -45,8 +47,8 @@ final class SnapshotRestorer {
         session.pendingLosses.addAll(state.pendingLosses());
         session.pendingReplies.addAll(state.pendingReplies());
         session.charge(session.ownBytes());
-        session.eviction = restoreDeadline(state.eviction(), table.sessions.evictionAction(session));
-        session.replyEnd = restoreDeadline(state.replyEnd(), table.sessions.replyEndAction(session));
+        session.eviction = deadlines.restore(state.eviction(), table.sessions.evictionAction(session));
+        session.replyEnd = deadlines.restore(state.replyEnd(), table.sessions.replyEndAction(session));
     }
 
     private void restoreChannel(Snapshot.ChannelState state) {
@@ -67,10 +69,10 @@ final class SnapshotRestorer {
         lock.lastToken = state.lastToken();
         lock.creator = state.creator();
         if (state.remainder() != null) {
-            Deadline end = restoreDeadline(state.remainder().end(), HoldRemainder.endAction(lock));
+            Deadline end = deadlines.restore(state.remainder().end(), HoldRemainder.endAction(lock));
             HoldRemainder.set(lock, new HoldRemainder(state.remainder().userId(), Objects.requireNonNull(end)));
         }
-        lock.removal = restoreDeadline(state.removal(), lock.removalAction());
+        lock.removal = deadlines.restore(state.removal(), lock.removalAction());
         state.owners().forEach(grant -> lock.addGrant(restoreGrant(lock, grant)));
         return lock;
     }
@@ -80,10 +82,8 @@ final class SnapshotRestorer {
         Grant grant = new Grant(
                 lock, session, state.fencingToken(), state.sinceUtcMillis(), state.ttlSeconds(), state.terms());
         grant.leftChannel = state.leftChannel();
-        grant.expiry = restoreDeadline(state.expiry(), grant.expiryAction());
-        grant.holdEnd = restoreDeadline(state.holdEnd(), grant.holdEndAction());
-        grant.leaseEnd = restoreDeadline(state.leaseEnd(), grant.holdEndAction());
-        grant.isEnding = state.isEnding();
+        grant.expiry = deadlines.restore(state.expiry(), grant.expiryAction());
+        GrantTimers.restore(grant, state, deadlines);
         grant.acquireId = state.acquireId();
         grant.acquireReply = state.acquireReply();
         grant.answeredUpToId = state.answeredUpToId();
@@ -92,7 +92,7 @@ final class SnapshotRestorer {
         if (state.keep() != null) {
             grant.keep = new Keep(grant, state.keep().isForUser());
             grant.tenure = state.keep().isLeft() ? Tenure.KEPT : Tenure.CONNECTED;
-            grant.keep.end = restoreDeadline(state.keep().end(), grant.keep.endAction());
+            grant.keep.end = deadlines.restore(state.keep().end(), grant.keep.endAction());
         }
         return grant;
     }
@@ -116,12 +116,12 @@ final class SnapshotRestorer {
         waiter.isPromoted = state.isPromoted();
         waiter.isToldOfDeadlock = state.isToldOfDeadlock();
         session.addWaiter(waiter);
-        waiter.timeout = restoreDeadline(state.timeout(), waiter.timeoutAction());
-        waiter.offlineTimeout = restoreDeadline(state.offlineTimeout(), waiter.offlineTimeoutAction());
+        waiter.timeout = deadlines.restore(state.timeout(), waiter.timeoutAction());
+        waiter.offlineTimeout = deadlines.restore(state.offlineTimeout(), waiter.offlineTimeoutAction());
         if (state.takeOver() != null) {
             TakeOver takeOver = new TakeOver(
                     waiter, state.takeOver().reason(), state.takeOver().isOwn());
-            takeOver.noticeEnd = restoreDeadline(state.takeOver().noticeEnd(), takeOver.noticeEndAction());
+            takeOver.noticeEnd = deadlines.restore(state.takeOver().noticeEnd(), takeOver.noticeEndAction());
             TakeOver.set(lock, takeOver);
         }
         return waiter;
@@ -141,9 +141,5 @@ final class SnapshotRestorer {
 
     private static <K, V> V require(Function<K, @Nullable V> lookup, K key) {
         return Objects.requireNonNull(lookup.apply(key), () -> "the snapshot has no " + key);
-    }
-
-    private @Nullable Deadline restoreDeadline(Snapshot.@Nullable DeadlineState state, Deadline.Action action) {
-        return state == null ? null : table.deadlines.add(state.dueMillis(), state.serial(), action);
     }
 }

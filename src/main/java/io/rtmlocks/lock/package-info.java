@@ -15,9 +15,10 @@
  *   <li>Who waits for whom, and which cycles are resolved or reported as deadlocks? {@link WaitGraph}
  *   <li>How is a lock taken over, or moved to another session of its user? {@link TakeOver}
  *   <li>How is a lock released, revoked, or handed over to a waiter? {@link Releases}
+ *   <li>When does a maximum hold time or a lease run out? {@link GrantTimers}
  *   <li>Why does a deadline outlast a release? {@link HoldRemainder}
  *   <li>How does a lock outlive its session? {@link Keep}
- *   <li>What can happen to a lease, and when is a commit refused? {@link Leases}, {@link LeaseTimes}, {@link Commits}
+ *   <li>What can happen to a lease, and when is a commit refused? {@link Leases}, {@link Commits}
  *   <li>How does a lock pass from a page to a lease and back? {@link LeaseConversion}
  *   <li>Why does a repeated HTTP request take effect once? {@link Calls}, {@link CallRecords}, and outside this package {@code api.Callers}
  *       and {@code gateway.ShardCalls}
