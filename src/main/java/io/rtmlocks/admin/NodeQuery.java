@@ -4,6 +4,7 @@ package io.rtmlocks.admin;
 import io.rtmlocks.lock.OperatorView;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.LockRef;
 import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +97,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
     }
 
     /** The position of an entry in the sorted list; null for null. */
-    static OperatorView.@Nullable Cursor cursor(@Nullable JsonObject entry) {
-        return entry == null ? null : new OperatorView.Cursor(channel(entry), entry.getString("lockName", ""));
+    static @Nullable LockRef cursor(@Nullable JsonObject entry) {
+        return entry == null ? null : new LockRef(channel(entry), entry.getString("lockName", ""));
     }
 }

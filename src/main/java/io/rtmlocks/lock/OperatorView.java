@@ -6,6 +6,7 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.GrantTerms;
 import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockRef;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Search;
 import java.util.Comparator;
@@ -34,32 +35,19 @@ public final class OperatorView {
     }
 
     /**
-     * A position in a list, which is ordered by the channel's name and type, then by the lock's name.
-     *
-     * @param lockName empty for a channel
-     */
-    public record Cursor(ChannelKey channel, String lockName) implements Comparable<Cursor> {
-        @Override
-        public int compareTo(Cursor other) {
-            int byChannel = channel.compareTo(other.channel);
-            return byChannel != 0 ? byChannel : lockName.compareTo(other.lockName);
-        }
-    }
-
-    /**
      * The filter of a list.
      *
      * @param channel only this channel, null for all
      * @param text part of the name of the channel, of the lock, of its owner, or of the user who has leased it; empty for all
      * @param heldOnly only locks that have an owner
-     * @param after only entries after this position, null for all
+     * @param after only entries after this position, null for all; the position of a channel has an empty lock name
      * @param entriesMax how many entries are returned
      */
     public record ListQuery(
             @Nullable ChannelKey channel,
             String text,
             boolean heldOnly,
-            @Nullable Cursor after,
+            @Nullable LockRef after,
             int entriesMax) {}
 
     /** A channel in a list; {@code seq} is the number of its last lock event. */
@@ -191,7 +179,7 @@ public final class OperatorView {
     private Listing channels(ListQuery query, Predicate<Channel> filter) {
         return new Listing(query, (channel, listing) -> {
             if (channel.key.name().contains(query.text) && filter.test(channel)) {
-                listing.offer(new Cursor(channel.key, ""), () -> summary(channel));
+                listing.offer(new LockRef(channel.key, ""), () -> summary(channel));
             }
         });
     }
@@ -234,7 +222,7 @@ public final class OperatorView {
         return new Listing(query, (channel, listing) -> {
             for (Lock lock : channel.locks.values()) {
                 if ((!lock.isFree() || !query.heldOnly) && matchesText(lock, query.text)) {
-                    listing.offer(new Cursor(channel.key, lock.name()), () -> LockSummary.of(lock, null));
+                    listing.offer(new LockRef(channel.key, lock.name()), () -> LockSummary.of(lock, null));
                 }
             }
         });
@@ -245,7 +233,7 @@ public final class OperatorView {
         private final ListQuery query;
         private final BiConsumer<Channel, Listing> visitor;
         private final Iterator<Channel> candidates;
-        private final TreeMap<Cursor, Described> first = new TreeMap<>();
+        private final TreeMap<LockRef, Described> first = new TreeMap<>();
 
         private Listing(ListQuery query, BiConsumer<Channel, Listing> visitor) {
             this.query = query;
@@ -266,7 +254,7 @@ public final class OperatorView {
             return !candidates.hasNext();
         }
 
-        private void offer(Cursor cursor, Supplier<Described> entry) {
+        private void offer(LockRef cursor, Supplier<Described> entry) {
             boolean hasRoom = first.size() < query.entriesMax || first.higherKey(cursor) != null;
             if (hasRoom && (query.after == null || cursor.compareTo(query.after) > 0)) {
                 first.put(cursor, entry.get());

@@ -11,6 +11,7 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.GrantTerms;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.LockLimits;
+import io.rtmlocks.lock.model.LockRef;
 import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Operation;
@@ -205,26 +206,6 @@ public record Snapshot(
                     replyEnd,
                     callRetentionMillis,
                     otherAttempts);
-        }
-    }
-
-    /** The identity of a lock. It is comparable and has its own {@code equals} and {@code hashCode}, like {@link ChannelKey}. */
-    public record LockRef(ChannelKey channel, String lockName) implements Comparable<LockRef> {
-
-        @Override
-        public int compareTo(LockRef other) {
-            int byChannel = channel.compareTo(other.channel);
-            return byChannel != 0 ? byChannel : lockName.compareTo(other.lockName);
-        }
-
-        @Override
-        public boolean equals(Object other) {
-            return other instanceof LockRef ref && lockName.equals(ref.lockName) && channel.equals(ref.channel);
-        }
-
-        @Override
-        public int hashCode() {
-            return 31 * channel.hashCode() + lockName.hashCode();
         }
     }
 

@@ -3,6 +3,7 @@ package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.journal.Journal;
 import io.rtmlocks.lock.model.JournalSettings;
+import io.rtmlocks.lock.model.LockRef;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -130,7 +131,7 @@ final class SnapshotRestorer {
     /** Restores the order in which a session got its locks and waits, which spans channels. */
     private void restoreOrder(Snapshot.SessionState state) {
         Session session = require(table.sessions::get, state.id());
-        for (Snapshot.LockRef owned : state.ownedLocks()) {
+        for (LockRef owned : state.ownedLocks()) {
             Lock lock = require(ref -> table.channels.findLock(ref.channel(), ref.lockName()), owned);
             session.ownedLocks.put(lock, require(session.ownedLocks::remove, lock));
         }

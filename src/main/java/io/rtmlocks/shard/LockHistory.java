@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.StateBytes;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.LockEvent;
+import io.rtmlocks.lock.model.LockRef;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -41,7 +41,7 @@ public final class LockHistory {
     private final LongSupplier bytesMax;
 
     /** The least recently changed or read lock comes first. */
-    private final Map<Snapshot.LockRef, Records> byLock = new LinkedHashMap<>(INITIAL_CAPACITY, LOAD_FACTOR, true);
+    private final Map<LockRef, Records> byLock = new LinkedHashMap<>(INITIAL_CAPACITY, LOAD_FACTOR, true);
 
     private long bytes;
 
@@ -65,7 +65,7 @@ public final class LockHistory {
     }
 
     private Records recordsOf(ChannelKey channel, String lockName) {
-        return byLock.computeIfAbsent(new Snapshot.LockRef(channel, lockName), key -> {
+        return byLock.computeIfAbsent(new LockRef(channel, lockName), key -> {
             bytes += LOCK_BYTES;
             return new Records(new ArrayDeque<>(1), new ArrayDeque<>(1));
         });
@@ -109,13 +109,13 @@ public final class LockHistory {
 
     /** @return the events of a lock, the oldest first; also of a removed lock */
     public List<LockEvent> transitionsOf(ChannelKey channel, String lockName) {
-        Records records = byLock.get(new Snapshot.LockRef(channel, lockName));
+        Records records = byLock.get(new LockRef(channel, lockName));
         return records == null ? List.of() : List.copyOf(records.events);
     }
 
     /** @return the holds of a lock that have ended, the oldest first */
     public List<Hold> holdsOf(ChannelKey channel, String lockName) {
-        Records records = byLock.get(new Snapshot.LockRef(channel, lockName));
+        Records records = byLock.get(new LockRef(channel, lockName));
         return records == null ? List.of() : List.copyOf(records.holds);
     }
 }

@@ -2,9 +2,9 @@
 package io.rtmlocks.shard;
 
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.Snapshot.LockRef;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
+import io.rtmlocks.lock.model.LockRef;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.QueueView;
 import java.util.Comparator;

@@ -3,6 +3,7 @@ package io.rtmlocks.lock.journal;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Hold;
+import io.rtmlocks.lock.model.LockRef;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -23,20 +24,11 @@ public final class JournalEntries implements Iterable<JournalEntry> {
     /** The lock name under which the index lists all entries of a channel. It is not a legal name. */
     private static final String ALL_LOCKS = "";
 
-    private final Map<Key, EntryQueue> index = new HashMap<>();
+    private final Map<LockRef, EntryQueue> index = new HashMap<>();
     private @Nullable Link first;
     private @Nullable Link last;
     private int size;
     private long bytes;
-
-    /** Comparable for the same reason as {@link ChannelKey}. */
-    record Key(ChannelKey channel, String lockName) implements Comparable<Key> {
-        @Override
-        public int compareTo(Key other) {
-            int byChannel = channel.compareTo(other.channel);
-            return byChannel != 0 ? byChannel : lockName.compareTo(other.lockName);
-        }
-    }
 
     private static final class Link {
         private final JournalEntry entry;
@@ -62,7 +54,7 @@ public final class JournalEntries implements Iterable<JournalEntry> {
 
     /** @param lockName empty for all locks of the channel */
     public EntryQueue of(ChannelKey channel, String lockName) {
-        EntryQueue found = index.get(new Key(channel, lockName));
+        EntryQueue found = index.get(new LockRef(channel, lockName));
         return found == null ? new EntryQueue() : found;
     }
 
@@ -87,7 +79,7 @@ public final class JournalEntries implements Iterable<JournalEntry> {
         last = first == null ? null : last;
         size--;
         bytes -= link.entry.bytes();
-        for (Key key : keysOf(link.entry)) {
+        for (LockRef key : keysOf(link.entry)) {
             EntryQueue queue = Objects.requireNonNull(index.get(key));
             if (queue.removeThrough(link.entry.seq()) && queue.size() == 0) {
                 index.remove(key);
@@ -95,9 +87,9 @@ public final class JournalEntries implements Iterable<JournalEntry> {
         }
     }
 
-    private static List<Key> keysOf(JournalEntry entry) {
+    private static List<LockRef> keysOf(JournalEntry entry) {
         Hold hold = entry.hold();
-        return List.of(new Key(hold.channel(), ALL_LOCKS), new Key(hold.channel(), hold.lockName()));
+        return List.of(new LockRef(hold.channel(), ALL_LOCKS), new LockRef(hold.channel(), hold.lockName()));
     }
 
     @Override

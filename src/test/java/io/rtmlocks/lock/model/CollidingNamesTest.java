@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.lock.journal;
+package io.rtmlocks.lock.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.lock.model.ChannelKey;
-import io.rtmlocks.lock.model.ChannelType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -27,8 +24,7 @@ class CollidingNamesTest {
 
     @Test
     void lockKeys_areOrdered() {
-        assertThat(new TreeSet<>(keys(Snapshot.LockRef::new))).hasSize(32);
-        assertThat(new TreeSet<>(keys(JournalEntries.Key::new))).hasSize(32);
+        assertThat(new TreeSet<>(keys(LockRef::new))).hasSize(32);
     }
 
     private static List<Object> keys(BiFunction<ChannelKey, String, Object> keyOf) {
