@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.oracle.Oracle;
 import io.rtmlocks.version.FormatVersion;
 import java.util.EnumSet;
 import java.util.List;

@@ -13,6 +13,7 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.oracle.Oracle;
 import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,18 @@ final class RandomRun {
     private static final int LAST_TICKS_MAX = 1_000;
     private static final long LAST_EPOCH = 1_000_000;
 
+    private static final Oracle.Sizes SIZES = new Oracle.Sizes() {
+        @Override
+        public long channel(ChannelKey channel) {
+            return StateBytes.channel(channel);
+        }
+
+        @Override
+        public long item(String key, String value, String author) {
+            return StateBytes.item(key, value, author);
+        }
+    };
+
     private final RunConfig config;
     private final TestSubject subject;
     private final Set<Check> checks;
@@ -71,7 +84,7 @@ final class RandomRun {
         table.raiseVersion(FormatVersion.CURRENT);
         this.restored = table;
         this.effectFilter = subject.effectFilter.get();
-        this.oracle = new Oracle(table.limits());
+        this.oracle = new Oracle(table.limits(), SIZES);
         this.invariants = Invariant.all(config.limits().sessionRetentionMillis());
     }
 
@@ -115,8 +128,10 @@ final class RandomRun {
             expectSameBytes(restored);
         }
         steps.add(step);
-        oracle.budget.measure(
-                table.ledger, config.sessions().stream().map(config::userOf).distinct());
+        oracle.measure(
+                table.ledger.bytes(),
+                config.sessions().stream().map(config::userOf).distinct(),
+                table.ledger::bytesOf);
         long forgottenBefore = table.sessions.replies.forgottenReplies();
         List<Effect> effects = apply(table, step);
         List<Effect> filteredEffects = effectFilter.apply(effects);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.lock;
+package io.rtmlocks.lock.oracle;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of the {@link Oracle} for crossed locks. It looks at all waits of the table, and follows each path anew. */
-final class OracleCycles<W> {
+final class Cycles<W> {
 
     /** An online owner that leaves a wait no room, with its own waits in the channel. */
     record Blocker<W>(String userId, List<W> waits) {}
@@ -43,7 +43,7 @@ final class OracleCycles<W> {
 
     private final Map<W, List<Obstacle<W>>> obstacles = new HashMap<>();
 
-    OracleCycles(List<W> waits, Function<W, List<Obstacle<W>>> obstaclesOf) {
+    Cycles(List<W> waits, Function<W, List<Obstacle<W>>> obstaclesOf) {
         waits.forEach(wait -> obstacles.put(wait, obstaclesOf.apply(wait)));
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.lock;
+package io.rtmlocks.lock.oracle;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Metadata;
@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A simple model of protocol/storage.md: one list with the storage of all channels. */
-final class OracleStorage {
+final class ModelStorage {
 
     private static final int KEY_LENGTH_MAX = 32;
 
@@ -29,7 +29,7 @@ final class OracleStorage {
     private long highestEvictedRevision;
     private boolean wasChanged;
 
-    OracleStorage(TableLimits limits) {
+    ModelStorage(TableLimits limits) {
         this.limits = limits;
     }
 

@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.oracle;
+
+import io.rtmlocks.lock.model.ChannelKey;
+import org.jspecify.annotations.Nullable;
+
+/** A lock. Its grants and waiters are in the lists of the {@link Model}. */
+final class ModelLock {
+    ChannelKey channel;
+    String name;
+    int ttlSeconds;
+
+    boolean isTemporary;
+    long maxHoldSeconds;
+    long maxHolders;
+    boolean isFixed;
+    long lastToken;
+
+    /** The user whose hold goes on while the timer "remainder" runs. */
+    String remainderOf = "";
+
+    @Nullable
+    ModelTakeOver takeOver;
+
+    ModelLock(ChannelKey channel, String name, int ttlSeconds) {
+        this.channel = channel;
+        this.name = name;
+        this.ttlSeconds = ttlSeconds;
+    }
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.oracle;
+
+import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StampedReply;
+import java.util.List;
+
+/** Which replies are cached, and how a retry is answered after its reply has been dropped. */
+final class ReplyCacheRules {
+
+    private final Model model;
+
+    ReplyCacheRules(Model model) {
+        this.model = model;
+    }
+
+    static boolean isDeduplicated(Operation operation) {
+        return switch (operation) {
+            case SUBSCRIBE, UNSUBSCRIBE, GET_LOCK, GET_METADATA, GET_TICKET, ASK_FOR_LOCK -> false;
+            default -> true;
+        };
+    }
+
+    /** The oldest go when a new one comes and they are too old, or too many. */
+    void cacheReply(
+            ModelSession session, long id, Operation operation, String lock, StampedReply stampedReply) {
+        Reply reply = stampedReply.reply();
+        String name = reply.lockName().isEmpty() ? lock : reply.lockName();
+        model.cachedReplies.add(
+                new CachedReply(
+                        session, id, operation, reply.channel(), name, model.moment.monotonicMillis(), stampedReply));
+        while (cachedRepliesOf(session).size() > 1
+                && shouldEvict(session, cachedRepliesOf(session).get(0))) {
+            model.cachedReplies.remove(cachedRepliesOf(session).get(0));
+        }
+    }
+
+    List<CachedReply> cachedRepliesOf(ModelSession session) {
+        return model.cachedReplies.stream()
+                .filter(cachedReply -> cachedReply.session() == session)
+                .toList();
+    }
+
+    private boolean shouldEvict(ModelSession session, CachedReply oldest) {
+        int weight = cachedRepliesOf(session).stream().mapToInt(this::weight).sum();
+        return weight > model.limits.cachedRepliesPerSessionMax()
+                || model.moment.monotonicMillis() - oldest.repliedAtMillis() > model.limits.replyRetentionMillis();
+    }
+
+    private int weight(CachedReply cachedReply) {
+        Reply reply = cachedReply.stampedReply().reply();
+        if (reply instanceof Reply.MetadataWritten written) {
+            return 1 + written.newRevisions().size();
+        }
+        return reply instanceof Reply.LocksGranted granted ? granted.locks().size() : 1;
+    }
+
+    /** The table has dropped replies for room. It may only drop the oldest of a session, and must leave a marker that covers them. */
+    void keepOnly(String sessionId, List<Snapshot.CachedReply> kept) {
+        ModelSession session = model.findSession(sessionId);
+        List<CachedReply> known = cachedRepliesOf(session);
+        Snapshot.CachedReply marker = !kept.isEmpty() && isMarker(kept.get(0).stampedReply()) ? kept.get(0) : null;
+        List<CachedReply> dropped = known.subList(0, known.size() - kept.size() + (marker == null ? 0 : 1));
+        for (CachedReply each : dropped) {
+            ModelHolder own = model.findHolder(model.findLock(each.channel(), each.lockName()), session);
+            if (own != null && own.acquireId == each.requestId()) {
+                own.droppedReply = each;
+            }
+        }
+        model.cachedReplies.removeAll(dropped);
+        if (marker != null) {
+            if (dropped.stream().anyMatch(each -> each.requestId() > marker.requestId())) {
+                throw new IllegalStateException(marker + " does not cover " + dropped);
+            }
+            model.cachedReplies.add(
+                    0,
+                    new CachedReply(
+                            session,
+                            marker.requestId(),
+                            marker.operation(),
+                            marker.stampedReply().reply().channel(),
+                            "",
+                            marker.repliedAtMillis(),
+                            marker.stampedReply()));
+        }
+    }
+
+    boolean isForgotten(ModelSession session, long id) {
+        List<CachedReply> known = cachedRepliesOf(session);
+        return !known.isEmpty()
+                && isMarker(known.get(0).stampedReply())
+                && model.moment.monotonicMillis() - known.get(0)
+                        .repliedAtMillis() <= model.limits.replyRetentionMillis()
+                && id <= known.get(0).requestId()
+                && known.stream().skip(1).noneMatch(each -> each.requestId() == id);
+    }
+
+    static boolean isMarker(StampedReply cached) {
+        Rejection rejection = cached.reply().rejection();
+        return rejection != null && rejection.kind() == Rejection.Kind.OUTCOME_UNKNOWN;
+    }
+
+    boolean releasesPresentGrant(Request request, ModelSession session) {
+        ModelHolder own = model.findHolder(model.findLock(request.channel(), request.lockName()), session);
+        return own != null
+                && request instanceof Request.ReleaseLock release
+                && own.answeredIds.stream().allMatch(id -> id < model.caller().requestId())
+                && (release.fencingToken() == own.fencingToken || release.acquireId() >= own.acquireId);
+    }
+
+    StampedReply replyAfterDrop(Request request, ModelSession session) {
+        ModelHolder own = model.findHolder(model.findLock(request.channel(), request.lockName()), session);
+        CachedReply dropped = own == null || !(request instanceof Request.AcquireLock) ? null : own.droppedReply;
+        return dropped != null && dropped.requestId() == own.acquireId
+                && dropped.requestId() == model.caller().requestId()
+                ? dropped.stampedReply()
+                : unknownOutcome(request.operation(), request.channel(), request.lockName());
+    }
+
+    StampedReply unknownOutcome(Operation operation, ChannelKey channel, String lockName) {
+        return new StampedReply(
+                model.moment.utcMillis(),
+                ReplyRules.rejectedReply(operation, channel, lockName, Rejection.Kind.OUTCOME_UNKNOWN, null, null));
+    }
+}
