@@ -117,9 +117,9 @@ groups:
         annotations:
           summary: "Commands are failing with an internal error on {{ $labels.instance }}"
           description: >-
-            A command has hit a bug, and the shard skipped it. Report the log event command-failed. If a lock in the channel that it names
-            is stuck, revoke it. A deadline that fails is suspended until the shard gets a new leader, and other deadlines fire one to four
-            seconds late.
+            A command has hit a bug, so the shard skipped it and paused to rebuild its state. A client whose request was skipped gets
+            INTERNAL_ERROR. Report the log event command-failed. If a lock in the channel that it names is stuck, revoke it. A deadline that
+            fails is suspended until the shard gets a new leader, and other deadlines fire one to four seconds late.
           runbook_url: manual/operating/runbook.md#the-node-reports-a-bug
 
       - alert: RtmInternalErrors

@@ -14,12 +14,16 @@
 #
 #   java -jar rtm-locks.jar config check -c FILE    checks whether a node would start with the file
 #   java -jar rtm-locks.jar config show -c FILE     prints every setting with its value and where the value comes from
+#
+# These commands read your shell's environment variables, so their output omits any that systemd sets for the service.
 
 node:
   # The node's name in the cluster and in the logs. It must be unique in the cluster and stay the same across restarts.
   name: node-1
   # The node's failure domain, such as a rack or a data centre. If zones are set, the replicas of a shard are placed in different zones.
   # Leave it empty if you do not use zones.
+  # To survive the loss of a data centre, you need three data centres in one region. With only two, one of them holds two of a shard's three
+  # replicas, so its failure stops the shard.
   zone: ""
   # When a node on Linux first has 500 clients or loses another node, it lowers the priority of the JVM's optimizing compiler, so that a
   # crowd can log in faster. Only root could raise it again, so that lasts until the node restarts. Set it to false to prevent it.
@@ -35,6 +39,8 @@ data:
   # or a snapshot of ZFS or btrfs retains it, all changes can wait until there is space. Its subfolder `set-aside` gets a backup before a
   # shard continues from another state; you can restore or delete that. Without room for this backup, the node logs shards-not-hosted and
   # those replicas wait. Without a data folder, the node records the longest ttl in a file in java.io.tmpdir.
+  # In a cluster of more than three nodes without data folders, a shard is erased only if two of its three replicas stop at once. It starts
+  # again, empty, 10 s after all nodes are back. A session that had a lock in an erased shard also loses its locks in all other shards.
   # The time during which all nodes are down does not count towards maximum hold times or the timeouts of waiters.
   dir: ""
   # When the service may have forgotten grants, it grants no lock until their ttl has passed: after a restart without a data folder, and
@@ -119,7 +125,11 @@ cluster:
   # The address to listen on for other nodes. If it is empty, the node listens on cluster.host, or on all addresses if cluster.host is not a
   # local address.
   listenHost: ""
-  # The port for cluster membership.
+  # The port for cluster membership, over which nodes find each other using the Hazelcast library. That traffic is authenticated but not
+  # encrypted, because Hazelcast's community edition has no TLS. An attacker who modifies it can disrupt cluster membership, but cannot read
+  # or forge the service's messages. An encrypted tunnel prevents such tampering.
+  # While the link between two running nodes is broken, one of the two can be dropped from the cluster's member list. If that node then
+  # fails to rejoin, it exits, so that its supervisor restarts it.
   port: 5701
   # The port for messages between nodes, which can differ from node to node. Empty means cluster.port + 100. 0 picks a free port, for which
   # you cannot write a firewall rule.
@@ -152,8 +162,15 @@ cluster:
   # process can join. Set it in every production cluster, because it also signs tickets and the tokens with which sessions resume. The
   # secret is never printed. Prefer RTM_CLUSTER_SECRET to writing it in this file.
   secret: ""
-  # A second secret that other nodes can also join with. Rotating the secret of a running cluster takes three rolling restarts: first set
-  # the new secret here on all nodes, then swap the two secrets on all nodes, and finally clear this setting.
+  # A second secret that other nodes can also join with, for rotating the secret of a running cluster. That takes three rolling restarts,
+  # because restarted nodes must keep working with those that have not restarted yet.
+  # First, set the new secret here, and do a rolling restart. All nodes now accept it. If your backends verify tickets, have them reload the
+  # public keys, which now include the key derived from the new secret.
+  # Second, swap cluster.secret and cluster.secretAlso, and do a rolling restart. All nodes now use the new secret.
+  # Third, clear cluster.secretAlso, and do a rolling restart.
+  # If the old secret has leaked, do not pause between the steps. Until the last step, that secret still lets a node join, and can still be
+  # used to take over sessions.
+  # A node that missed a step of the rotation logs not-let-in; give it the same secrets as the others.
   secretAlso: ""
   # PEM files for TLS between nodes, if you want your own certificates instead of the one derived from the secret: this node's certificate
   # and key (as for http), and the certificate authority that signs the certificates of all nodes. Host names are not verified. Any
@@ -235,6 +252,8 @@ auth:
   # It applies to the tokens of scripts that use exec too. It is also how long the block of a signed-out user lasts. With 0, a block lasts
   # for seven days, or for the life of the tokens that the user's sessions had if that is longer. Without login tokens, it lasts for ten
   # minutes.
+  # If a block is shorter than the lifetime of a token, that token works again when the block ends. If the list of blocked users is full,
+  # unblock some users, or shorten this setting so that new blocks end sooner.
   tokenLifeMaxSeconds: 0
   # The rights of a token without an `allow` claim: rules as in that claim, such as ["documents=subscribe,get,create,acquire,release"],
   # or ["*=*"] for all rights, or the word none. If it is empty, such a token has all rights, and the node warns at every start.
@@ -251,7 +270,7 @@ auth:
 # Nodes and commands trust the certificate authorities of Java and of the machine. They read the machine's from the PEM file in
 # SSL_CERT_FILE, or else from the bundle that update-ca-certificates or update-ca-trust maintains. A store in javax.net.ssl.trustStore
 # replaces both. javax.net.ssl.keyStore names a client certificate; a command that has one uses only Java's trust store. A node reads all of
-# these only when it starts.
+# these only when it starts. Neither nodes nor commands read the macOS keychain.
 outbound:
   # A PEM file with certificate authorities that the node trusts beside those of Java and the machine. It is reloaded after a change.
   tlsAuthority: ""
@@ -415,11 +434,15 @@ limits:
   # healthy client.
   queuedBytesPerConnection: 1048576
   # The number of bytes that all connections together can hold in buffers: requests that are incomplete or unanswered, and what clients
-  # have not read yet. Near it, the node closes the connections that hold the most. 0 means an eighth of the heap.
+  # have not read yet. Near it, the node pauses the connections that hold the most, and then closes them. The affected clients reconnect
+  # and keep their locks. 0 means an eighth of the heap.
   # Connections without a login are closed first. The kernel's socket buffers are not included; on Linux, net.ipv4.tcp_mem limits them.
+  # Lock lists and storage operations can have large replies. A user who has too many such requests in progress gets OVERLOADED. Raise this
+  # setting to allow more at once.
   bufferBytes: 0
-  # The number of bytes that sessions without a connection can take. Beyond it, the node forgets some before session.rememberedMs has
-  # passed, first those of the users who have the most. 0 means half of the room that the connections leave free in their share of the heap.
+  # When a connection closes, the node remembers its session, so that the client can resume it. This is the number of bytes that such
+  # sessions can take. Beyond it, the node forgets some before session.rememberedMs has passed, first those of the users who have the most,
+  # and their locks expire after the ttl. 0 means half of the room that the connections leave free in their share of the heap.
   # If the log event sessions-forgotten says that most of those sessions belonged to one user, fix that user's client. Otherwise raise the
   # heap or this setting, or lower session.rememberedMs.
   closedSessionBytes: 0

@@ -42,8 +42,11 @@ info:
 
     A key applies to one caller, method and URL, so one order number can serve as the key of a lease and of its commit. The service
     remembers a key for five minutes after the response. The key of a lease lasts as long as the lease, and for five minutes after its
-    end. When memory is short, keys are forgotten early. With 512 MiB of heap and few locks or other data, the service can remember each key
-    for five minutes at 800 requests a second.
+    end.
+
+    When memory is short, keys are forgotten early, and a late retry is then executed a second time. The metric
+    `rtm_idempotency_key_seconds` shows how long keys are remembered. If your backends retry for longer than that, raise the heap. With
+    512 MiB of heap and few locks or other data, the service can remember each key for five minutes at 800 requests a second.
 
     A retry gets the first response again, even if that was a 404 or a 409. A 401, 403, 429 or 5xx is not remembered. If the first
     response granted a lease, the retry gets the lease as it is now, or 410. The same key with another body gets 422.

@@ -69,7 +69,7 @@ class ArchiveIT {
 
     @Test
     void smallNode_startsFromTheClassArchive_andGrantsALock() throws Exception {
-        String smallInstallation = Files.readString(Path.of("src/docs/operating/capacity.md"))
+        String smallInstallation = Files.readString(Path.of("src/main/archive/README.md"))
                 .replaceAll("(?s).*JAVA_OPTS=\"([^\"]+)\".*", "$1");
         Process node = start(smallInstallation + " -Xlog:class+load:file=classes.log", "dev", "--port", "0");
         String url = readyUrl(node).replace("http", "ws") + "rtm";
