@@ -287,3 +287,20 @@ test("reader_thatCameLater_doesNotShareTheTimeoutOfAnEqualOne", inMemory(async (
   await advance(1000);
   assert.deepEqual([await first, await second], ["TIMEOUT", "read"]);
 }));
+
+test("taskThatDoesNotWait_andHasOvertakenAList_keepsItsTurn_whenTheListCloses", inMemory(async ({ service, advance, alice }) => {
+  const log = [];
+  const other = { ...LOCK, lockName: "8" };
+  alice.lock.withLock(LOCK, () => sleep(300));
+  alice.lock.withLock({ ...LOCK, lockName: undefined, lockNames: [LOCK.lockName, other.lockName] }, task(log, "list"));
+  alice.lock.withLock(other, () => sleep(100));
+  await advance(50);
+  // The replies to both releases are delayed.
+  await service.freeze("alice");
+  await advance(150);
+  alice.lock.withLock({ ...other, retry: false }, task(log, "try"));
+  await advance(200);
+  await service.thaw("alice");
+  await advance(1000);
+  assert.deepEqual(log, ["try begins", "try ends", "list begins", "list ends"]);
+}));

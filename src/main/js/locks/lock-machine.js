@@ -170,6 +170,17 @@ export function createLockMachine() {
     orders.push({ type: "YIELD", claim });
   };
 
+  /**
+   * A claim that does not wait must stay ahead of the open lists that it overtakes, because they may close before it can start.
+   * @param {Claim} claim
+   */
+  const moveAheadOfLists = (claim) => {
+    for (const lock of claim.locks) {
+      const place = lock.claims.findIndex((other) => other === claim || isWaitingList(other));
+      lock.claims = [...lock.claims.slice(0, place), claim, ...lock.claims.slice(place).filter((other) => other !== claim)];
+    }
+  };
+
   /** @param {Claim} claim */
   const yieldToOthers = (claim) => {
     const [lock] = claim.locks;
@@ -275,7 +286,9 @@ export function createLockMachine() {
         else lock.claims.push(claim);
         if (claim.mayJoin) admitGuests(lock);
       }
-      if (!claim.waits && blockerOf(claim)) end(claim, inUse());
+      if (claim.waits) return;
+      if (blockerOf(claim)) end(claim, inUse());
+      else if (claim.policy.isManaged) moveAheadOfLists(claim);
     },
 
     withdraw,

@@ -125,7 +125,7 @@ final class AcquireCall {
         }
         turns = wanted.stream().map(locks::turnsOf).toList();
         locks.turnOrder().add(this);
-        if (state == State.TURNS && !isWaiting && !locks.turnOrder().isNext(this)) {
+        if (state == State.TURNS && !isWaiting && !locks.turnOrder().admitIfNext(this)) {
             String reason = "another call on this client holds the lock";
             fail(new LocksException("acquireLock", LocksException.NOT_ACQUIRED, reason, "BUSY"));
         }
@@ -395,7 +395,7 @@ final class AcquireCall {
         if (!isHeldHere && requests.outageOf(request) != null) {
             failAsUnavailable(notAcquired);
         } else if (state == State.TURNS
-                && (options.takesOver() || !locks.turnOrder().isNext(this))) {
+                && (options.takesOver() || !locks.turnOrder().admitIfNext(this))) {
             abort(timedOut);
         } else {
             if (state == State.ACQUIRING && request != null) {

@@ -153,6 +153,13 @@ final class LockTurns {
         return waiting;
     }
 
+    void moveToFront(AcquireCall call) {
+        List<AcquireCall> all = List.copyOf(waiting);
+        waiting.clear();
+        waiting.add(call);
+        waiting.addAll(all);
+    }
+
     /** The arrival of the call that has or is getting the lock, unless that is about to give it back. */
     OptionalLong userArrival() {
         boolean isUnwanted =

@@ -59,9 +59,18 @@ final class TurnOrder {
         onChange(call.turns());
     }
 
-    /** Whether the call has its turn as soon as the service has replied to those before it. */
-    boolean isNext(AcquireCall call) {
-        return usersOf(call).findAny().isEmpty() && isFirst(call);
+    /**
+     * Decides about a call that will not wait for other calls. If it is next, it moves to the front of its queues, because an open list
+     * that it has overtaken may close before the locks are free.
+     *
+     * @return whether the call has its turn as soon as the service has replied to those before it
+     */
+    boolean admitIfNext(AcquireCall call) {
+        boolean isNext = usersOf(call).findAny().isEmpty() && isFirst(call);
+        if (isNext) {
+            call.turns().forEach(lock -> lock.moveToFront(call));
+        }
+        return isNext;
     }
 
     void onChange(Collection<LockTurns> locks) {

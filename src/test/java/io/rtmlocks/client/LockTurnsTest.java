@@ -223,6 +223,23 @@ class LockTurnsTest {
         assertThat(next).isNotDone();
     }
 
+    @Test
+    void tryThatHasOvertakenAList_keepsItsTurn_whenTheListCloses() {
+        Grant earlier = node.acquire(client, 7, 30);
+        client.acquireAllAsync("c", List.of("l", "m"), AcquireOptions.EXISTING);
+        CompletableFuture<Grant> overtaker = client.acquireAsync("c", "m", AcquireOptions.EXISTING);
+        node.grant(node.expect("acquireLock"), 8, 30);
+        overtaker.join().releaseAsync();
+        client.tryAcquireAsync("c", "m", AcquireOptions.EXISTING);
+        earlier.releaseAsync();
+
+        for (JsonObject release : List.of(node.expect("releaseLock"), node.expect("releaseLock"))) {
+            node.reply(release, Map.of());
+        }
+
+        assertThat(node.expect("acquireLock").getString("lockName")).isEqualTo("m");
+    }
+
     private static JsonObject granted(String lockName, long token) {
         return new JsonObject(Map.of("lockName", lockName, "fencingToken", token, "ttl", 30));
     }
