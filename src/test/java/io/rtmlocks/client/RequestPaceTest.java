@@ -138,6 +138,19 @@ class RequestPaceTest {
     }
 
     @Test
+    void ownersCommitAsARawRequest_isNotOvertakenByItsRelease() {
+        Grant grant = node.acquire(client, 7, 300);
+        buildBacklog();
+
+        client.request("commitLock", Map.of("channel", "c", "lockName", "unowned"));
+        client.request("commitLock", Map.of("channel", "c", "lockName", "l"));
+        grant.releaseAsync();
+
+        assertThat(node.expect("commitLock").getString("lockName")).isEqualTo("l");
+        node.expect("releaseLock");
+    }
+
+    @Test
     void renewalsThatTheServiceRefuses_takeTurnsWithTheBacklog() {
         Grant grant = node.acquire(client, 7, 300);
         buildBacklog();
