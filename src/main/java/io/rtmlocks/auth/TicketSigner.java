@@ -3,6 +3,7 @@ package io.rtmlocks.auth;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.TicketLifetime;
 import io.rtmlocks.text.Sha256;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -33,15 +34,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Signs tickets: JSON Web Tokens that say who owns a lock, for backends that know nothing but the {@linkplain #keySet() public keys}.
  *
- * <p>A ticket expires before the lock could. The owner was online when the shard showed it the lock, so the ttl had not begun to run.
- * Release, revocation and removal end a lock before its ticket. Thread-safe.
+ * <p>{@link TicketLifetime} decides when a ticket expires. Thread-safe.
  */
 public final class TicketSigner {
-    private static final long LIFE_MILLIS_MAX = 60_000;
-
-    /** How much the clocks of nodes and backends may differ. */
-    private static final long CLOCK_DIFFERENCE_MILLIS = 2_000;
-
     private final String issuer;
     private final Supplier<List<TokenKey>> privateKeys;
     private List<TokenKey> knownPrivateKeys = List.of();
@@ -99,13 +94,7 @@ public final class TicketSigner {
         if (keys().isEmpty()) {
             return "the cluster has no key to sign tickets with: set a cluster.secret of at least 32 bytes, or auth.ticketKeysFile";
         }
-        if (!lock.owner().online()) {
-            return "you unsubscribed from the channel, so the lock will expire: subscribe again";
-        }
-        return lifeMillis(lock) < TimeUnit.SECONDS.toMillis(1)
-                ? "the lock has a ttl of " + lock.ttlSeconds()
-                        + " s or is about to reach its maximum hold time, but a ticket needs at least 3 s"
-                : null;
+        return TicketLifetime.refusal(lock);
     }
 
     /**
@@ -119,7 +108,7 @@ public final class TicketSigner {
     public Callable<String> prepare(ChannelKey channel, LockView lock, long utcMillis, boolean mayWriteStorage) {
         TokenKey key = keys().get(0).signer();
         TokenBuilder ticket = new TokenBuilder(
-                        lock.owner().userId(), Instant.ofEpochMilli(utcMillis + lifeMillis(lock)))
+                        lock.owner().userId(), Instant.ofEpochMilli(utcMillis + TicketLifetime.millis(lock)))
                 .issuer(issuer)
                 .claim("iat", TimeUnit.MILLISECONDS.toSeconds(utcMillis))
                 .claim("channel", channel.name())
@@ -128,12 +117,6 @@ public final class TicketSigner {
                 .claim("fencingToken", lock.owner().fencingToken())
                 .claim(TicketVerifier.MAY_WRITE_STORAGE, mayWriteStorage);
         return () -> ticket.sign(key);
-    }
-
-    private static long lifeMillis(LockView lock) {
-        long endsInMillis = lock.endsInMillis() == 0 ? Long.MAX_VALUE : lock.endsInMillis();
-        long millis = Math.min(TimeUnit.SECONDS.toMillis(lock.ttlSeconds()), endsInMillis);
-        return Math.min(LIFE_MILLIS_MAX, millis) - CLOCK_DIFFERENCE_MILLIS;
     }
 
     /**

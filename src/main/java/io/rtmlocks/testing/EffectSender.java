@@ -9,6 +9,8 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TicketLifetime;
+import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.Map;
 
@@ -69,6 +71,11 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
 
     private String ticketFrame(long requestId, ChannelKey channel, Reply.LockList reply) {
         LockView lock = reply.locks().get(0);
+        String refusal = TicketLifetime.refusal(lock);
+        if (refusal != null) {
+            return FrameWriter.failure(
+                    requestId, clock.utcMillis(), Operation.GET_TICKET, ErrorCode.FAILED, refusal, null);
+        }
         String ticket = tickets.issue(channel, lock, clock.utcMillis());
         return FrameWriter.success(
                 requestId,

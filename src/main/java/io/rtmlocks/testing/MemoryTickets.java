@@ -2,11 +2,11 @@
 package io.rtmlocks.testing;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.TicketLifetime;
 import io.rtmlocks.wire.FrameWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -19,16 +19,11 @@ import org.jspecify.annotations.Nullable;
  * signature that a backend could verify.
  */
 final class MemoryTickets {
-    private static final long LIFE_MILLIS_MAX = 60_000;
-    private static final long CLOCK_DIFFERENCE_MILLIS = 2_000;
-
     private record TicketGrant(ChannelKey channel, LockView lock) {}
 
     private final Map<String, TicketGrant> issued = new HashMap<>();
 
     String issue(ChannelKey channel, LockView lock, long utcMillis) {
-        long millisMax = lock.endsInMillis() == 0 ? LIFE_MILLIS_MAX : Math.min(LIFE_MILLIS_MAX, lock.endsInMillis());
-        long lifeMillis = Math.min(SECONDS.toMillis(lock.ttlSeconds()), millisMax) - CLOCK_DIFFERENCE_MILLIS;
         String claims = FrameWriter.event(out -> out.text("sub", lock.owner().userId())
                 .text("iss", "rtm-locks")
                 .channel(channel)
@@ -36,7 +31,7 @@ final class MemoryTickets {
                 .number("fencingToken", lock.owner().fencingToken())
                 .flag("mayWriteStorage", true)
                 .number("iat", MILLISECONDS.toSeconds(utcMillis))
-                .number("exp", MILLISECONDS.toSeconds(utcMillis + lifeMillis)));
+                .number("exp", MILLISECONDS.toSeconds(utcMillis + TicketLifetime.millis(lock))));
         String ticket = base64("{\"alg\":\"ES256\",\"typ\":\"JWT\"}") + '.' + base64(claims) + '.' + base64("unsigned");
         issued.put(ticket, new TicketGrant(channel, lock));
         return ticket;

@@ -79,6 +79,20 @@ class MemoryNodeTest {
     }
 
     @Test
+    void ticket_isRefusedInTheLastThreeSecondsOfAGrant() throws Exception {
+        Grant grant = alice.acquire("room", "seat-12", CREATE.maxHold(Duration.ofSeconds(10)));
+        node.advance(Duration.ofSeconds(7));
+        assertThat(grant.ticket()).isNotEmpty();
+
+        node.advance(Duration.ofMillis(1));
+
+        assertThatThrownBy(grant::ticket)
+                .hasMessageContaining("a ticket needs at least 3 s")
+                .isInstanceOfSatisfying(
+                        LocksException.class, e -> assertThat(e.code()).isEqualTo(-14001));
+    }
+
+    @Test
     void ownerThatIsAsked_handsTheLockOver() throws Exception {
         List<String> messages = new CopyOnWriteArrayList<>();
         Grant grant = alice.acquire("room", "seat-12", CREATE.onWanted(wanted -> {

@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.lock.model;
+
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How long a ticket for a lock is valid, and when an owner gets none. A ticket expires before the lock could: the owner was online when the
+ * shard showed it the lock, so the ttl had not begun to run. Release, revocation and removal end a lock before its ticket.
+ */
+public final class TicketLifetime {
+    private static final long MILLIS_MAX = 60_000;
+
+    /** How much the clocks of nodes and backends may differ. */
+    private static final long CLOCK_DIFFERENCE_MILLIS = 2_000;
+
+    private TicketLifetime() {}
+
+    /** @return why there can be no ticket for this lock, null if there can be one */
+    public static @Nullable String refusal(LockView lock) {
+        if (!lock.owner().online()) {
+            return "you unsubscribed from the channel, so the lock will expire: subscribe again";
+        }
+        return millis(lock) < TimeUnit.SECONDS.toMillis(1)
+                ? "the lock has a ttl of " + lock.ttlSeconds()
+                        + " s or is about to reach its maximum hold time, but a ticket needs at least 3 s"
+                : null;
+    }
+
+    /** @param lock the view that the shard sent to the owner */
+    public static long millis(LockView lock) {
+        long endsInMillis = lock.endsInMillis() == 0 ? Long.MAX_VALUE : lock.endsInMillis();
+        long millis = Math.min(TimeUnit.SECONDS.toMillis(lock.ttlSeconds()), endsInMillis);
+        return Math.min(MILLIS_MAX, millis) - CLOCK_DIFFERENCE_MILLIS;
+    }
+}
