@@ -30,6 +30,20 @@ test("originIsRefused_theConsoleAndTheHandleNameIt", (context) => inWorld(async 
   handle.update(null);
 })());
 
+test("originIsRefusedAtEachAttempt_keepLockIsToldOnce", (context) => inWorld(async (world) => {
+  watchConsole(context);
+  const errors = [];
+  const end = (await world.page()).client().lock.keepLock(DOC, (_, error) => errors.push(error));
+  await world.time.advance(1);
+  for (let attempt = 0; attempt < 3; attempt++) {
+    await world.last.accept();
+    await world.last.hangUp(4403, "refused");
+    await world.time.advance(1100);
+  }
+  assert.equal(errors.length, 1);
+  end();
+})());
+
 test("getTokenThrows_theConsoleSaysSoOnce", (context) => inWorld(async (world) => {
   const warnings = watchConsole(context);
   (await world.page()).client({ getToken: () => Promise.reject(new Error("404")) }).login().catch(() => {});
@@ -59,6 +73,16 @@ test("handleGetsTheOptionsOfATask_theConsoleSaysThatItWaitsAnyway", inMemory(asy
   await advance(1000);
   assert.equal(handle.status, "waiting");
   assert.match(warnings().join("\n"), /ignores 'retry: false'.*'wait: false'.*\n.*ignores 'timeoutMs'/);
+}));
+
+test("handleGetsATimeout_itKeepsItsPlaceInTheQueue", inMemory(async ({ service, advance, alice, bob, look, context }) => {
+  watchConsole(context);
+  await bob.lock.acquireLock({ ...DOC, create: true });
+  lockHandle(alice, { ...DOC, timeoutMs: 5000 });
+  await advance(100);
+  lockHandle(await service.login("carol"), DOC);
+  await advance(10_000);
+  assert.deepEqual((await look()).queue.map(({ userId }) => userId), ["alice", "carol"]);
 }));
 
 test("fallbackCannotBeLoaded_theConsoleSaysSo", async (context) => {

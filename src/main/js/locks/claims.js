@@ -146,10 +146,14 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
 
   // Acquire
 
-  /** What is left of `timeoutMs`, which covers the waits here and at the service. A page has all of it each time. @param {Claim} claim */
+  /**
+   * What is left of `timeoutMs`, which covers both the wait in this client and the wait at the service. A page ignores that option.
+   * @param {Claim} claim
+   */
   const timeLeftMs = (claim) => {
     const { options: { timeoutMs = Infinity }, begunAt } = claimantOf(claim);
-    if (begunAt === undefined || claim.policy.isStanding) return timeoutMs;
+    if (claim.policy.isStanding) return Infinity;
+    if (begunAt === undefined) return timeoutMs;
     return Math.min(timeoutMs, Math.max(1, Math.ceil(timeoutMs - since(begunAt))));
   };
 
@@ -158,7 +162,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     const { options, listener } = claimant;
     const { onWaiting, onWanted, message } = options;
     const timeoutMs = timeLeftMs(claim);
-    const fields = fieldsOf(options.timeoutMs ? { ...options, timeoutMs } : options, claim);
+    const fields = fieldsOf({ ...options, timeoutMs: timeoutMs < Infinity ? timeoutMs : undefined }, claim);
     const ifAsking = (/** @type {() => void} */ tell) => claim.phase === "ASKING" && input(tell)();
     listener.onAsk?.();
     try {

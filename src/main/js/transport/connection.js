@@ -119,6 +119,8 @@ export function createConnection(options, hooks) {
   let lastRefusal = "";
   /** The first refusal of a fresh token since the latest login. @type {RtmError | undefined} */
   let tokenRefusal;
+  /** The first refusal of the page's origin since the latest login. Listeners recognize a repeat by it. @type {RtmError | undefined} */
+  let originRefusal;
   /**
    * They get that refusal whenever another fresh token is refused. They also hear that the page's origin is refused.
    * @type {Set<(error: RtmError) => void>}
@@ -365,7 +367,8 @@ export function createConnection(options, hooks) {
   const reportOrigin = (url) => {
     const reason = `${url} refuses pages from ${globalThis.location?.origin}: add this origin to http.allowedOrigins on the nodes`;
     warnOnce(reason);
-    for (const listener of refusalListeners) listener(refusal("login", FAILED, reason));
+    originRefusal ??= refusal("login", FAILED, reason);
+    for (const listener of refusalListeners) listener(originRefusal);
   };
 
   const onSpareReply = (/** @type {Json} */ reply) => {
@@ -393,7 +396,7 @@ export function createConnection(options, hooks) {
     isLoggedIn = true;
     failures = 0;
     failingSince = Infinity;
-    tokenRefusal = undefined;
+    tokenRefusal = originRefusal = undefined;
     attemptMs = connectTimeoutMs;
     hooks.onLogin(reply, sentAt);
     if (isLoggedIn) setState("CONNECTED", "logged in");
