@@ -30,8 +30,8 @@
 export const HANDLE_PORT = Symbol.for("rtm-locks.handle");
 
 /**
- * An option of a handle whose callbacks close over the state of a render, as in React. It is a function that returns a promise for as long
- * as the latest `touch` has not been rendered.
+ * The key of an option for handles whose callbacks close over the state of a render, as in React. The option is a function that returns a
+ * promise while the latest `touch` has not been rendered yet.
  */
 export const NEXT_RENDER = Symbol.for("rtm-locks.nextRender");
 

@@ -14,7 +14,7 @@ const PAGE_CHECK_MS = 1000;
 
 const addressNow = () => globalThis.location?.href.split("#")[0];
 
-/** Tells whether another page has taken the place of what the document shows now. Turbo and others replace its content. */
+/** Remembers the document's current content, to detect later that a script such as Turbo has replaced it with another page. */
 function watchPage() {
   const address = addressNow();
   const elements = Array.from(globalThis.document?.body?.children ?? []);
@@ -35,7 +35,10 @@ export function createKeepLock(session) {
   /** @type {Timer} */
   let timer;
 
-  /** Looks again and again while a lock is kept, because no event says that a script has replaced the page. */
+  /**
+   * Ends the claims of pages that the user has left. It polls while any lock is kept, because no event reports that a script has replaced
+   * the page.
+   */
   const endLeft = () => {
     for (const { page, end } of kept) if (page.isLeft()) end(new LockLostError({ cause: "RELEASED" }));
     clearTimeout(timer);
@@ -47,7 +50,7 @@ export function createKeepLock(session) {
     const options = readPageClaim(lock);
     if (options instanceof Error) return refused(() => tell(null, options));
     const key = keyOf(options);
-    // The same page again, in the place of the former one.
+    // This page replaces an earlier copy of itself, so end that copy's claim.
     for (const other of kept) if (other.key === key && other.page.isReplaced()) other.end(new LockLostError({ cause: "RELEASED" }));
 
     const onError = (/** @type {RtmError | undefined} */ error) => error && kept.has(entry) && tell(null, error);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The claim of a page, for `keepLock` and the handles. It logs in by itself, also after a logout. Its listener is called in order, each
- * time in a microtask of its own, so it may run code of the app.
+ * A page claim, as `keepLock` and the handles use it. It logs in by itself, even after a logout. Its listener is called in order, each time
+ * in a separate microtask, so the listener may run code of the app.
  */
 import { readTakeOver } from "../base/arguments.js";
 import { BUSY, refusal } from "../base/errors.js";
@@ -23,7 +23,7 @@ export function createKeeper(session, options, listener) {
     if (error !== reported && !isHolding(claim)) onRefusal((reported = error));
   };
 
-  /** The lock changed hands before a grant that ended too soon to be reported. */
+  /** Whether the lock changed hands before a grant that ended too soon to be reported. The next grant then reports the change. */
   let hasMissedChange = false;
   const onGrant = (/** @type {Grant} */ grant) => {
     if (hasMissedChange) grant.changedHands = true;

@@ -19,13 +19,14 @@ import { blockerOf, isHolding } from "../locks/lock-turns.js";
  *   & { isAwaitedBy?: (holder: Claim) => boolean, onClaim?: (claim: Claim) => void }} TaskOptions
  */
 
-/** After so long behind the function that made it and awaits it, a call is refused. */
+/** A nested call is refused after it has waited this long for the task that made it and is awaiting it. */
 const NESTED_MS = 2000;
-/** After so long behind one call of the same client, the console says that it may be waiting for itself. */
+/** If a call has waited this long for another call of the same client, the console warns that it may be waiting for itself. */
 const SUSPICIOUS_MS = 10_000;
 
 /**
- * The promise of a call that was made inside of another one. It notices `await`, `return` and `Promise.all`, which pass both callbacks.
+ * The promise of a `withLock` call that was made inside another one. It detects whether it is being awaited: `await`, `return` and
+ * `Promise.all` all pass both callbacks to `then`.
  * @template T
  * @extends {Promise<T>}
  */
@@ -42,7 +43,10 @@ class NestedPromise extends Promise {
 /** @param {import("../session/session.js").Session} session */
 export function createLockApi(session) {
   const { claims, requests, writers } = session;
-  /** The task whose function is on the stack. A browser cannot tell that after the function's first `await`. @type {Claim | undefined} */
+  /**
+   * The task whose function is on the call stack. After the function's first `await`, a browser offers no way to know that.
+   * @type {Claim | undefined}
+   */
   let running;
   let isWarned = false;
 
@@ -102,7 +106,8 @@ export function createLockApi(session) {
   };
 
   /**
-   * Acquires in its turn, runs the function, and releases whatever happens. A function that continues without the lock does not keep it.
+   * Acquires the lock when its turn comes, runs the function, and releases the lock whatever happens. A function that continues after it
+   * has lost the lock does not keep the lock.
    * @param {ClaimOptions} options
    * @param {Work} work
    * @param {TaskOptions} [how]
@@ -124,9 +129,9 @@ export function createLockApi(session) {
       if (turnBegins) await turnBegins;
       signal.throwIfAborted();
       const result = await runAs(claim, () => work(grant));
-      // The service may refuse to hand the lock over.
+      // Wait for a pending hand-over, because the service may refuse it.
       await requests.matching("releaseLock", grant)[0]?.promise.catch(ignore);
-      // Looks at the clocks first.
+      // Read `aborted` first, because that checks the clocks.
       const end = signal.aborted && (signal.reason?.detail ?? { cause: "UNCERTAIN" });
       if (end && end.cause !== "RELEASED") throw new LockLostError(end, { result });
       return result;
@@ -165,14 +170,14 @@ export function createLockApi(session) {
     return wasQueued ? { ...reply, cancelled: true } : reply;
   };
 
-  /** Claims that wait in this client send the message as soon as they wait at the service. */
+  /** Sends a message to the owner. A claim that is still queued in this client sends it as soon as it waits at the service. */
   const askForLock = async (/** @type {Ref & { message: string }} */ given) => {
     const ask = readRequest("askForLock", given);
     const isOnlyHere = claims.leaveMessage(ask) && !requests.matching("acquireLock", ask).length;
     return isOnlyHere ? {} : session.start("askForLock", ask).promise;
   };
 
-  /** Calls that are the request of the same name. @returns {Record<string, (fields: Fields) => Promise<Reply>>} */
+  /** Creates calls that simply send the request of the same name. @returns {Record<string, (fields: Fields) => Promise<Reply>>} */
   const requestsFor = (/** @type {string[]} */ ops, read = readRequest) =>
     Object.fromEntries(ops.map((op) => [op, async (/** @type {Fields} */ given) => session.start(op, read(op, given)).promise]));
 

@@ -8,7 +8,7 @@ import { FREE } from "../channels/channel-view.js";
 
 /** @param {import("../session/session.js").Session} session @param {string} userId @returns {Pick<LockApi, "owner" | "watchOwners">} */
 export function createOwners({ subscriptions, ownTokens, grants }, userId) {
-  /** A bad argument looks like a subscription that the service has refused. @param {ReturnType<typeof readWatch>} ref */
+  /** Reports a bad argument in the same way as a subscription that the service has refused. @param {ReturnType<typeof readWatch>} ref */
   const look = (ref) => (ref instanceof Error ? { locks: undefined, error: ref, isStale: false } : subscriptions.look(ref));
 
   /** @param {ReturnType<typeof readWatch>} ref @param {import("../channels/subscriptions.js").Watcher} watcher */
@@ -71,7 +71,7 @@ export function createOwners({ subscriptions, ownTokens, grants }, userId) {
         tell(Object.fromEntries(owners), Object.fromEntries(all.map(([name, { users }]) => [name, [...users]])));
       };
       const end = watch(ref, { onChange: () => onChange() });
-      // Others may be watching the channel already.
+      // If the channel already has watchers, no new snapshot comes, so show the current state.
       queueMicrotask(() => onChange());
       return () => {
         onChange = ignore;

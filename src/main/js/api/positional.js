@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The adapter for apps that come from other SDKs; no other module knows their forms and names. Calls take names one by one, as in
- * `setLock(channelName, channelType, lockName, options)`, and resolve to the reply under the names of that form. Some calls, options and
- * events have a second name, and the constructor may begin with an app id.
+ * The adapter for apps that migrate from other SDKs. No other module knows their call forms and names. Calls take positional arguments, as
+ * in `setLock(channelName, channelType, lockName, options)`, and resolve to a reply with the field names of those SDKs. Some calls, options
+ * and events have an alias, and the constructor may take an app id as its first argument.
  */
 import { readStray } from "../base/arguments.js";
 import { RtmError } from "../base/errors.js";
@@ -12,7 +12,10 @@ import { isOptions } from "../base/values.js";
 
 /** Any call in the object form. It resolves to a reply. @typedef {(fields: never) => Promise<import("../base/internal.js").Json>} Call */
 
-/** The names after those of the channel, where it is not just the lock's. @type {Record<string, string[]>} */
+/**
+ * The arguments that follow the channel's name and type, for the calls where that is not just `lockName`.
+ * @type {Record<string, string[]>}
+ */
 const NAMES = {
   revokeLock: ["lockName", "owner"],
   askForLock: ["lockName", "message"],
@@ -35,7 +38,7 @@ const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) =>
   const hasOptions = isOptions(options);
   /** @type {Record<string, unknown>} */
   const fields = hasOptions ? { ...Object(options) } : {};
-  // As an option, the empty name is the default of other SDKs, and means no lock.
+  // Other SDKs use an empty `lockName` as the default of this option, where it means no lock.
   if (fields.lockName === "") delete fields.lockName;
   // An owner among the options still guards the call.
   keys.forEach((key, i) => (fields[key] = key === "owner" ? (args[i] ?? fields.owner) : args[i]));
@@ -49,7 +52,7 @@ const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) =>
   }
 };
 
-/** The same calls, which also take names one by one. @param {Record<string, Call>} api */
+/** Wraps these calls so that they also accept positional arguments. @param {Record<string, Call>} api */
 export const withPositionalForm = (api) =>
   Object.fromEntries(Object.entries(api).map(([method, run]) => [method, inBothForms(method, run)]));
 
@@ -71,7 +74,7 @@ export const withEventAliases = (emit) => (type, event) => {
   const ofChannel = /** @type {LockEvent} */ (event);
   if (type === "lock" || type === "storage") ofChannel.channelName = ofChannel.channel;
   emit(type, event);
-  // Its listeners get the name of the channel whose token ends; the empty name means the token of the login.
+  // In other SDKs, this event has the name of the channel whose token expires. An empty name means the login token.
   if (type === "tokenWillExpire") emit("tokenPrivilegeWillExpire", "");
 };
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps the place of a Web Locks writer that waits for the readers of its own page.
+ * Keeps a place in the service's queue for a Web Locks writer that is waiting for readers of its own page.
  *
- * The service does not let a session wait for a lock that it shares, so readers of other pages would overtake that writer. A second session
- * of the same user waits instead. When it has the lock, the writer moves the lock to its own session. Whenever the stand-in fails, the
- * writer simply asks when its turn in the page has come.
+ * The service does not let a session wait for a lock that it holds in shared mode, so readers of other pages would overtake that writer. A
+ * second session of the same user, the *stand-in*, waits instead. Once the stand-in has the lock, the writer moves the lock to its own
+ * session. If the stand-in fails, the writer simply asks for the lock when its turn in the page comes.
  */
 import { startTimer } from "../base/clock.js";
 import { deferred, ignore } from "../base/promises.js";
@@ -16,9 +16,12 @@ import { createLockApi } from "./lock-api.js";
 /** @import { Grant } from "../rtm-locks.js" */
 /** @import { Session } from "../session/session.js" */
 
-/** The stand-in lets go as soon as it hears of the move. The notice protects another tab of the user that has got the lock meanwhile. */
+/**
+ * The take-over that moves the lock. The stand-in releases the lock as soon as it hears of the move, so the notice period only protects
+ * another tab of the user that has got the lock meanwhile.
+ */
 const MOVE = { own: true, noticeSeconds: 60 };
-/** The second session logs out when it has not been needed for so long. */
+/** The second session logs out when it has not been needed for this long. */
 const IDLE_MS = 10_000;
 
 /** @param {Claim} claim */
@@ -31,9 +34,12 @@ const waitsForOwnReaders = (claim) => {
 export function createStandIn({ claims, listeners, token, isOnline }, settings) {
   /** @type {{ session: Session, runTask: import("./lock-api.js").LockApi["runTask"] } | undefined} */
   let second;
-  /** Each resolves when its wait is in the queue, or over. @type {Set<Promise<void>>} */
+  /**
+   * One promise for each stand-in, which resolves when its wait has reached the service's queue or has ended.
+   * @type {Set<Promise<void>>}
+   */
   const arrivals = new Set();
-  /** What ends each grant, by fencing token. @type {Map<number, () => void>} */
+  /** The function that ends each grant of a stand-in, by fencing token. @type {Map<number, () => void>} */
   const grants = new Map();
   let places = 0;
   /** @type {Timer} */
@@ -47,7 +53,7 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
   };
 
   const open = () => {
-    /** It does not reconnect, which would double the client's attempts during an outage. */
+    /** Closes the second session when it loses its connection. Reconnecting would double the client's attempts during an outage. */
     const giveUp = () => {
       if (second?.session !== session) return;
       session.connection.close({ state: "FAILED", reason: "the connection is lost" });
@@ -79,7 +85,7 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
     const offer = (/** @type {Grant} */ { fencingToken, signal: ended }) => new Promise((resolve) => {
       const end = () => resolve(grants.delete(fencingToken));
       arrival.resolve();
-      // The readers before it may have had to wait behind the stand-in.
+      // Release at once if the writer cannot start: the readers ahead of it may be waiting behind the stand-in.
       if (signal.aborted || !isQueued(claim) || blockerOf(claim)) return end();
       grants.set(fencingToken, end);
       for (const each of [signal, ended]) each.addEventListener("abort", end);
@@ -98,7 +104,7 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
   };
 
   return {
-    /** Resolves when the service lists all stand-ins; nothing if it does already. */
+    /** Returns a promise that resolves when all stand-ins are in the service's queue, or nothing if they already are. */
     arrivals: () => (arrivals.size ? Promise.all(arrivals) : undefined),
 
     /**

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * `rtm.locks(channel)`: the shape of `navigator.locks`, across devices.
+ * `rtm.locks(channel)`: the API of `navigator.locks`, for locks that work across devices.
  *
- * To steal a lock is to take it over. When this page has the lock or waits for it itself, or may remove locks but not revoke them, a steal
- * removes the lock and acquires the new one in the same breath; when somebody else was quicker, once more.
+ * A steal is normally a take-over. That is not possible if this page itself has the lock or is waiting for it, or if it may remove locks
+ * but not revoke them. The steal then removes the lock and immediately acquires a new one, and repeats both steps if somebody else was
+ * quicker.
  */
 import { readClaim, readRequest } from "../base/arguments.js";
 import { BUSY, FORBIDDEN, LockLostError, NO_SUCH_LOCK, codeOf, domError, requireFunction } from "../base/errors.js";
@@ -27,7 +28,8 @@ const checkOptions = ({ mode = EXCLUSIVE, ifAvailable, steal, signal }) => {
 };
 
 /**
- * Runs the callback until it settles or the lock is lost, whichever comes first. One that hands the lock over goes on.
+ * Runs the callback, and settles when the callback does or the lock is lost, whichever comes first. A hand-over by the callback does not
+ * count as a loss.
  * @param {Grant} grant
  * @param {Callback} callback
  * @param {LockMode} mode
@@ -47,7 +49,7 @@ const runUntilLost = (grant, callback, mode = EXCLUSIVE) => {
  * @returns {(channel: ChannelRef) => WebLocks}
  */
 export function createWebLocks({ claims, requests, start }, { runTask }, standIn, userId) {
-  /** The latest steal of each lock that has not got it yet. @type {Map<string, AbortController>} */
+  /** For each lock, the latest steal that is still waiting for its grant. @type {Map<string, AbortController>} */
   const steals = new Map();
 
   /** @param {ClaimOptions} lock @param {Work} work @param {() => boolean} hasBegun */
@@ -100,7 +102,7 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
     try {
       return await (options.steal ? takeOver(lock, work, () => hasBegun) : runTask(lock, work, { onClaim }));
     } catch (error) {
-      // As `navigator.locks` names it.
+      // `navigator.locks` reports a lost lock as an `AbortError`.
       if (error instanceof LockLostError) throw new LockLostError(error.detail, { name: "AbortError", result: error.result });
       if (options.ifAvailable && !hasBegun && codeOf(error) === BUSY) return callback(null);
       throw error;
@@ -121,7 +123,7 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
       requireFunction(callback);
       checkOptions(options);
       const { ifAvailable, steal, ...fields } = options;
-      // As in the browser, any value that has a text of its own is a name.
+      // As in the browser, any value with its own `toString` is accepted as a name.
       const lockName = name?.toString === Object.prototype.toString ? name : `${name}`;
       return acquireAndRun(readClaim({ ...fields, ...channel, lockName, create: true, retry: !ifAvailable }), options, callback);
     },

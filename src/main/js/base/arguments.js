@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The entrance of the client. Every call reads its arguments here before it changes anything, so the other modules see names as strings,
- * no option that is unset, and only requests that follow the service's rules (request-rules.js). The result is a copy, which the app
- * cannot change later. A bad argument gives the error that the service would have sent.
+ * Validates and normalizes the arguments of all calls, before a call changes anything. The other modules therefore see names only as
+ * strings, no unset options, and only requests that follow the service's rules (request-rules.js). The result is a copy, so the app cannot
+ * change it later. A bad argument causes the error that the service would have sent.
  */
 import { TIMER_MS_MAX } from "./clock.js";
 import { BUSY, RtmError, refusal } from "./errors.js";
@@ -39,7 +39,8 @@ function orRefusal(read) {
 }
 
 /**
- * The options as JSON has them, where `NaN`, `Infinity` and functions are unset. A guard keeps such a value, so that its check fails.
+ * Copies the options as JSON would, so `NaN`, `Infinity` and functions become unset. A guard (unknown-options.js) keeps such a value
+ * instead, so that its check fails.
  * @param {string} call @param {Json} given @param {(string | undefined)[]} taken @returns {Options}
  */
 function copyOf(call, given, taken = CHECKS[call].map(({ field }) => field)) {
@@ -56,14 +57,14 @@ function copyOf(call, given, taken = CHECKS[call].map(({ field }) => field)) {
   return withoutUnset(options);
 }
 
-/** The checks add defaults, which are left to the service. @type {(full: Json, given: Json) => Json} */
+/** Removes the defaults that the checks have added, so that the service applies its own. @type {(full: Json, given: Json) => Json} */
 const withoutDefaults = (full, given) => {
   if (full === given || typeof full !== "object") return full;
   if (Array.isArray(full)) return full.map((item, i) => withoutDefaults(item, given[i]));
   return Object.fromEntries(Object.entries(withoutUnset(given)).map(([name, value]) => [name, withoutDefaults(full[name], value)]));
 };
 
-/** The fields of a request in their usual forms. @param {string} op @param {Options} fields @returns {Json} */
+/** Checks the fields of a request, and returns them in normalized form. @param {string} op @param {Options} fields @returns {Json} */
 function checked(op, fields) {
   const frame = { ...fields };
   for (const check of CHECKS[op]) check(frame);
@@ -76,7 +77,7 @@ function namesIn({ lockName, lockNames = [] }) {
   return [...new Set((lockNames.length ? lockNames : [lockName]).map(asName))];
 }
 
-/** A request names a single lock in `lockName`. @param {string[]} names */
+/** The fields that name these locks in a request: `lockName` for one, and `lockNames` for several. @param {string[]} names */
 const naming = (names) => (names.length > 1 ? { lockName: undefined, lockNames: names } : { lockName: names[0], lockNames: undefined });
 
 /** A duration that only the SDK uses. @param {string} name @param {unknown} given @returns {number | undefined} */
@@ -88,7 +89,10 @@ export function readDuration(name, given) {
   return undefined;
 }
 
-/** The service judges the user and the token at the login. @param {Json} given @returns {RTMOptions & typeof CLIENT_TIMES} */
+/**
+ * Reads the options of a client. The user id and the token are left for the service to check at the login.
+ * @param {Json} given @returns {RTMOptions & typeof CLIENT_TIMES}
+ */
 export function readClient(given) {
   const options = withoutUnset(given);
   reviewOptions("RTM", options);
@@ -113,7 +117,7 @@ export const readRequest = (op, given) => asCall(op, () => checked(op, copyOf(op
 export const readWrite = (op, given) => asCall(op, () => {
   const options = { ...given };
   const fields = copyOf(op, options);
-  // The method of a grant that was spread into the call.
+  // If a grant was spread into the call, `ticket` is the grant's method and not a ticket.
   if (typeof fields.ticket === "function" && "lockName" in fields) delete fields.ticket;
   // As in the service, null does not mean "all keys" or "no guard".
   if (options.data === null) fields.data = null;
@@ -131,7 +135,7 @@ export const readClaim = (given, defaults) => asCall("acquireLock", () => {
   for (const [name, callback] of Object.entries({ onWaiting, onWanted }))
     if (callback && typeof callback !== "function") throw mismatch(`'${name}' must be a function`, callback);
   const fields = { ...defaults, ...copyOf("acquireLock", rest) };
-  // More than a timer can wait means no timeout, but a failed calculation does not.
+  // A timeout that is too long for a timer means no timeout. `NaN` and `-Infinity` are kept, so that they are refused.
   if (Number(fields.timeoutMs) > TIMER_MS_MAX) delete fields.timeoutMs;
   if (fields.retry && (Number.isNaN(rest.timeoutMs) || rest.timeoutMs === -Infinity)) fields.timeoutMs = rest.timeoutMs;
   const names = namesIn(fields);
@@ -144,7 +148,10 @@ export const readClaim = (given, defaults) => asCall("acquireLock", () => {
   };
 });
 
-/** `keepLock` and handles. They go on waiting if the service refuses their take-over. @param {Json} given */
+/**
+ * Reads the options of `keepLock` or a handle. `takeOver` is not checked here, because they keep waiting if the service refuses it.
+ * @param {Json} given
+ */
 export const readPageClaim = (given) => orRefusal(() => {
   const { takeOver, renew, signal, ...rest } = given;
   if (rest.retry === false) warnOnce("a handle or keepLock ignores 'retry: false', and waits: give a handle 'wait: false' instead");
@@ -156,10 +163,10 @@ export const readPageClaim = (given) => orRefusal(() => {
 /** Other properties, such as those of an event, are ignored. @param {Json} how @returns {TakeOver} */
 export const readTakeOver = (how) => ({ noticeSeconds: asJson(how?.noticeSeconds), reason: asJson(how?.reason), own: asJson(how?.own) });
 
-/** `owner` and `watchOwners`. @param {Json} given @param {boolean} isOfLock @returns {LockRef | RtmError} */
+/** Reads the argument of `owner` or `watchOwners`. @param {Json} given @param {boolean} isOfLock @returns {LockRef | RtmError} */
 export const readWatch = (given, isOfLock) => orRefusal(() => asCall("subscribe", () => {
   if (given?.channel !== undefined) reviewOptions(isOfLock ? "owner" : "watchOwners", given);
-  // `getTicket` requires the name of a lock and nothing else.
+  // For a lock, use the checks of `getTicket`, which requires a lock's name and nothing else.
   return checked(isOfLock ? "getTicket" : "subscribe", asRef(given));
 }));
 
@@ -168,7 +175,7 @@ export const readReleases = (given) => asCall("releaseLock", () => {
   const fields = copyOf("releaseLock", given);
   const { keep, to, lockNames, locks = lockNames && locksIn({ ...fields, lockNames: namesIn(fields) }) } = fields;
   if (Array.isArray(locks)) return locks.map((lock) => checked("releaseLock", { ...lockRefOf(withoutUnset(lock)), keep }));
-  // The `next` of an event when nobody waits online.
+  // An event's `next` is empty if no waiter is online, and the app may pass that on as `to`.
   if (to === "") throw refusal("releaseLock", BUSY, "nobody is waiting for the lock", "NOT_WAITING");
   return [checked("releaseLock", { ...lockRefOf(fields), keep, to })];
 });
@@ -177,7 +184,7 @@ export const readReleases = (given) => asCall("releaseLock", () => {
 export const readCommit = (given) => asCall("commitLock", () => {
   const { locks, ...fields } = copyOf("commitLock", given);
   const names = namesIn(Array.isArray(locks) ? { lockNames: locks.map((lock) => lock?.lockName) } : fields);
-  // The grant of several locks has the fencing token of the first one.
+  // A grant of several locks carries the fencing token of the first one, which does not apply to the others.
   if (locks?.length > 1) delete fields.fencingToken;
   return checked("commitLock", { ...fields, ...naming(names) });
 });

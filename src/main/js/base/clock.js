@@ -1,25 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Time as the SDK counts it: a moment is a number of milliseconds on a clock that goes on while the machine sleeps and never goes back.
+ * The SDK's clock. A *moment* is a number of milliseconds on a clock that keeps running while the machine sleeps, and never goes back.
  *
- * A browser has no such clock. Its monotonic clock stands still during sleep on some systems, and somebody may set its wall clock. So
- * this one is the monotonic clock plus every jump of the wall clock ahead of it. A wall clock that is set ahead looks like a sleep, and an
- * open dialog (`alert`, `print`) like a network that is gone; `latestJump` lets the reader find out which it was.
+ * A browser has no such clock: on some systems its monotonic clock stops during sleep, and somebody may change its wall clock. This clock
+ * is therefore the monotonic clock plus every forward jump of the wall clock. Setting the wall clock forward looks like sleep, and an open
+ * dialog (`alert`, `print`) looks like a network outage. `latestJump` reports both, so that the caller can find out what has really
+ * happened.
  */
 
 /** @type {import("./internal.js").Runtime} */
 const runtime = globalThis;
 
-/** The part of a time of the service that the client relies on: clocks differ in speed, timers are late. */
+/** The fraction of a duration from the service that the client relies on, because clocks differ in speed and timers fire late. */
 export const VALID_PART = 0.98;
 
 /** Browsers round both clocks, some to 100 ms. A smaller difference is no jump. */
 const JUMP_MS_MIN = 200;
 
-/** So much sleep can go unnoticed: the clocks may have been apart by nearly a jump in the other direction. */
+/** The longest sleep that can go unnoticed. Before it, the clocks may have drifted apart by almost `JUMP_MS_MIN` in the other direction. */
 export const UNNOTICED_MS_MAX = 2 * JUMP_MS_MIN;
 
-/** A longer gap between two readings in a visible page is a dialog: a client with a lock reads the clock more often. */
+/**
+ * In a visible page, a longer gap between two readings of the clock counts as a dialog. A client with a lock reads the clock more often.
+ */
 const DIALOG_MS_MIN = 1000;
 
 /** A browser's timer with a longer delay fires at once. */
@@ -33,10 +36,10 @@ let jump = { at: -Infinity, ms: 0 };
 let lookedAt = 0;
 let wasVisible = false;
 
-/** Whether the user sees the page: then nothing but a dialog, or a busy script, stops its code. */
+/** Whether the page is visible. Only a dialog or a busy script can pause the code of a visible page. */
 export const isVisible = () => runtime.document?.visibilityState === "visible";
 
-/** In a page that the browser runs before the user has opened it: resolves when the user does. @returns {Promise<unknown> | undefined} */
+/** If the page is being prerendered, returns a promise that resolves when the user opens it. @returns {Promise<unknown> | undefined} */
 export const activation = () => {
   const { document } = runtime;
   if (!document?.prerendering) return undefined;
@@ -62,13 +65,13 @@ export function now() {
 /** Milliseconds since a moment. */
 export const since = (/** @type {number} */ moment) => now() - moment;
 
-/** The latest jump of the wall clock ahead, or dialog: for how many milliseconds, and the moment right after it. */
+/** The latest forward jump of the wall clock or pause for a dialog: its length in milliseconds, and the moment right after it. */
 export const latestJump = () => jump;
 
 /**
- * As `setTimeout`, except that a delay beyond what a timer can wait (`Infinity` too) means never, and that Node does not warn of a
- * negative one. The timer is the browser's own, not the one that Angular's zone.js puts in its place: an app there counts as busy for as
- * long as one of those runs.
+ * Like `setTimeout`, except that a delay that is too long for a timer (including `Infinity`) means never, and that a negative delay causes
+ * no warning in Node. It uses the browser's own timer and not the replacement from Angular's zone.js, because an Angular app counts as busy
+ * while such a timer is pending.
  * @template {unknown[]} A
  * @param {(...args: A) => unknown} run
  * @param {number} delayMs

@@ -5,7 +5,7 @@
 export const TOKEN_REFUSED = [-10005, -10009];
 export const NOT_LOGGED_IN = -10002;
 export const RATE_LIMITED = -10021;
-/** For the SDK itself: a refusal that another try does not change, and a lock that was lost. */
+/** The SDK also uses this code itself, for permanent refusals and for lost locks. */
 export const FAILED = -14001;
 /** Another call of this client waits for the lock. */
 export const WAITS_ALREADY = -14003;
@@ -20,7 +20,10 @@ export const OUTCOME_UNKNOWN = [-14002, -12018];
 /** No shard has decided yet: the same request, with the same id, may still succeed. */
 export const UNDECIDED = [...OUTCOME_UNKNOWN, UNAVAILABLE, RATE_LIMITED, -12019];
 
-/** What a failed reply has, or what the SDK says in its place. @typedef {Partial<Api.RtmError> & { errorCode: number }} ErrorFields */
+/**
+ * The fields of a failed reply, or of an error that the SDK creates itself.
+ * @typedef {Partial<Api.RtmError> & { errorCode: number }} ErrorFields
+ */
 
 /** A refusal by the service, with the fields of its reply, or by the SDK. */
 export class RtmError extends Error {
@@ -40,7 +43,7 @@ export class RtmError extends Error {
   }
 }
 
-/** A lock ended before its owner released it: `detail` says how, `result` is what the owner's function returned all the same. */
+/** A grant ended before its owner released it. `detail` says why, and `result` is what the owner's function returned nevertheless. */
 export class LockLostError extends RtmError {
   /** @param {Api.LockLostError["detail"]} detail @param {Partial<Api.LockLostError>} [more] */
   constructor(detail, more) {

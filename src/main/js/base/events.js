@@ -5,15 +5,15 @@ import { requireFunction } from "./errors.js";
 
 /** @typedef {(type: string, event: unknown) => void} Emit */
 
-/** The last ones are types of `session` events, and the name that other SDKs have for one. */
+/** The events that an app can listen to. The second line has the types of `session` events, and an alias that other SDKs use. */
 const TYPES = [
   "lock", "storage", "linkState", "session",
   "deadlock", "lockKept", "lockLost", "lockEnding", "lockWanted", "tokenWillExpire", "tokenPrivilegeWillExpire",
 ];
 
 /**
- * Runs code of the app whose failure ends only its own call: what it throws, or rejects with, goes to the console. The SDK calls the app
- * in this way, unless it has a promise or a state in which to report the failure.
+ * Runs code of the app. If it throws or rejects, the error goes to the console and has no other effect. The SDK always calls the app in
+ * this way, unless it can report the failure through a promise or a state.
  * @template T @param {() => T} run
  */
 export function safely(run) {
@@ -27,7 +27,7 @@ export function safely(run) {
 }
 
 /**
- * A callback of the app that runs safely, and in the zone that it comes from.
+ * Wraps a callback of the app, so that it runs through `safely` and in the Angular zone that it comes from.
  * @template {unknown[]} A
  * @param {(...args: A) => unknown} callback
  */
@@ -50,7 +50,8 @@ export const createEvents = () => {
 };
 
 /**
- * A state that is a new object exactly when one of its properties has changed. Subscribers get it at once, and after each change.
+ * Creates a store whose state is a new object only when one of its properties has changed. Subscribers get the state at once, and after
+ * each change.
  * @template {object} State
  * @param {() => State} read
  */

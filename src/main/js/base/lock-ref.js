@@ -4,7 +4,7 @@
 /** @import { Acquired, AcquireReply, GrantRef, Ref } from "./internal.js" */
 
 /**
- * The fields that name a lock and one grant of it. The first of `lockNames` stands for all.
+ * The fields that name a lock and one grant of it. For a list, it uses the first of `lockNames`.
  * @template {Partial<Ref>} T
  * @param {T} from
  */
@@ -26,16 +26,16 @@ export const modeOf = ({ mode = "exclusive" }) => mode;
 /** @param {ChannelRef} from @returns {ChannelRef} */
 export const channelRefOf = ({ channel, channelType }) => ({ channel, channelType });
 
-/** Equal for equal channels. No valid name contains the separator. @param {Partial<ChannelRef>} ref */
+/** A key that identifies a channel. No valid name contains the separator. @param {Partial<ChannelRef>} ref */
 export const channelKeyOf = ({ channel, channelType }) => `${channelType === "STREAM"}\n${channel}`;
 
 /** @param {Partial<Ref>} ref */
 const namesIn = ({ lockName, lockNames }) => (Array.isArray(lockNames) ? lockNames : [lockName]);
 
-/** Equal for equal locks. @param {Partial<Ref>} ref */
+/** A key that identifies a lock. @param {Partial<Ref>} ref */
 export const keyOf = (ref) => `${channelKeyOf(ref)}\n${ref.lockName ?? ref.lockNames?.[0]}`;
 
-/** The key of the channel in that of a lock. @param {string} key */
+/** Extracts the key of the channel from the key of a lock. @param {string} key */
 export const channelKeyIn = (key) => key.slice(0, key.lastIndexOf("\n"));
 
 /** The key of each lock that a reference names. @param {Partial<Ref>} ref */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Promises that other code settles, and abort signals, also the older kind without a `reason` that React Native has. */
+/** Helpers for deferred promises and abort signals. They also support React Native's older signals, which have no `reason`. */
 import { domError } from "./errors.js";
 
 export const ignore = () => {};

@@ -7,7 +7,9 @@ const SHOWN_LENGTH_MAX = 40;
 
 /** Why a request is refused: the fields of the reply that depend on the reason. */
 export class Refusal {
-  /** @param {number} errorCode @param {string} reason @param {object} [detail] @param {string} [lockName] which of several it is about */
+  /**
+   * @param {number} errorCode @param {string} reason @param {object} [detail] @param {string} [lockName] which of several locks it concerns
+   */
   constructor(errorCode, reason, detail, lockName) {
     this.errorCode = errorCode;
     this.reason = reason;
@@ -49,7 +51,7 @@ export const withoutNulls = (fields, kept = []) =>
 
 // Fields
 
-/** jsdom has no `TextEncoder`. */
+/** The length of a text in UTF-8 bytes. It does not use `TextEncoder`, which jsdom lacks. */
 export const utf8Length = (/** @type {string} */ text) =>
   [...text].reduce((bytes, char) => bytes + (char < "\x80" ? 1 : char < "\u0800" ? 2 : char.length === 1 ? 3 : 4), 0);
 
@@ -186,7 +188,10 @@ const required = (field, type) => checkOf(field, (frame, list) => {
   else throw type.missing?.(field) ?? malformed(`'${field}' is missing`);
 });
 
-/** The frame has the field, with a value other than its default. @type {(path: string, standard?: unknown) => Condition} */
+/**
+ * The condition that the frame has this field, with a value other than its default.
+ * @type {(path: string, standard?: unknown) => Condition}
+ */
 const set = (path, standard) => (frame) => {
   const value = path.split(".").reduce((object, field) => object?.[field], frame);
   return value !== undefined && value !== standard;

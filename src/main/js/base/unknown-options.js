@@ -14,7 +14,7 @@ const TYPOS_MAX = 2;
 /** A shorter name may have only one typo, or it would resemble unrelated words. */
 const LONG_NAME_MIN = 10;
 
-/** The names that mean something to some call, or that come with an object of the SDK. */
+/** The names that some call accepts, or that occur in an object that the SDK returns. */
 const KNOWN = new Set([
   ...Object.values(CHECKS).flat().map(({ field }) => field),
   ...[
@@ -69,7 +69,7 @@ const isWithin = (a, b, typos) => {
 /** @param {string} guard @param {string} name @param {Record<string, Json>} options */
 function isMeantAs(guard, name, options) {
   const value = options[name];
-  // These also come with a reply, and with the options of a client.
+  // These names also occur in a reply or in the options of a client, which the app may have spread into the call.
   if (name === "metadata" && "totalCount" in options) return false;
   if ((name === "userId" && "url" in options) || (name === "token" && typeof value === "string" && !/^\d+$/.test(value))) return false;
   // Without `data`, a removal removes every key. Even `key: undefined` shows that the caller did not mean that.
@@ -89,7 +89,7 @@ const missingGuards = (call, options) => (GUARDS[call] ?? []).filter((guard) =>
 
 /**
  * Warns of unknown options, or throws a `Refusal`.
- * @param {string} call @param {Json} given @param {(string | undefined)[]} [taken] by this call
+ * @param {string} call @param {Json} given @param {(string | undefined)[]} [taken] the options that this call accepts
  */
 export function reviewOptions(call, given, taken = []) {
   const options = withoutUnset(given);
@@ -101,14 +101,17 @@ export function reviewOptions(call, given, taken = []) {
   }
 }
 
-/** The same for an argument that the call has no place for. @param {string} call @param {Json} stray @param {Json} options */
+/**
+ * Like `reviewOptions`, but for an extra argument that the call does not take.
+ * @param {string} call @param {Json} stray @param {Json} options
+ */
 export function reviewStray(call, stray, options) {
   if (stray === undefined || stray === null || stray === false) return;
   const guards = missingGuards(call, withoutUnset(options));
   const names = isOptions(stray) && Object.keys(stray);
   const isMeant = (/** @type {string} */ guard) => !names || names.some((name) => name === guard || isMeantAs(guard, name, stray));
   const problem = `${call} has an argument that it does not take: pass all options in one object`;
-  // A release is often bound as a callback, and then gets any argument.
+  // `releaseLock` is often bound and used as a callback, so it can get arbitrary extra arguments.
   if (guards.some(isMeant) && (names || call !== "releaseLock")) throw malformed(`${problem}, such as { ${guards.at(-1)} }`);
   warnOnce(problem);
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The URL of a node, for a WebSocket and for HTTP. */
 
-/** This SDK's script in the folder where a node has it. Captures what is before that folder. */
+/** Matches the URL under which a node serves this SDK, and captures the part before `/sdk`. */
 const SERVED_SCRIPT = /(http[^\s()]*)\/sdk\/(dist\/)?rtm-locks(\.min)?\.js/;
 
-/** The node on the page's own host, under the path of this script if it comes from there. */
+/** The URL of a node on the page's own origin. If this script was loaded from there, the URL has the same path prefix. */
 export const defaultUrl = () => {
   const { origin } = globalThis.location ?? {};
   const [, base = ""] = SERVED_SCRIPT.exec(`${new Error().stack}`) ?? [];
@@ -12,7 +12,7 @@ export const defaultUrl = () => {
   return `${isOwnHost ? base : (origin ?? "(no url given)")}/rtm`;
 };
 
-/** As the newest browsers do in `WebSocket`: a URL may begin with `http`, or be relative to the page. */
+/** Converts a relative or `http` URL to a WebSocket URL, as the `WebSocket` of recent browsers does. */
 export const toWebSocketUrl = (/** @type {string} */ url) => {
   try {
     return new URL(url, globalThis.location?.href).href.replace(/^http/, "ws");

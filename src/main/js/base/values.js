@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The usual forms of the values that an app passes. Nothing here throws: a value that has no such form is left for a check to refuse. */
+/** Normalizes the values that an app passes. Nothing here throws: a value that cannot be normalized is left for a later check to refuse. */
 import { tryTo } from "./storage.js";
 /** @import { Json } from "./internal.js" */
 /** @import { LockRef } from "../rtm-locks.js" */
@@ -16,27 +16,27 @@ export const asJson = (value) => {
   return tryTo(() => JSON.parse(JSON.stringify(value, replaceBigint) ?? "null")) ?? undefined;
 };
 
-/** An integer stands for its digits. @type {(value: unknown) => Json} */
+/** Converts an integer to a string, and returns any other value unchanged. @type {(value: unknown) => Json} */
 export const digitsOf = (value) => (typeof value === "number" && /^-?\d+$/.test(`${value}`) ? `${value}` : value);
 
-/** A name as replies and events have it. @type {(value: unknown) => string} */
+/** A name in the form in which replies and events contain it. @type {(value: unknown) => string} */
 export const asName = (value) => digitsOf(asJson(value));
 
-/** Tells an object with options from a list, and from a name, which may be an object with `toJSON`. @param {Json} value */
+/** Whether the value is an options object, as opposed to a list or a name. A name may be an object with `toJSON`. @param {Json} value */
 export function isOptions(value) {
   if (!value || typeof value !== "object") return false;
   const isName = () => value instanceof Number || (!!value.toJSON && typeof asJson(value) !== "object");
   return "channel" in value || !(Symbol.iterator in value || isName());
 }
 
-/** The lock that some options name. A name by itself is that of a channel. @param {Json} given @returns {LockRef} */
+/** The lock that these options name. A bare name is taken as the name of a channel. @param {Json} given @returns {LockRef} */
 export function asRef(given) {
   const { channel, channelType, lockName } = isOptions(given) ? given : /** @type {Json} */ ({ channel: given });
   const type = asJson(channelType);
   return { channel: asName(channel), channelType: type === 1 ? "MESSAGE" : type === 2 ? "STREAM" : type, lockName: asName(lockName) };
 }
 
-/** Equal for options that name the same lock in the same mode. Unlike `keyOf`, it takes invalid names too. @param {Json} given */
+/** A key that identifies the lock and the mode in these options. Unlike `keyOf`, it accepts invalid names. @param {Json} given */
 export function identityOf(given) {
   const { channel, channelType = "MESSAGE", lockName } = asRef(given);
   return JSON.stringify([channel, channelType, lockName, asJson(given.mode) ?? "exclusive"]);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who has the locks of a channel, from the events of its subscription.
+ * Tracks who has the locks of a channel, using the events of its subscription.
  *
- * Two changes are shown only if they last for `SETTLE_MS`. A lock that goes from one owner to the next is free between two events, and a
- * grant of this very client looks like one of another tab until its reply has come.
+ * Two kinds of change are shown only if they last for `SETTLE_MS`, because they are often transient. A lock that passes from one owner to
+ * the next is free between the two events. And a grant of this client looks like a grant of another tab until its reply has arrived.
  */
 import { startTimer } from "../base/clock.js";
 /** @import { GrantRef, Timer } from "../base/internal.js" */
@@ -25,12 +25,14 @@ const SETTLE_MS = 250;
 /** @type {LockView} */
 export const FREE = { holders: [], users: [], ownerOnline: true, waiters: 0 };
 
-/** The former value if the next one is equal to it. @template T @param {T} former @param {T} next */
+/** Returns the previous value if the next one is equal to it, and otherwise the next one. @template T @param {T} former @param {T} next */
 const same = (former, next) => (JSON.stringify(former) === JSON.stringify(next) ? former : next);
 
-/** @param {ChannelRef} channel @param {Self} self @param {(lockName?: string) => void} onChange without a name: any lock may have */
+/**
+ * @param {ChannelRef} channel @param {Self} self @param {(lockName?: string) => void} onChange gets no name if any lock may have changed
+ */
 export function createChannelView(channel, self, onChange) {
-  /** By name; none before the first snapshot. @type {Map<string, LockView> | undefined} */
+  /** The locks by name. It is undefined before the first snapshot. @type {Map<string, LockView> | undefined} */
   let shown;
   /** @type {Map<string, { view: LockView, timer: Timer }>} */
   const settling = new Map();
@@ -44,7 +46,10 @@ export function createChannelView(channel, self, onChange) {
       ({ userId, fencingToken, isOwn: known.includes(fencingToken) || self.owns({ ...channel, lockName, fencingToken }) }));
   };
 
-  /** A lock of a snapshot, or after an event. @param {Partial<LockDetail> & { lockName: string }} lock @returns {LockView} */
+  /**
+   * Builds the view of a lock from an entry of a snapshot or from an event.
+   * @param {Partial<LockDetail> & { lockName: string }} lock @returns {LockView}
+   */
   const viewOf = (lock) => {
     const before = latest(lock.lockName);
     const { lockName, owner = "", fencingToken = 0, mode, profile, expiresInMs, waiters = before.waiters } = lock;
@@ -61,7 +66,10 @@ export function createChannelView(channel, self, onChange) {
     settling.delete(lockName);
   };
 
-  /** Keeps what is equal, so that a store can compare by identity. @param {LockView | undefined} before @param {LockView} view */
+  /**
+   * Reuses the unchanged parts of the previous view, so that a store can compare them by identity.
+   * @param {LockView | undefined} before @param {LockView} view
+   */
   const merge = (before, view) => {
     if (!before) return view;
     const [profile, profiles] = [same(before.profile, view.profile), same(before.profiles, view.profiles)];
@@ -113,7 +121,7 @@ export function createChannelView(channel, self, onChange) {
       } else if (event.eventType === "REMOVED") {
         stopSettling(lockName);
         if (shown.delete(lockName)) onChange(lockName);
-        // Of a lock that exists, SET tells only the settings.
+        // For an existing lock, SET reports only the settings.
       } else if (event.eventType !== "SET" || !shown.has(lockName)) change(lockName, viewOf({ ...event, mode: event.mode }));
     },
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One subscription for each channel, shared by the app's own `subscribe` and by all that watch its owners. It has the options that any
- * of them needs. It ends with each connection, so each login renews it.
+ * Keeps one subscription for each channel, which the app's own `subscribe` shares with all watchers of the channel's owners. It has every
+ * option that any of them needs. A subscription ends with its connection, so it is renewed after each login.
  *
  * | who uses the channel | what the service gets |
  * | --- | --- |
- * | somebody | `subscribe`, whenever the options differ from those that it has; again and again while it refuses for the moment |
+ * | somebody | `subscribe`, whenever the options differ from those that the service has; retried after a temporary refusal |
  * | nobody, since the app has unsubscribed | `unsubscribe` |
  * | nobody, since the last watch has ended | `unsubscribe`; but while the client has or wants a lock there, `subscribe` to nothing |
  *
@@ -23,7 +23,7 @@ import { createChannelView } from "./channel-view.js";
 
 /**
  * @typedef {object} Watcher
- * @property {string} [lockName] the only lock that it is told about
+ * @property {string} [lockName] if set, the watcher is told only about this lock
  * @property {boolean} [withQueue]
  * @property {() => void} onChange
  *
@@ -34,11 +34,11 @@ import { createChannelView } from "./channel-view.js";
  * @property {number} queueWatchers
  * @property {ChannelView} view
  * @property {string} [sent] the options that the service has on this connection
- * @property {RtmError} [error] why it has not
- * @property {boolean} [expectsSnapshot] for its watchers
+ * @property {RtmError} [error] why the subscription has failed
+ * @property {boolean} [expectsSnapshot] a snapshot for the watchers is on its way
  * @property {boolean} [isStale] its view is from an earlier connection
  * @property {number} inFlight
- * @property {number} unsubscribes how many were made
+ * @property {number} unsubscribes the number of unsubscribes so far
  * @property {Timer} [retry]
  */
 
@@ -64,7 +64,7 @@ const textOf = ({ withLock = true, withStorage = false, withQueue = false }) => 
 export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedIn, isEnded, revive }) {
   /** @type {Map<string, Channel>} */
   const channels = new Map();
-  /** Those that are subscribed to nothing until their locks are gone. @type {Set<Channel>} */
+  /** The channels that stay subscribed, but to no events, until the client has no locks left in them. @type {Set<Channel>} */
   const muted = new Set();
 
   /** @param {Channel} channel @param {string} [lockName] */
@@ -140,7 +140,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     tell(channel);
   };
 
-  /** Sends what the service lacks, one request at a time. @param {Channel} channel */
+  /** Brings the subscription at the service into line with what is wanted, one request at a time. @param {Channel} channel */
   function sync(channel) {
     const { ref, own, watchers, view, sent, error } = channel;
     if (!watchers.size) {
@@ -171,7 +171,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       return reply.then();
     },
 
-    /** Watchers keep the subscription. @param {ChannelRef} options */
+    /** Ends the app's own subscription. The channel stays subscribed if it has watchers. @param {ChannelRef} options */
     unsubscribe(options) {
       const channel = open(options);
       const rest = optionsOf(channel);
@@ -183,7 +183,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     },
 
     /**
-     * The changes of one task are sent together.
+     * Adds a watcher. Changes to the watchers are sent together, a microtask later.
      * @param {ChannelRef} ref
      * @param {Watcher} watcher
      * @returns {() => void} ends the watch
@@ -211,7 +211,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       return { locks: view?.locks(), error, isStale };
     },
 
-    // What the session hears
+    // Events from the session
 
     /** @param {LockEvent} event @returns whether it is for the app's listeners too */
     onLockEvent(event) {
@@ -231,7 +231,10 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
 
     onDisconnect: () => channels.forEach((channel) => tell(Object.assign(channel, { isStale: true }))),
 
-    /** A new token does not allow the subscription. Its watchers may need fewer rights than the app. @param {ChannelRef} ref */
+    /**
+     * The subscription has ended because a new token does not allow it. Retry for the watchers, which may need fewer rights than the app.
+     * @param {ChannelRef} ref
+     */
     onEnded(ref) {
       const channel = channels.get(channelKeyOf(ref));
       if (!channel) return;
@@ -240,7 +243,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       if (!channel.own) sync(channel);
     },
 
-    /** The client may have got rid of its last lock in a channel. */
+    /** Unsubscribes from the muted channels in which the client no longer has or wants a lock. */
     tidy: () => [...muted].forEach(sync),
 
     onLogin() {
@@ -252,7 +255,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
 
     onNewToken: () => channels.forEach((channel) => channel.error && retry(channel)),
 
-    /** The session is over, and with it the app's own subscriptions. Watchers go on after the next login. */
+    /** The session is over, and with it the app's own subscriptions. Watchers continue after the next login. */
     onSessionEnd() {
       for (const channel of channels.values()) {
         channel.own = channel.sent = undefined;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The options of a claim, as the state machine sees them and as an acquire carries them. */
+/** Converts the options of a claim into the form that the state machine uses, and into the fields of an acquire request. */
 /** @import { ClaimOptions, Fields } from "../base/internal.js" */
 /** @import { Claim } from "./lock-turns.js" */
 
-/** The terms of a page begin with this. */
+/** The time limits in these options, as text. The `terms` of a page claim start with this text, and end with its note. */
 export const timesOf = (/** @type {ClaimOptions} */ { maxHoldSeconds, keepSeconds, minHoldSeconds }) =>
   `${[maxHoldSeconds, keepSeconds, minHoldSeconds]} `;
 
-/** What the machine needs to know of the options that a page can change. @param {ClaimOptions} options */
+/** The options that the app can change on a page claim, in the form that the state machine uses. @param {ClaimOptions} options */
 export const changeablePartOf = (options) =>
   ({ waits: !!options.retry, creates: options.create, terms: timesOf(options) + (options.note ?? "") });
 

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The three kinds of claim. All that differs between them is here; the machine (lock-machine.js) and its driver (claims.js) ask a
- * claim's policy.
+ * A claim is one request of the app for a lock. There are three kinds: basic calls, tasks and page claims. Everything that differs between
+ * them is in this file, and the state machine (lock-machine.js) and its driver (claims.js) consult the claim's policy.
  *
  * | policy | made by | who releases | after a loss |
  * | --- | --- | --- | --- |
- * | `CALL` | `acquireLock` | the app | it ends, for that lock |
- * | `TASK` | `withLock` and Web Locks | the SDK, when the function ends | it ends |
- * | `PAGE` | `keepLock` and handles | the SDK, when the app ends the claim | it asks again |
+ * | `CALL` | `acquireLock` | the app | the claim ends, but only for the lost lock |
+ * | `TASK` | `withLock` and Web Locks | the SDK, when the function ends | the claim ends |
+ * | `PAGE` | `keepLock` and handles | the SDK, when the app ends the claim | the claim asks again |
  */
 import { NO_SUCH_LOCK, WAITS_ALREADY, causeOf, inUse } from "../base/errors.js";
 /** @import { ClaimOptions, Fields } from "../base/internal.js" */
@@ -16,16 +16,16 @@ import { NO_SUCH_LOCK, WAITS_ALREADY, causeOf, inUse } from "../base/errors.js";
 
 /**
  * @typedef {object} ClaimPolicy
- * @property {boolean} isManaged it takes turns with the client's other claims, and the SDK releases its grant
- * @property {boolean} isStanding it lasts as long as the app wants, over any number of grants, but not beyond a logout or a deadline. The
+ * @property {boolean} isManaged the claim takes turns with the client's other claims, and the SDK releases its grant
+ * @property {boolean} isStanding the claim outlasts its grants, and lasts until the app ends it, logs out or reaches a deadline. The
  * app can change its options meanwhile, and a grant with `keepSeconds` can stay reserved for the user after it has ended
  * @property {boolean} admitsGuests tasks of the same client may use its grant
  * @property {(options: ClaimOptions, isShared: boolean) => Pick<ClaimRequest, "takeOver" | "readerKey">} requestOf
- * @property {(claim: Claim, options: ClaimOptions) => Fields & { renew?: false }} fieldsOf what it changes in the app's acquire
- * @property {(grant: Grant, options: ClaimOptions) => boolean} isLastGrant whether it must not ask again after this grant's latest end
+ * @property {(claim: Claim, options: ClaimOptions) => Fields & { renew?: false }} fieldsOf overrides fields of the acquire
+ * @property {(grant: Grant, options: ClaimOptions) => boolean} isLastGrant whether the claim ends at this grant's latest end
  * @property {(claim: Claim, cause: string) => "LEAVE_LOCK" | "REMOVE" | "END" | "RETRY" | "PAUSE"} afterLoss
  * @property {(claim: Claim, error: RtmError) => "END" | "RETRY" | "RELEASE_AND_RETRY" | "PAUSE"} afterRefusal
- * @property {(claim: Claim, error: RtmError) => RtmError} errorOf the error that the app gets for a refusal that ends it
+ * @property {(claim: Claim, error: RtmError) => RtmError} errorOf the error for the app when a refusal ends the claim
  */
 
 /** After these losses the service may still have the lock for this client. */
@@ -34,14 +34,18 @@ const MAY_STILL_OWN = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
 /** The lock was removed during the wait, and the next acquire creates it again. @param {Claim} claim @param {RtmError} error */
 const canRecreate = ({ waits, creates }, error) => waits && creates && error.errorCode === NO_SUCH_LOCK;
 
-/** A take-over waits for its notice, even if the claim does not wait otherwise. @param {Claim} claim @param {ClaimOptions} options */
+/**
+ * A take-over has to wait for its notice period, so it sets `retry` even if the claim would not wait otherwise.
+ * @param {Claim} claim @param {ClaimOptions} options
+ */
 const takeOverFieldsOf = ({ takeOver }, { retry }) => ({ takeOver, retry: retry || !!takeOver });
 
-/** To a claim that does not wait, another wait of its session means that the lock is in use. @type {ClaimPolicy["errorOf"]} */
+/** If the session is already waiting for the lock, a claim that does not wait reports the lock as in use. @type {ClaimPolicy["errorOf"]} */
 const inUseIfWaiting = ({ waits }, error) => (!waits && error.errorCode === WAITS_ALREADY ? inUse() : error);
 
 /**
- * Only readers of one lock are compared, so the key leaves out how they name it. One that listens to the queue needs an acquire of its own.
+ * A key that is equal for readers that can share one acquire request. Only readers of the same lock are compared, so the key leaves out the
+ * lock's name. A reader that listens to the queue gets no key, because it needs its own request.
  * @param {ClaimOptions} options
  */
 const readerKeyOf = ({ channel, channelType, lockName, signal, onWaiting, onWanted, ...fields }) => {
@@ -68,7 +72,7 @@ export const TASK = {
   isStanding: false,
   admitsGuests: false,
   requestOf: (options, isShared) => ({ readerKey: isShared ? readerKeyOf(options) : undefined }),
-  // Readers share a grant, and one that arrives must not restart its times.
+  // Readers share a grant, so a new reader must not restart the grant's time limits.
   fieldsOf: (claim, options) => ({ ...(claim.isShared && { renew: false }), ...(claim.takeOver && takeOverFieldsOf(claim, options)) }),
   isLastGrant: () => false,
   afterLoss: () => "REMOVE",
@@ -86,7 +90,7 @@ export const PAGE = {
   isStanding: true,
   admitsGuests: true,
   requestOf: ({ takeOver }) => ({ takeOver }),
-  // Only the app itself restarts the times of a grant that the session has.
+  // If the session already has the grant, asking again must not restart its time limits. Only the app does that.
   fieldsOf: (claim, options) => ({ renew: false, ...takeOverFieldsOf(claim, options) }),
   isLastGrant: (grant, options) => grant.renewable === false || !!options.keepSeconds,
   afterLoss({ waits, isLast }, cause) {

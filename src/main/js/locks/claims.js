@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Runs the state machine of the locks (lock-machine.js): sends what it orders, and gives it the replies, the ends of grants and the
- * time. No other module sends an acquire, and releases.js sends the releases for this one.
+ * Drives the state machine of the locks (lock-machine.js). It performs the steps that the machine returns, and feeds it replies, ended
+ * grants and timeouts. No other module sends an acquire. Releases are sent through releases.js.
  */
 import { readReleases } from "../base/arguments.js";
 import { now, since, startTimer } from "../base/clock.js";
@@ -21,24 +21,27 @@ import { createReleases } from "./releases.js";
 /** @import { Claim, ClaimRequest } from "./lock-turns.js" */
 
 /**
- * What belongs to a claim outside of the machine.
+ * The data of a claim that the state machine does not need.
  * @typedef {object} Claimant
  * @property {ClaimOptions} options
  * @property {ClaimListener} listener
- * @property {Request} [request] its acquire, until it has the outcome
- * @property {(reply: AcquireReply) => void} [onLateGrant] after it was withdrawn
+ * @property {Request} [request] the claim's acquire request, until its outcome is known
+ * @property {(reply: AcquireReply) => void} [onLateGrant] called if the lock is granted after the claim was withdrawn
  * @property {number} [begunAt] when `begin` returned
  * @property {Timer} [pause]
- * @property {Timer} [opening] of a list that is closed
- * @property {number} closedMs
- * @property {number} [deadlineAt] the end of its latest grant, if it must not ask again after that
+ * @property {Timer} [opening] reopens a closed list; see lock-turns.js
+ * @property {number} closedMs how long the list stays closed the next time
+ * @property {number} [deadlineAt] the end of the latest grant, if the claim must not ask again after it
  * @property {Timer} [deadline]
  */
 
 const PAUSE_MS = 1000;
 const FIRST_CLOSED_MS = 1000;
 
-/** One grant of several locks, which ends with the first of them. @param {AcquireReply} reply @param {Grant[]} locks */
+/**
+ * Combines the grants of several locks into one, which ends as soon as any of them ends.
+ * @param {AcquireReply} reply @param {Grant[]} locks
+ */
 const jointGrant = (reply, locks) => {
   const ending = new AbortController();
   const isOver = () => locks.some(({ signal }) => signal.aborted);
@@ -70,7 +73,9 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   const pages = new Set();
   let isRunning = false;
 
-  /** Does all that the machine orders. A step may run code of the app, whose own calls are then left to this loop. */
+  /**
+   * Performs all pending steps of the machine. If a step runs app code that calls the client, this loop performs the resulting steps too.
+   */
   function run() {
     if (isRunning) return;
     isRunning = true;
@@ -81,7 +86,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     }
   }
 
-  /** A function that gives the machine an input. @template {unknown[]} A @template R @param {(...args: A) => R} change */
+  /**
+   * Wraps a function that changes the machine, so that the resulting steps run after it.
+   * @template {unknown[]} A @template R @param {(...args: A) => R} change
+   */
   const input = (change) => (/** @type {A} */ ...args) => {
     const result = change(...args);
     run();
@@ -89,7 +97,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /**
-   * Makes a request that the next ones for its lock wait for, until it is answered or has timed out.
+   * Sends a request, and holds back later requests for the same lock until it is answered or has timed out.
    * @template T @param {LockRef} lock @param {() => Promise<T>} send
    */
   const inFlight = async (lock, send) => {
@@ -179,7 +187,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     }
   }
 
-  /** The acquire stays in flight until it is granted after all, or cancelled. @param {Claim} claim @param {Request} request */
+  /**
+   * Gives up an acquire. It counts as in flight until the lock is granted after all, or the cancellation is answered.
+   * @param {Claim} claim @param {Request} request
+   */
   const abandon = (claim, request) => {
     requests.abandon(request, "withdrawn");
     const cancel = requests.matching("cancelAcquire", request.fields).at(-1);
@@ -188,7 +199,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     for (const lock of claim.refs) inFlight(lock, () => outcome);
   };
 
-  /** Whoever asked, the reply may have changed the end of a grant. @param {AcquireReply} reply @param {Request} request */
+  /**
+   * Records the reply to an acquire. It may have changed a grant's latest end, no matter which claim sent the request.
+   * @param {AcquireReply} reply @param {Request} request
+   */
   const recordReply = (reply, { sentAt = 0 }) => {
     const replies = repliesIn(reply);
     grants.onAcquired(replies, sentAt);
@@ -210,7 +224,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     return options.lockNames ? jointGrant(reply, locks) : locks[0];
   };
 
-  /** Makes one lock of a reply a grant, or throws and leaves it to the machine. @param {Acquired} lock @param {Request} request */
+  /**
+   * Turns one lock of a reply into a grant. If the app must not get it, this throws and lets the machine release the lock.
+   * @param {Acquired} lock @param {Request} request
+   */
   const accept = (lock, request, keep = false) => {
     const { isAbandoned, sentAt = 0, onWanted, fields } = request;
     const isOtherMode = lock.mode && lock.mode !== modeOf(fields);
@@ -235,14 +252,14 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     machine.onGrant(claim, grant, isLast);
     if (claim.policy.isManaged && !isHolding(claim)) return;
     const locks = grant.locks ?? [grant];
-    // The end of a grant may have come before its proof.
+    // A grant may have ended while the client was waiting for the shard to confirm it.
     for (const lock of locks) if (lock.signal.reason) machine.onGrantEnd(lock, lock.signal.reason.detail.cause, claim);
     if (claim.policy.isStanding && !isHolding(claim)) return;
     for (const lock of locks) lock.changedHands = ownTokens.show(lock);
     listener.onGrant(grant);
   }
 
-  // Changes of a page
+  // Changes to a page claim
 
   /** @param {Claim} claim @param {Parameters<typeof machine.onChanged>[1]} sent @param {() => Request} send */
   const change = async (claim, sent, send) => {
@@ -263,7 +280,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     change(claim, { takeOver }, () => start("changeWait", { ...refs[0], acquireId, takeOver }));
   };
 
-  /** The owner acquires again. If the lock was lost meanwhile, that may be a new grant. @param {Claim} claim @param {Claimant} claimant */
+  /**
+   * Changes the terms of a grant by acquiring the lock again. If the lock was lost meanwhile, the reply may be a new grant.
+   * @param {Claim} claim @param {Claimant} claimant
+   */
   const changeTerms = (claim, { options }) => {
     const renew = !claim.sentTerms?.startsWith(timesOf(options));
     const fields = { ...fieldsOf(options, claim), note: options.note ?? "", retry: false, renew };
@@ -278,7 +298,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   const releaseOne = async (fields) => {
     const lock = lockRefOf(fields);
     const heldToken = lock.fencingToken ?? machine.tokenOf(lock);
-    // The service may refuse a hand-over, and refuses a token that this client has not got.
+    // The grant stays until the reply if the service may refuse the release. That applies to a hand-over, and to a
+    // fencing token that this client has not received.
     const endsAtOnce = !fields.to && (heldToken ?? 0) <= (machine.tokenOf(lock) ?? Infinity);
     return inFlight(lock, async () => {
       if (endsAtOnce) machine.onGone(lock);
@@ -294,13 +315,14 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /**
-   * The app's own release. Several locks go one by one: the service refuses the list when one of them has ended.
+   * A release that the app has requested. Several locks are released one by one, because the service refuses a whole list if one of its
+   * grants has ended.
    * @param {(Ref & ReleaseOptions)[]} locks
    * @returns {Promise<Reply>}
    */
   const release = async (locks) => (await input(() => Promise.all(locks.map(releaseOne)))())[0];
 
-  /** The grants end whatever the outcome, so a failure is followed by a release. @param {Ref & CommitOptions} fields */
+  /** The app loses its grants whatever the outcome, so a failed commit is followed by a release. @param {Ref & CommitOptions} fields */
   const commit = (fields) => {
     const locks = locksIn(fields).map((lock) => ({ ...lock, fencingToken: lock.fencingToken ?? machine.tokenOf(lock) }));
     const outcome = deferred();
@@ -313,13 +335,19 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     return outcome.promise;
   };
 
-  /** Resolves after the requests in flight for these locks, and after a release that waits for them. @param {LockRef[]} locks */
+  /**
+   * Resolves when the requests in flight for these locks have finished, and so has any release that was waiting for them.
+   * @param {LockRef[]} locks
+   */
   const released = async (locks) => {
     const outcomes = () => Promise.all(locks.flatMap(machine.inFlightOf));
     await (locks.some(machine.owesRelease) ? outcomes().then(outcomes) : outcomes());
   };
 
-  /** Tells the pages among some claims that have a grant. @param {Iterable<Claim>} claims @param {(claim: Claim) => void} tell */
+  /**
+   * Calls `tell` for each of these claims that is a page claim and holds a grant.
+   * @param {Iterable<Claim>} claims @param {(claim: Claim) => void} tell
+   */
   const forHoldingPages = (claims, tell) => [...claims].filter((claim) => claim.policy.isStanding && isHolding(claim)).forEach(tell);
 
   return {
@@ -331,7 +359,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     isHandingOver: releases.isHandingOver,
 
     /**
-     * A claim that has not begun.
+     * Creates a claim. It does nothing until it is passed to `begin`.
      * @param {ClaimOptions} options
      * @param {Pick<ClaimRequest, "policy" | "mayJoin" | "steals">} how
      * @param {ClaimListener} listener
@@ -344,7 +372,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
       return claim;
     },
 
-    /** A page asks a microtask later, with what the app has said by then. @param {Claim} claim */
+    /**
+     * Starts a claim. A page claim sends its request a microtask later, so that it includes any changes that the app makes until then.
+     * @param {Claim} claim
+     */
     begin(claim) {
       if (claim.phase === "DONE") return;
       if (claim.policy.isStanding) {
@@ -362,19 +393,21 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
       input(machine.withdraw)(claim, staysReserved);
     },
 
-    /** The app does not get the grant of its call, so it will not release what the service may still have of it. */
+    /**
+     * Releases the grant of a basic call that ended before the app got it. The service may still have it, and the app will not release it.
+     */
     giveBack: input((/** @type {Claim} */ claim, /** @type {Grant & { locks?: Grant[] }} */ grant) => {
       machine.withdraw(claim);
       for (const lock of grant.locks ?? [grant]) if (machine.tokenOf(lock) === lock.fencingToken) machine.onUnclaimedGrant(lock, true);
     }),
 
-    /** @param {Claim} claim of a page @param {ClaimOptions} options for the same lock and mode */
+    /** @param {Claim} claim a page claim @param {ClaimOptions} options for the same lock and mode */
     update(claim, options) {
       claimantOf(claim).options = options;
       input(machine.update)(claim, changeablePartOf(options));
     },
 
-    /** @param {Claim} claim of a page @param {TakeOver} [takeOver] none: it waits in its own place again */
+    /** @param {Claim} claim a page claim @param {TakeOver} [takeOver] if omitted, the claim returns to its original place in the queue */
     takeOver: (claim, takeOver) => input(machine.update)(claim, { takeOver }),
 
     /** @param {Claim} claim of a task @param {Pick<ClaimRequest, "isPostponed" | "takeOver">} changes */
@@ -382,14 +415,17 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
 
     cancel: input(machine.cancel),
 
-    /** Gives the claims that wait here a message for the owner. @param {Ref & { message: string }} ask @returns whether there are any */
+    /**
+     * Stores a message for the owner in the claims that are queued in this client.
+     * @param {Ref & { message: string }} ask @returns whether there are any
+     */
     leaveMessage(ask) {
       const queued = machine.claimsOf(ask).filter(isQueued).map(claimantOf);
       for (const claimant of queued) claimant.options = { ...claimant.options, message: ask.message };
       return queued.length > 0;
     },
 
-    // What the session hears
+    // Events from the session
 
     releaseUnclaimed: input(machine.onUnclaimedGrant),
     onGone: input(machine.onGone),

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The latest end of each grant: its longest time to hold, or the notice of a take-over.
+ * Tracks the latest end of each grant, which comes from its maximum hold time or from the notice period of a take-over.
  *
- * Each reply and event that states an end gives a bound on the local clock, and the earliest bound counts. A reply may be a repeat of an
- * old one, so it replaces only the bounds that were known before its request was first sent. A bound may be known before its grant is.
+ * Each reply or event that states an end gives a bound on the local clock, and the earliest bound applies. A reply may be a cached copy of
+ * an old one, so it replaces only the bounds that were known before its request was first sent. A bound may arrive before its grant.
  */
 import { UNNOTICED_MS_MAX, VALID_PART, now } from "../base/clock.js";
 import { keyOf, lockRefOf } from "../base/lock-ref.js";
@@ -15,20 +15,20 @@ import { keyOf, lockRefOf } from "../base/lock-ref.js";
  * @typedef {{ lock: GrantRef, bounds: Bound[], learnedAt: number, revocation?: Revocation }} End
  */
 
-/** A bound that may be earlier than the real end by more than this, and than this part of the time left, is worth a question. */
+/** The client asks the shard for a better bound if its own may be too early by more than both this time and this part of the time left. */
 const SLACK_MS_MAX = 500;
 const SLACK_PART = 0.05;
 
 /**
- * The local moment before which an end does not come. The service is punctual here, unlike with a ttl.
+ * The earliest local time at which a grant can end. The service enforces these ends on time, whereas a ttl may expire late.
  * @param {number} madeAt the service counts from this moment or a later one
  * @param {number} endsInMs
  */
 export const boundOf = (madeAt, endsInMs) => madeAt + VALID_PART * endsInMs - UNNOTICED_MS_MAX;
 
-/** @param {() => number} roundTripMs a recent one */
+/** @param {() => number} roundTripMs a recent round-trip time */
 export function createGrantEnds(roundTripMs) {
-  /** By lock, for its latest grant. @type {Map<string, End>} */
+  /** The end of each lock's latest grant, by lock. @type {Map<string, End>} */
   const ends = new Map();
 
   const find = (/** @type {GrantRef} */ lock) => {
@@ -41,7 +41,7 @@ export function createGrantEnds(roundTripMs) {
   /**
    * @param {StatedGrant} lock as the service states it
    * @param {number} madeAt the service made the statement at this moment or later
-   * @param {number} askedAt the statement replaces what was known until then
+   * @param {number} askedAt the statement replaces the bounds that were known at this moment
    */
   const learn = (lock, madeAt, askedAt = madeAt) => {
     const { fencingToken, endsInMs } = lock;
@@ -59,11 +59,11 @@ export function createGrantEnds(roundTripMs) {
     learn,
     /** `Infinity` when no end is known. */
     endsAt,
-    /** The answer to a question that is sent from this moment on replaces all bounds. */
+    /** When the end was last updated. The reply to a query that is sent at this moment or later replaces all bounds. */
     learnedAt: (/** @type {GrantRef} */ lock) => find(lock)?.learnedAt ?? -Infinity,
 
     /**
-     * Why the grant ends then. A notice that was withdrawn counts until the shard has stated the end anew.
+     * The cause of the grant's latest end. A notice that was withdrawn still applies until the shard has stated the end again.
      * @param {GrantRef} lock
      * @returns {{ cause: string } & Partial<Revocation>}
      */
@@ -78,7 +78,8 @@ export function createGrantEnds(roundTripMs) {
       boundOf(now(), lock.endsInMs ?? Infinity) - endsAt(lock) > Math.max(SLACK_MS_MAX, SLACK_PART * (lock.endsInMs ?? 0)),
 
     /**
-     * `LOCK_ENDING` or `LOCK_KEPT`. Nobody knows how long an event was under way, so the end that it states replaces no bound.
+     * Handles `LOCK_ENDING` and `LOCK_KEPT`. The client cannot know how long an event was delayed, so the end that it states replaces no
+     * bound.
      * @param {StatedGrant} event
      */
     onEvent(event) {
@@ -88,7 +89,7 @@ export function createGrantEnds(roundTripMs) {
       if (end) end.revocation = revokedBy ? { revokedBy, reason } : undefined;
     },
 
-    /** Forgets the ends of all other locks. @param {(lock: GrantRef) => boolean} isNeeded */
+    /** Forgets the ends of the locks that are no longer needed. @param {(lock: GrantRef) => boolean} isNeeded */
     retain(isNeeded) {
       for (const [key, { lock }] of ends) if (!isNeeded(lock)) ends.delete(key);
     },

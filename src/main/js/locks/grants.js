@@ -2,28 +2,29 @@
 /**
  * The locks that this client may trust, and for how long.
  *
- * A grant is valid from its base for its ttl: nobody else can have the lock before. The base is the moment when the client sent
- * something that the service has proved to have received (protocol/sessions.md#heartbeats): an acquire or a login that was answered, an
- * acknowledged heartbeat, a question to the shard. It is never valid beyond its latest end (grant-ends.js).
+ * A grant is valid for its ttl, counted from its *base*; nobody else can get the lock during that time. The base is the moment at which the
+ * client sent something that the service is known to have received (protocol/sessions.md#heartbeats): an answered acquire or login, an
+ * acknowledged heartbeat, or a query of the shard. A grant is never valid beyond its latest end (grant-ends.js).
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
  * | (none) | an acquire is answered, and its base leaves enough validity | VALID |
  * | (none) | an acquire is answered, its base is nearly as old as the ttl, or its end is vague | UNPROVEN: the shard is asked first |
  * | UNPROVEN | the shard has answered | VALID |
- * | VALID | the session is resumed, and the lock's shard did not say that it has the lock | DOUBTED: heartbeats prove nothing |
- * | DOUBTED | the shard says that it has it | VALID |
+ * | VALID | the session is resumed, and the lock's shard has not confirmed the grant | DOUBTED: heartbeats prove nothing |
+ * | DOUBTED | the shard confirms the grant | VALID |
  * | VALID | the wall clock jumps beyond the validity, or a dialog is open for longer | SUSPECT for `ANSWER_MS`: the shard is asked |
- * | SUSPECT | somebody looks at the signal | SUSPECT: `aborted` is true, its listeners are not told yet |
- * | SUSPECT | the shard says that it has it | VALID |
+ * | SUSPECT | the app reads the signal | SUSPECT: `aborted` is true, its listeners are not told yet |
+ * | SUSPECT | the shard confirms the grant | VALID |
  * | any | the app hands the lock over | LEAVING: the signal is aborted, its listeners are not told yet |
- * | LEAVING | nobody of that name waits | as before |
- * | VALID | the node stops, and promises to keep the locks for `returnMs` | VALID for as long, if that is longer |
+ * | LEAVING | the hand-over is refused because that user is not waiting | as before |
+ * | VALID | the node stops, and promises to keep the locks for `returnMs` | VALID for at least that time |
  * | any | the validity is over | ended: `UNCERTAIN` |
  * | any | its latest end has come | ended: `MAX_HOLD` or `DEADLINE`, or `REVOKED` after the notice of a take-over |
  * | any | lost, released, replaced, logged out, page hidden | ended: that cause |
  *
- * In a channel that was unsubscribed the ttl may be running, so heartbeats count only once the grant's shard has said that it is not.
+ * After an unsubscribe, the ttl of the channel's locks may be running. Heartbeats then count only once the shard has said that it is
+ * stopped.
  *
  * Reading `aborted` of a signal checks the clocks, so the code of a page that was frozen finds it aborted before any timer has run.
  */
@@ -36,14 +37,14 @@ import { boundOf, createGrantEnds } from "./grant-ends.js";
 /** @import * as Api from "../rtm-locks.js" */
 
 const VALID_MS_PER_SECOND = 1000 * VALID_PART;
-/** A grant is handed out, and needs no question to the shard, when this much of its validity is left. */
+/** A new grant goes to the app without a query of the shard if its validity lasts for this part of its ttl, or for this many heartbeats. */
 const ENOUGH_OF_TTL = 0.75;
 const ENOUGH_HEARTBEATS = 1.5;
-/** So often the clocks are compared while a lock is held: an app that passes the signal to `fetch` never reads it. */
+/** How often the clocks are checked while a lock is held. An app that only passes the signal to `fetch` never triggers a check itself. */
 const CHECK_MS = 500;
 const ANSWER_MS = 2000;
 
-/** The signal of a grant: an ordinary one whose `aborted` checks the clocks. */
+/** Returns the controller's signal, modified so that reading `aborted` checks the clocks. */
 export const askingSignal = (/** @type {AbortController} */ { signal }, /** @type {() => boolean} */ isOver) => {
   Object.defineProperty(signal, "aborted", { get: isOver, configurable: true });
   signal.throwIfAborted = () => {
@@ -58,15 +59,15 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @property {number} validMs
  * @property {number} base
  * @property {number} receivedAt
- * @property {number} awayUntil the service sent this client away, and keeps the lock until then; 0: it did not
- * @property {number} onlineAt the shard has said that the ttl does not run, asked at this moment
+ * @property {number} awayUntil when the reconnect window after a node's shutdown ends, or 0; the service keeps the lock until then
+ * @property {number} onlineAt when the latest query was sent to which the shard replied that the ttl is not running
  * @property {boolean} hasDeadline
- * @property {boolean} isStated the service states its end; an earlier release does not
+ * @property {boolean} isStated whether the service reports the grant's latest end; earlier releases do not
  * @property {boolean} isUnproven
  * @property {boolean} isDoubted
  * @property {AbortController} controller
- * @property {Set<(event: Api.LockWantedEvent) => void>} listeners told who waits for the lock
- * @property {() => void} [onEndChange] the service has said something about its latest end
+ * @property {Set<(event: Api.LockWantedEvent) => void>} listeners are told who is waiting for the lock
+ * @property {() => void} [onEndChange] called when the service has reported on the grant's latest end
  *
  * @typedef {Api.LockLostError["detail"]} Ending
  * @typedef {(lock: GrantRef, error: LockLostError, endsAt: number, abortSignal: () => void) => void} OnEnd `endsAt`: its latest end
@@ -77,7 +78,7 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @param {() => boolean} options.isLoginPartial a shard was down at the latest login, so heartbeats say nothing about its locks
  * @param {(lock: GrantRef, earliest?: number) => Promise<unknown>} options.askShard
  * @param {(lock: GrantRef) => boolean} options.isLeaving
- * @param {() => import("../transport/requests.js").Request[]} options.acquires those without a reply
+ * @param {() => import("../transport/requests.js").Request[]} options.acquires the acquire requests that have no reply yet
  * @param {OnEnd} options.onEnd
  */
 export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShard, isLeaving, acquires, onEnd }) {
@@ -86,15 +87,21 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   const held = new Map();
   /** The highest fencing token known to have ended, by lock: the loss may arrive before the grant. @type {Map<string, number>} */
   const endedTokens = new Map();
-  /** Who waits, by lock. After a reload the event comes before the app asks for its grant. @type {Map<string, Api.LockWantedEvent>} */
+  /**
+   * The latest `LOCK_WANTED` of each lock. After a reload, it arrives before the app asks for its grant.
+   * @type {Map<string, Api.LockWantedEvent>}
+   */
   const wanted = new Map();
-  /** Channels that were unsubscribed, or may have been, each with a moment by which that had happened. @type {Map<string, number>} */
+  /**
+   * The channels that are or may be unsubscribed, each with the latest moment at which that can have happened.
+   * @type {Map<string, number>}
+   */
   const unsubscribed = new Map();
   let latestProof = 0;
-  /** All logins of this page have been partial, so the next one may list more locks of the previous page. */
+  /** Whether all logins of this page have been partial, in which case the next one may list more locks of the previous page. */
   let mayInheritMore = false;
   let checkedJumpAt = -Infinity;
-  /** No grant ends before this moment, for which the timer is set. */
+  /** When the timer fires. No grant ends before then. */
   let checkAt = Infinity;
   /** @type {Timer} */
   let timer;
@@ -109,7 +116,9 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     onEnd(lock, error, ends.endsAt(lock), () => abort(controller, error));
   };
 
-  /** By lock: an acquire of the owner may shorten the hold, from the moment at which it is sent. */
+  /**
+   * The earliest ends that pending acquires can cause, by lock. An owner's acquire may shorten its maximum hold time as soon as it is sent.
+   */
   const pendingCaps = () => {
     /** @type {Map<string, number>} */
     const caps = new Map();
@@ -141,7 +150,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     const ms = Math.min(provenUntil, endsAt) - now();
     if (grant.isUnproven) return { validMs: 0, checkInMs: CHECK_MS };
     if (ms > 0) return { validMs: ms, checkInMs: ms };
-    // When nothing but a jump of the clock or a dialog has ended the validity, the shard may still answer.
+    // If the validity ran out only because the clock jumped or a dialog was open, give the shard time to confirm it.
     const { at, ms: jumpMs } = latestJump();
     const suspectMs = Math.min(provenUntil + jumpMs, endsAt <= at ? endsAt + jumpMs : endsAt, at + ANSWER_MS) - now();
     if (suspectMs > 0 && grant.receivedAt < at) return { validMs: 0, checkInMs: suspectMs };
@@ -155,7 +164,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     return isLeaving(grant.lock) ? 0 : validMs;
   };
 
-  /** Ends those of the locks' grants that are not valid any more, and sets the timer for the first of the others that may end. */
+  /** Ends the expired grants of these locks, and sets the timer for the earliest possible end of the others. */
   const watch = (/** @type {Ref[]} */ locks) => {
     const caps = pendingCaps();
     let checkInMs = CHECK_MS;
@@ -181,14 +190,14 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     if (held.size) watch(locksOf(() => true));
   };
 
-  /** Ends the grants that are not valid any more. Runs before anything else that the SDK does, so it looks at them only when one is due. */
+  /** Ends expired grants. The SDK calls this before everything that it does, so it returns at once unless a check is due. */
   const check = () => {
     if (now() >= checkAt || latestJump().at > checkedJumpAt || !held.size) checkAll();
   };
 
   const isTtlStopped = (/** @type {Grant} */ { lock, onlineAt }) => onlineAt > (unsubscribed.get(channelKeyOf(lock)) ?? -Infinity);
 
-  /** The service has these locks for us at `base` or later. */
+  /** Extends these grants, which the service is known to have had for this session at `base` or later. */
   const extend = (/** @type {StatedGrant[]} */ locks, /** @type {number} */ base) => {
     for (const lock of locks) {
       const grant = get(lock);
@@ -200,20 +209,20 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     }
   };
 
-  /** The service has stated the ends of these locks. */
+  /** Checks these grants again and tells their listeners, after the service has reported their ends. */
   const watchAnew = (/** @type {Ref[]} */ locks) => {
     watch(locks);
     for (const lock of locks) get(lock)?.onEndChange?.();
   };
 
-  /** The service says, asked at `base`, that these locks are ours, and when they end. */
+  /** Handles the reply to a query that was sent at `base`. It confirms these grants, and says when they end. */
   const confirm = (/** @type {StatedGrant[]} */ locks, /** @type {number} */ base) => {
     for (const lock of locks) if (get(lock)?.lock.fencingToken === lock.fencingToken) ends.learn(lock, base);
     extend(locks, base);
     watchAnew(locks);
   };
 
-  /** A grant may outlive an upgrade of the service. */
+  /** Notes that the service reports the ends of these grants. It may start to do so during a grant, if it is upgraded. */
   const noteStated = (/** @type {StatedGrant[]} */ locks) => {
     for (const lock of locks) {
       const grant = get(lock);
@@ -228,7 +237,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   /** The base of a grant whose acquire was sent at this moment. */
   const baseOf = (/** @type {number} */ sentAt) => (isLoginPartial() ? sentAt : Math.max(sentAt, latestProof));
 
-  /** The grant in a reply, new or the one that the owner has already. @param {Acquired} reply @param {number} sentAt @returns {Grant} */
+  /**
+   * The grant that a reply describes: either a new one, or the one that the client already has.
+   * @param {Acquired} reply @param {number} sentAt @returns {Grant}
+   */
   const grantOf = (reply, sentAt) => {
     const lock = lockRefOf(reply);
     const known = get(lock);
@@ -245,13 +257,13 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     return { lock, ...times, hasDeadline, isStated, isUnproven, isDoubted: false, controller, listeners: new Set() };
   };
 
-  /** This grant of the lock ended, or a later one. @param {GrantRef} lock @param {Ending} ending */
+  /** Ends the lock's grant, unless its fencing token is higher than the given one. @param {GrantRef} lock @param {Ending} ending */
   const lose = (lock, ending) => {
     const grant = get(lock);
     if (grant && grant.lock.fencingToken <= lock.fencingToken) end(grant, ending);
   };
 
-  /** When the first grant has only this part of its validity left, among those that another node could extend. */
+  /** The earliest moment at which a grant has only this part of its validity left. Only grants that another node could extend count. */
   const firstWithValidityLeft = (/** @type {number} */ part) => [...held.values()]
     .filter((grant) => !grant.isUnproven && isTtlStopped(grant))
     .reduce((first, grant) => Math.min(first, provenUntilOf(grant) - part * grant.validMs), Infinity);
@@ -267,7 +279,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     /** Unlike `aborted`, this is false for a grant that may turn out to be valid. @param {Api.GrantSignal} grant */
     hasEnded: ({ signal }) => signal.aborted && !!signal.reason,
 
-    /** Forgets all about other locks and their channels. @param {string[]} keys of the locks that the session may have or get */
+    /**
+     * Forgets everything about the locks that are neither held nor listed, and about their channels.
+     * @param {string[]} keys of the locks that the session may have or get
+     */
     retain(keys) {
       const locks = new Set([...keys, ...held.keys()]);
       const channels = new Set([...locks].map(channelKeyIn));
@@ -299,9 +314,9 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     },
 
     /**
-     * An acquire is answered, whether or not anybody still waits for it: it may have changed the end of a grant.
+     * Handles the reply to an acquire, even if nobody is waiting for it any more, because it may have changed the end of a grant.
      * @param {Acquired[]} locks each with the fields of the reply
-     * @param {number} sentAt 0 for the wait of an earlier page, of which only this is known: it ended after this page began
+     * @param {number} sentAt 0 for a wait of an earlier page; all that is known about such a wait is that it ended after this page loaded
      */
     onAcquired(locks, sentAt) {
       noteStated(locks);
@@ -310,7 +325,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       watchAnew(locks);
     },
 
-    /** `LOCK_ENDING` or `LOCK_KEPT`. Only the shard's answer to a question can move an end later. */
+    /** Handles `LOCK_ENDING` and `LOCK_KEPT`. An event cannot postpone an end; only the shard's reply to a query can. */
     onEndEvent(/** @type {StatedGrant} */ event) {
       ends.onEvent(event);
       askIfVague(event);
@@ -318,8 +333,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     },
 
     /**
-     * Makes the reply to an acquire a grant, as the app sees it; later, when the shard must be asked first. Throws when its token is
-     * known to have ended.
+     * Turns the reply to an acquire into the grant that the app sees. Returns a promise if the shard has to confirm the grant first. Throws
+     * if the grant is already known to have ended.
      * @param {Acquired & Pick<Api.Grant, "changedHands" | "ticket" | "handOver">} reply
      * @param {number} sentAt
      * @param {{ onWanted?: Api.AcquireOptions["onWanted"], onAdded?: () => void }} [listeners]
@@ -359,14 +374,14 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       extend(locksOf((grant) => !grant.isDoubted), sentAt);
     },
 
-    /** The node stops. The service keeps the locks that the latest proof covers until then. */
+    /** The node is shutting down. The service keeps the locks that the latest proof covers until the given moment. */
     onReconnectWindow(/** @type {number} */ until) {
       for (const grant of held.values()) if (grant.base >= latestProof) grant.awayUntil = until;
     },
 
     /**
-     * The session is resumed, with the locks in `held`. Shards that did not answer in time are missing, as are those that no longer know
-     * the session. A page before this one may have unsubscribed from any channel.
+     * The session has been resumed, and `held` lists its locks. The list lacks the locks of shards that did not answer in time or no longer
+     * know the session. An earlier page may have unsubscribed from any channel.
      * @param {Api.LoginReply} reply
      * @param {number} sentAt
      * @param {boolean} isNewPage
@@ -382,18 +397,18 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       confirm(locks, sentAt);
     },
 
-    /** Doubted locks of a channel that are not among those its shard has. */
+    /** The doubted grants of a channel that are missing from the shard's list. */
     missingIn: (/** @type {Api.ChannelRef} */ channel, /** @type {StatedGrant[]} */ locks) =>
       locksOf(({ lock, isDoubted }) => isDoubted && channelKeyOf(lock) === channelKeyOf(channel)
         && !locks.some(({ fencingToken }) => fencingToken === lock.fencingToken)),
 
-    /** Locks that are not among all those of the session. */
+    /** The grants that are missing from this complete list of the session's grants. */
     missingAmong(/** @type {StatedGrant[]} */ locks) {
       const tokens = new Map(locks.map((lock) => [keyOf(lock), lock.fencingToken]));
       return locksOf(({ lock }) => tokens.get(keyOf(lock)) !== lock.fencingToken);
     },
 
-    /** Locks of which the next heartbeat proves nothing, or proves it too late. */
+    /** The grants that the next heartbeat will not extend, or will extend too late. */
     needingProof() {
       const neededUntil = now() + ENOUGH_HEARTBEATS * heartbeatMs();
       return locksOf((grant) => grant.isDoubted || provenUntilOf(grant) < Math.min(neededUntil, ends.endsAt(grant.lock)));

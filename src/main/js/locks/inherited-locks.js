@@ -5,13 +5,14 @@
  * | state | what happens | next state |
  * | --- | --- | --- |
  * | UNCLAIMED | the app gets the grant of a lock that is held | claimed |
- * | UNCLAIMED | the app asks for the locks of a wait, in its mode | claimed: the same place, a take-over only if this page asks for one |
+ * | UNCLAIMED | the app asks for the locks of a wait, in its mode | claimed: keeps its place; a take-over only if this page asks for one |
  * | UNCLAIMED | the app asks for a lock of a wait in another way | given back: out of the queue |
  * | UNCLAIMED | after a reload, the app reads `held` or `waiting` of the login reply | claimed: the app is responsible for all of them |
  * | UNCLAIMED | `RELOAD_CLAIM_MS` after a reload, `VISIT_CLAIM_MS` on another page | given back: released, or out of the queue |
  *
- * So a lock does not travel along unseen when a link leads from one page of a site to the next. What a later login lists and the client
- * does not know, for example because its shard was down at the first one, is treated like the locks of another page.
+ * This keeps a lock from being carried along unnoticed when the user follows a link to another page of the site. A later login may list
+ * locks that the client does not know, for example because their shard was down at the first login. They are treated like the locks of
+ * another page.
  */
 import { startTimer } from "../base/clock.js";
 import { isNotWaiting } from "../base/errors.js";
@@ -19,9 +20,9 @@ import { channelKeyIn, channelKeyOf, keyOf, lockRefOf, locksIn, modeOf, repliesI
 /** @import { AcquireReply, Fields, Ref, StatedGrant, StatedWait, Timer } from "../base/internal.js" */
 /** @import { ChannelRef, LoginReply, TakeOver } from "../rtm-locks.js" */
 
-/** The ttl that a lock has by default: so long it would wait for a page that is offline. */
+/** Equals the default ttl, which is how long a lock would be kept for a page that is offline. */
 const RELOAD_CLAIM_MS = 10_000;
-/** As the service waits for a tab that was closed. */
+/** Equals the time for which the service keeps the locks of a closed tab. */
 const VISIT_CLAIM_MS = 2000;
 
 /** @param {StatedGrant | StatedWait | undefined} entry @returns {entry is StatedWait} */
@@ -33,9 +34,12 @@ const isWait = (entry) => !!entry && "requestId" in entry;
  * @param {(lock: StatedGrant, keep: boolean) => void} options.releaseUnclaimed releases the lock, unless the app has it or gets it
  */
 export function createInheritedLocks({ requests, releaseUnclaimed }) {
-  /** By lock: its entry of `held` or `waiting`. @type {Map<string, StatedGrant | StatedWait>} */
+  /** The entries of `held` and `waiting` in the login reply, by lock. @type {Map<string, StatedGrant | StatedWait>} */
   const unclaimed = new Map();
-  /** By request: the keys of each wait that this page has not claimed, until its end is known. @type {Map<number, string[]>} */
+  /**
+   * The lock keys of each wait that this page has not claimed, by request id. An entry stays until the wait is known to have ended.
+   * @type {Map<number, string[]>}
+   */
   const waits = new Map();
   /** @type {Set<Timer>} */
   const timers = new Set();
@@ -45,17 +49,20 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     for (const all of [timers, unclaimed, waits]) all.clear();
   };
 
-  /** Takes out the locks for which a request waits, and returns their keys in its order. */
+  /** Removes the locks for which this request is waiting from `unclaimed`, and returns their keys in the order of the request. */
   const takeWait = (/** @type {number} */ id) => {
     const keys = [...unclaimed].filter(([, entry]) => isWait(entry) && entry.requestId === id).map(([key]) => key);
     keys.forEach((key) => unclaimed.delete(key));
     return keys;
   };
 
-  /** A lock that outlives its page stays with the user. @param {StatedGrant | StatedWait} entry */
+  /** Cancels a wait or releases a lock. A kept lock stays reserved for the user. @param {StatedGrant | StatedWait} entry */
   const giveUp = (entry) => (isWait(entry) ? requests.cancel(entry, entry.requestId) : releaseUnclaimed(entry, true));
 
-  /** What a wait has got is given back if the wait was given up. @param {number} id @param {StatedGrant[]} granted */
+  /**
+   * Records that a wait has ended. The locks that it got are released if the wait had already been given up.
+   * @param {number} id @param {StatedGrant[]} granted
+   */
   const endWait = (id, granted) => {
     waits.delete(id);
     const isGivenUp = !takeWait(id).length;
@@ -81,7 +88,8 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
   };
 
   /**
-   * Makes the wait the take-over that this page asks for, or a plain one. The acquire fails with a refusal of that.
+   * Changes an inherited wait into the take-over that this page asks for, or into a plain wait. If the service refuses the change, the
+   * acquire fails with that error.
    * @param {StatedWait} wait
    * @param {TakeOver} [takeOver]
    */
@@ -92,7 +100,10 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
         if (acquire && !isNotWaiting(error)) requests.abandon(acquire, error);
       });
 
-  /** The session has these grants. The reply to a wait may have been lost, and nobody repeats its request. @param {StatedGrant[]} held */
+  /**
+   * Ends the inherited waits whose locks the session now has. The reply to such a wait may have been lost, and nobody repeats its request.
+   * @param {StatedGrant[]} held
+   */
   const onHeld = (held = []) => {
     for (const [id, keys] of waits) {
       const granted = held.filter((lock) => keys.includes(keyOf(lock)));
@@ -111,7 +122,7 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     /** @param {ChannelRef} channel */
     hasIn: (channel) => allKeys().some((key) => channelKeyIn(key) === channelKeyOf(channel)),
 
-    /** Takes over from the page before. @param {LoginReply} reply @param {boolean} isReload */
+    /** Inherits the locks and waits of the previous page. @param {LoginReply} reply @param {boolean} isReload */
     inherit(reply, isReload) {
       const { held = [], waiting = [] } = reply;
       clear();
@@ -122,10 +133,10 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     },
 
     /**
-     * The app acquires these locks, one or several.
+     * Called when the app acquires one or several locks.
      * @param {Fields} fields of the request
-     * @returns {{ id: number, sends: number, sentAt: number } | undefined} the request that waits for the same already, whose place it
-     * inherits. It was sent before this page began
+     * @returns {{ id: number, sends: number, sentAt: number } | undefined} the previous page's request for the same locks, if
+     * any. The new request inherits its place in the queue
      */
     claim(fields) {
       const keys = locksIn(fields).map(keyOf);
@@ -149,13 +160,16 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     /** The app has the lock, or has released it. */
     forget: (/** @type {Ref} */ lock) => void unclaimed.delete(keyOf(lock)),
 
-    /** Any reply. One to a request of the page before ends its wait. @param {AcquireReply & { id: number }} reply */
+    /**
+     * Gets every reply. A reply to a request of the previous page ends that request's wait.
+     * @param {AcquireReply & { id: number }} reply
+     */
     onReply(reply) {
       if (waits.has(reply.id)) endWait(reply.id, reply.errorCode ? [] : repliesIn(reply));
     },
 
     /**
-     * A later login of this page.
+     * Handles each login of this page after the first.
      * @param {LoginReply} reply
      * @param {(lock: StatedGrant) => boolean} isKnown
      */

@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state machine of each lock of a client: what the app wants of it (a list of claims), what the service has, and what to send so
- * that the two agree. It sends one changing request for a lock at a time; lock-turns.js names the calls that cannot wait for that one.
+ * The state machine of a client's locks. For each lock, it knows what the app wants (a list of claims) and what the service has, and
+ * decides what to send so that the two agree. It sends only one modifying request for a lock at a time; lock-turns.js lists the exceptions.
  *
- * It is pure. Inputs change its state, `next` says what to do, and claims.js does it. lock-turns.js says whose turn it is, and
- * claim-policies.js how calls, tasks and pages differ.
+ * The machine is pure: inputs change its state, `next` returns the steps to take, and claims.js performs them. claim-policies.js describes
+ * the three kinds of claim: basic calls, tasks and page claims ("pages" in the table). lock-turns.js decides whose turn it is, and defines
+ * readers, guests and lists.
  *
  * | a claim that is | what happens | next state |
  * | --- | --- | --- |
  * | QUEUED | its turn has come | ASKING; a guest is HOLDING at once |
- * | QUEUED | it is a reader, and the acquire of an equal one is answered | as that one |
+ * | QUEUED | it is a reader, and the acquire of a reader with equal options is answered | the same as that reader |
  * | QUEUED | it does not wait and another claim is in its way, or `cancelAcquire` | DONE |
  * | ASKING | granted | HOLDING |
  * | ASKING | a reader would prolong the client's share while other clients wait | QUEUED, at the end |
  * | ASKING | a lock that it may create is removed, its take-over is refused, or the session owns a part of its list | QUEUED |
  * | ASKING | a list is part of a deadlock, and claims of this client are behind it | QUEUED, at the end |
- * | ASKING | a page is refused for the moment | PAUSED |
+ * | ASKING | a page is refused temporarily | PAUSED |
  * | ASKING | any other refusal | DONE |
  * | ASKING | a page's take-over differs from what the service has | ASKING: the wait is changed |
  * | HOLDING | a page's terms differ from what the service has | HOLDING: they are sent |
@@ -27,7 +28,8 @@
  * | any | the grant that a page has lost turns out to have ended at its deadline | DONE |
  * | any | withdrawn | DONE; its wait is cancelled |
  *
- * A grant that no claim has or asks for is released, whether it comes from a claim that has left, a late reply or a login.
+ * The machine releases any grant that no claim holds or is asking for. Such a grant can come from a claim that has left, a late reply or a
+ * login.
  */
 import { LockLostError, causeOf, inUse } from "../base/errors.js";
 import { channelKeyOf, keyOf, lockRefOf } from "../base/lock-ref.js";
@@ -51,11 +53,11 @@ import { isEarlierRelease, isTakeOverRefused, mayChangeLater } from "./refusals.
 export const claimOf = (request) => ({ ...request, phase: request.policy.isStanding ? "PAUSED" : "QUEUED", locks: [], arrival: 0 });
 
 export function createLockMachine() {
-  /** The locks of which there is anything to know, by channel and name. @type {Map<string, Map<string, Lock>>} */
+  /** The locks that have a claim, a grant or a request in flight, by channel and name. @type {Map<string, Map<string, Lock>>} */
   const channels = new Map();
-  /** Those for which there may be something to do. @type {Set<Lock>} */
+  /** The locks that have changed, and so may need a step. @type {Set<Lock>} */
   const changed = new Set();
-  /** What a transition has ordered. @type {Step[]} */
+  /** The steps that transitions have queued. @type {Step[]} */
   const orders = [];
   let arrivals = 0;
 
@@ -63,7 +65,7 @@ export function createLockMachine() {
 
   const all = () => [...channels.values()].flatMap((locks) => [...locks.values()]);
 
-  /** The state of a lock, for an input that changes it. @param {LockRef} ref */
+  /** Returns the state of a lock, creating it if necessary, and marks it as changed. @param {LockRef} ref */
   const open = ({ channel, channelType, lockName }) => {
     const ref = { channel, channelType, lockName };
     const locks = channels.get(channelKeyOf(ref)) ?? new Map();
@@ -97,7 +99,7 @@ export function createLockMachine() {
       changed.add(lock);
       if (phase === "ASKING" || phase === "HOLDING") lock.users.add(claim);
       else lock.users.delete(claim);
-      // The lists behind it are open now.
+      // The lists that are queued behind this claim are open now, so later claims may overtake them.
       if (phase === "ASKING") for (const list of lock.claims.filter(isWaitingList)) list.locks.forEach((other) => changed.add(other));
     }
     if (phase === "PAUSED") orders.push({ type: "PAUSE", claim });
@@ -129,13 +131,13 @@ export function createLockMachine() {
     orders.push({ type: "END", claim, error });
   };
 
-  /** @param {Claim} claim @param {boolean} [staysReserved] whether a grant that outlives its page is left to the user */
+  /** @param {Claim} claim @param {boolean} [staysReserved] whether a kept lock stays reserved for the user */
   const withdraw = (claim, staysReserved) => {
     if (claim.phase === "ASKING") orders.push({ type: "ABANDON", claim });
     remove(claim, staysReserved);
   };
 
-  /** The deadline of a page has come. @param {Claim} claim */
+  /** Ends a page claim that has reached its deadline. @param {Claim} claim */
   const expire = (claim) => {
     withdraw(claim, false);
     end(claim, new LockLostError({ cause: "DEADLINE" }));
@@ -148,7 +150,7 @@ export function createLockMachine() {
         leave(claim, lock);
         // The next login lists what a hidden page still has.
         if (cause === "PAGE_HIDDEN") return setGrant(lock);
-        // The app knows nothing of a later grant that an abandoned acquire has got.
+        // An abandoned acquire may have got a newer grant. The app does not know that one, so it cannot release it.
         lock.isLeftToApp = (claim.token ?? Infinity) >= (lock.token ?? 0);
         return;
       case "REMOVE":
@@ -200,7 +202,7 @@ export function createLockMachine() {
       return { type: "JOIN", claim, grant };
     }
     move(claim, "ASKING");
-    // The readers that have let other clients go first come back together.
+    // All readers that have yielded to other clients become ready again together.
     if (claim.isYielding) for (const other of claims) other.isYielding = false;
     claim.riders = claims.filter((other) => claim.readerKey && other.readerKey === claim.readerKey && isQueued(other));
     claim.isReplacing = claim.isDeadlocked = false;
@@ -226,7 +228,10 @@ export function createLockMachine() {
     return { type: claim.phase === "ASKING" ? "CHANGE_WAIT" : "CHANGE_TERMS", claim };
   };
 
-  /** Keeps a list from holding up a task that it is waiting for. @param {Lock} lock @returns {Step | undefined} */
+  /**
+   * The step, if any, that keeps a list from blocking a task for which the list itself is waiting.
+   * @param {Lock} lock @returns {Step | undefined}
+   */
   const stepOfList = (lock) => {
     const asking = listInTheWayOf(lock);
     if (asking) {
@@ -253,7 +258,7 @@ export function createLockMachine() {
   };
 
   return {
-    /** The next thing to do. It counts as done, so call this until it returns nothing, after each input. */
+    /** Returns the next step, and assumes that the caller performs it. After each input, call this until it returns nothing. */
     next() {
       for (const lock of changed) {
         const step = orders.shift() ?? stepOf(lock);
@@ -266,7 +271,7 @@ export function createLockMachine() {
 
     keys: () => all().map(({ ref }) => keyOf(ref)),
     isEmpty: () => !channels.size,
-    /** For how many locks of a channel this client has or wants something. */
+    /** The number of locks in a channel that this client holds or wants. */
     countIn: (/** @type {ChannelRef} */ channel) => channels.get(channelKeyOf(channel))?.size ?? 0,
     tokenOf: (/** @type {Ref} */ ref) => find(ref)?.token,
     inFlightOf: (/** @type {Ref} */ ref) => [...(find(ref)?.inFlight ?? [])],
@@ -299,7 +304,10 @@ export function createLockMachine() {
       for (const lock of Object.assign(claim, changes).locks) changed.add(lock);
     },
 
-    /** Ends the claims that wait here, not at the service. @param {Ref} ref @param {RtmError} error */
+    /**
+     * Ends the claims that are queued in this client, but not those that are waiting at the service.
+     * @param {Ref} ref @param {RtmError} error
+     */
     cancel(ref, error) {
       const queued = find(ref)?.claims.filter(isQueued) ?? [];
       for (const claim of queued) end(claim, error);
@@ -308,7 +316,7 @@ export function createLockMachine() {
 
     resume: (/** @type {Claim} */ claim) => void (claim.phase === "PAUSED" && move(claim, "QUEUED")),
 
-    /** The time of `OPEN_LATER` is over. @param {Claim} list */
+    /** Reopens a closed list when the timer of its `OPEN_LATER` step fires. @param {Claim} list */
     openAgain(list) {
       Object.assign(list, { opensLater: false, awaited: usersOf(list) });
       for (const lock of list.locks) changed.add(lock);
@@ -322,10 +330,13 @@ export function createLockMachine() {
       for (const lock of claim.locks) changed.add(lock);
     },
 
-    /** A reply has a grant for a claim, which gets it as soon as it is proven. @param {StatedGrant} grant */
+    /** A reply has granted the lock to a claim. The claim gets the grant once it is known to be valid. @param {StatedGrant} grant */
     onAnswer: (grant) => setGrant(open(grant), grant),
 
-    /** The session has a grant that no claim has asked for, or waits for any more. @param {StatedGrant} grant @param {boolean} [keep] */
+    /**
+     * The session has a grant that no claim has asked for, or whose claim is no longer waiting.
+     * @param {StatedGrant} grant @param {boolean} [keep]
+     */
     onUnclaimedGrant(grant, keep) {
       const lock = open(grant);
       if (grant.fencingToken < (lock.token ?? 0)) return;
@@ -340,7 +351,7 @@ export function createLockMachine() {
       const isReader = claim.isShared && claim.policy.isManaged && !claim.hasGrant;
       const riders = ridersOf(claim);
       if (isReader && grant.wanted && claim.locks.some(isProlonging)) return [claim, ...riders].forEach(yieldToOthers);
-      // The service does not count acquires: a basic call adds nothing to a grant that the client has.
+      // The service does not count repeated acquires, so a basic call adds nothing to a grant that the client has.
       for (const lock of claim.locks) if (!claim.policy.isManaged && lock.claims.some(isHolding)) leave(claim, lock);
       if (!claim.locks.length) return;
       for (const each of [claim, ...riders]) {
@@ -375,13 +386,14 @@ export function createLockMachine() {
       }
       if (next === "PAUSE") return move(claim, "PAUSED");
       const reason = policy.errorOf(claim, error);
-      // Each of them has a time limit of its own.
+      // A timeout does not end the riders, because each has its own time limit.
       const riders = causeOf(error) === "TIMEOUT" ? [] : ridersOf(claim);
       for (const each of [claim, ...riders]) end(each, reason);
     },
 
     /**
-     * The outcome of `CHANGE_WAIT` or `CHANGE_TERMS`. One that may succeed later is sent again, so report it after a pause.
+     * Takes the outcome of `CHANGE_WAIT` or `CHANGE_TERMS`. A change that may succeed later is sent again at once, so the caller must pause
+     * before it reports such a refusal.
      * @param {Claim} claim
      * @param {Pick<ClaimRequest, "takeOver"> | Pick<ClaimRequest, "terms">} sent
      * @param {RtmError} [error]
@@ -405,7 +417,7 @@ export function createLockMachine() {
      * The client no longer trusts its grant of a lock.
      * @param {LockRef} ref
      * @param {string} cause
-     * @param {Claim} [only] the grant had ended before this claim got it
+     * @param {Claim} [only] the only claim to update, if the grant ended before that claim got it
      */
     onGrantEnd(ref, cause, only) {
       const lock = open(ref);
@@ -420,23 +432,26 @@ export function createLockMachine() {
       const { fencingToken = Infinity, cause } = grant;
       const lock = open(grant);
       if ((lock.token ?? 0) <= fencingToken) setGrant(lock);
-      // A lock can get its deadline after the grant, which then does not know that it is the last.
+      // A lock can get its deadline after it was granted. The claim then does not know that this grant was its last.
       if (cause === "DEADLINE") lock.claims.filter(({ policy, token }) => policy.isStanding && token === fencingToken).forEach(expire);
     },
 
-    /** A release, a cancellation or a change is sent. @param {LockRef} ref @param {unknown} request stands for it until `onOutcome` */
+    /**
+     * A release, a cancellation or a change is being sent.
+     * @param {LockRef} ref @param {unknown} request identifies it in `onOutcome`
+     */
     onSent: (ref, request) => void open(ref).inFlight.add(request),
 
     /** @param {LockRef} ref @param {unknown} request */
     onOutcome: (ref, request) => void open(ref).inFlight.delete(request),
 
-    /** The session still has this grant. @param {LockRef} ref @param {number} token */
+    /** The service has refused a release, so the session still has this grant. @param {LockRef} ref @param {number} token */
     onReleaseRefused(ref, token) {
       const lock = open(ref);
       if (!lock.token) Object.assign(lock, { token, isLeftToApp: true });
     },
 
-    /** The session has nothing any more. Its waits are sent again as they were first made. */
+    /** A new session has begun, without any grants. The waits are sent again in their original form. */
     onNewSession() {
       for (const lock of all()) {
         setGrant(open(lock.ref));

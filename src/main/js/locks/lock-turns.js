@@ -1,26 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Whose turn it is among the claims of one client. To the service a client is one owner, so its claims have to exclude each other here.
+ * Decides whose turn it is among the claims of one client. The service sees a client as a single owner, so the client itself has to keep
+ * its claims apart. A *reader* is a claim for one lock in shared mode, and a *writer* is an exclusive claim.
  *
  * | a claim | starts |
  * | --- | --- |
- * | a basic call, or a steal | at once; but a reader that waits does so after the answer to the wait of another reader |
- * | a guest: a task that uses the grant of a page | when the guests before it have left, or share the lock with it |
- * | a reader that does not wait, while the acquire in flight may be waiting | as any other, but beside that acquire |
- * | a reader that would send the same acquire as the one that is sent | with the outcome of that one |
- * | a writer whose place at the service a stand-in keeps (stand-in.js) | as any other, but not before the stand-in has the lock |
+ * | a basic call, or a steal | at once; but a reader that would wait starts only after the wait of another reader is answered |
+ * | a guest: a task that uses the grant of a page claim | when the guests before it have left, or share the lock with it |
+ * | a reader that does not wait, while the acquire in flight may be waiting | like any other claim, but without waiting for that acquire |
+ * | a reader that would send the same acquire as the one in flight (a *rider*) | with the outcome of that acquire |
+ * | a writer whose place at the service is kept by a stand-in (stand-in.js) | like any other, once the stand-in has the lock |
  * | any other | when the claims before it and those under way have left or share the lock with it, and no request is in flight |
  *
- * A claim for several locks, a list, joins all their queues in one step, so no two claims wait for each other. The service lets a session
- * overtake a list that is waiting for that session. A client cannot tell which task makes a claim, so any claim overtakes a list that is
- * waiting for an earlier claim. Once only overtakers are in its way, the list is closed, so that it cannot starve. An overtaker may need
- * another of its locks, though: after a time that doubles, the list opens again until the present owners are done. `TurnOrder.java` has
- * the same rule.
+ * A claim for several locks is called a *list*. It joins all their queues in one step, so no two claims wait for each other. The service
+ * lets a session overtake a list that is waiting for that session. A client cannot tell which task makes a claim, so a list that is waiting
+ * for an earlier claim is *open*: any claim may overtake it. Once only such overtakers are in its way, the list is *closed*, so that it
+ * cannot starve. However, an overtaker may need another lock of the list in order to finish. After a delay that doubles each time, the list
+ * therefore opens again until the current owners are done. `TurnOrder.java` has the same rule.
  *
- * Three kinds of claim do not wait for the request in flight. The service does not acknowledge a wait, so the client cannot tell an acquire
- * that is about to be answered from one that stays in the queue for hours. Basic calls promise the service's own answer and keep their
- * order among other requests, and a release in a `pagehide` listener is sent at once or never. A steal has to end the page's own grant or
- * wait. A reader that does not wait may find the lock free for both readers. releases.js makes these crossings safe.
+ * Three kinds of claim do not wait for the request in flight. That request could take hours: the service does not acknowledge a wait, so
+ * the client cannot tell an acquire that is about to be answered from one that is queued. The first kind is basic calls. They promise the
+ * service's own answer and keep their order among other requests, and a release in a `pagehide` listener is sent at once or never. The
+ * second is a steal, which has to end this client's own grant or wait. The third is a reader that does not wait, because the lock may be
+ * free for both readers. releases.js makes it safe for these requests to cross a release.
  */
 /** @import { Grant, LockRef, TakeOver } from "../rtm-locks.js" */
 /** @import { ClaimPolicy } from "./claim-policies.js" */
@@ -30,12 +32,12 @@
  * @typedef {object} Lock
  * @property {LockRef} ref
  * @property {Claim[]} claims in the order of their turns
- * @property {Set<Claim>} users those of them that are asking or holding
- * @property {number} [token] the fencing token of the grant that the service has, or may have, for this session; `Infinity`: of any
- * @property {Grant} [grant] what guests get
+ * @property {Set<Claim>} users the claims that are asking or holding
+ * @property {number} [token] the fencing token of the grant that the service has, or may have, for this session; `Infinity` if unknown
+ * @property {Grant} [grant] the grant that guests get
  * @property {Set<unknown>} inFlight the releases, cancellations and changes that have no outcome yet; an acquire is a claim that is ASKING
  * @property {boolean} [isReserved] the grant outlives its session
- * @property {boolean} [staysReserved] its release leaves it to the user
+ * @property {boolean} [staysReserved] the lock stays reserved for the user after its release
  * @property {boolean} [isUsed] a claim has had the grant, and has left
  * @property {boolean} [isLeftToApp] no claim has the grant, and it is up to the app to release it
  *
@@ -48,30 +50,30 @@
  * @property {boolean} [creates]
  * @property {boolean} [mayJoin] may become a guest
  * @property {boolean} [steals]
- * @property {TakeOver} [takeOver] of a page, or of a task that has a stand-in, until it has the lock
- * @property {boolean} [isPostponed] its stand-in waits
- * @property {string} [terms] of a page: those options that can change while it has the lock
+ * @property {TakeOver} [takeOver] set on a page claim or on a task with a stand-in, until the claim has the lock
+ * @property {boolean} [isPostponed] its stand-in is still waiting
+ * @property {string} [terms] the options of a page claim that can change while it has the lock, as text
  * @property {string} [readerKey] equal for the reading tasks that one acquire can serve
  *
- * How far it has got.
+ * How far a claim has got.
  * @typedef {object} Progress
  * @property {"QUEUED" | "ASKING" | "HOLDING" | "PAUSED" | "DONE"} phase
  * @property {Lock[]} locks
  * @property {number} arrival grows with each claim that joins the queues
  * @property {Claim[]} [awaited] the later claims that were in the way of this list when it opened again
- * @property {boolean} [opensLater] a timer runs for that
+ * @property {boolean} [opensLater] a timer is running that will reopen this list
  * @property {boolean} [isDeadlocked] the service has found its wait in a deadlock
- * @property {boolean} [hasGivenWay] it has left such a wait for the claims behind it
- * @property {boolean} [hasGrant] it has the lock's grant, is about to join it, or is a page that wants it back
+ * @property {boolean} [hasGivenWay] it has cancelled a deadlocked wait, to let the claims behind it go first
+ * @property {boolean} [hasGrant] it has the lock's grant, is about to join it, or is a page claim that has lost it and wants it back
  * @property {number} [token] the fencing token of its latest grant
- * @property {boolean} [staysReserved] it was withdrawn, and leaves a grant that outlives its page to the user
- * @property {Claim[]} [riders] the readers with its key that were queued when it asked
+ * @property {boolean} [staysReserved] it was withdrawn, and its kept lock stays reserved for the user
+ * @property {Claim[]} [riders] the readers with the same `readerKey` that were queued when it asked
  * @property {boolean} [isGuest]
  * @property {boolean} [isYielding] a reader that lets other clients go first
  * @property {boolean} [hasCleared] it has released the part of its list that the session owned
- * @property {boolean} [isLast] a page does not ask again when this grant reaches its latest end
- * @property {TakeOver} [askedTakeOver] in its acquire
- * @property {TakeOver} [sentTakeOver] what the service has
+ * @property {boolean} [isLast] this page claim does not ask again when this grant reaches its latest end
+ * @property {TakeOver} [askedTakeOver] the take-over that its acquire asked for
+ * @property {TakeOver} [sentTakeOver] the take-over that the service has now
  * @property {string} [sentTerms]
  * @property {boolean} [isChanging] a change of its wait or of its terms is in flight
  * @property {boolean} [isUnchangeable] the service does not know `changeWait`, and counts each one as a malformed frame
@@ -95,7 +97,7 @@ export const isWaitingList = (/** @type {Claim} */ claim) => claim.locks.length 
 /** The claims that have one of the locks of this claim, or are asking for it. @param {Claim} claim */
 export const usersOf = ({ locks }) => locks.flatMap(({ users }) => [...users]);
 
-/** Whether later claims may overtake it. @param {Claim} claim */
+/** Whether this claim is a list that later claims may overtake. @param {Claim} claim */
 const isOpenList = (claim) =>
   isWaitingList(claim) && usersOf(claim).some((user) => user.arrival < claim.arrival || claim.awaited?.includes(user));
 
@@ -103,8 +105,9 @@ const isOpenList = (claim) =>
 export const firstOf = ({ claims }) => claims.find((claim) => isQueued(claim) && !claim.isGuest && !isOpenList(claim));
 
 /**
- * The service takes a client for one owner. If a deadlock runs through a task that wants another lock of a list, the service would let
- * that task overtake, but it cannot see a claim that waits here. Lists that have given way do not give way to each other.
+ * Finds a deadlocked list that should cancel its wait. The deadlock may run through a task of this client that wants another lock of the
+ * list. The service would let that task overtake the list, but it cannot see claims that are queued in the client. Lists that have already
+ * given way do not give way to each other.
  * @param {Lock} lock
  */
 export const listInTheWayOf = ({ users, claims }) =>
@@ -118,7 +121,7 @@ const blocks = (other, claim, isEarlier) => {
   return other.isGuest || (!isSharing && ((isEarlier && !isOpenList(other)) || isAsking(other) || isHolding(other)));
 };
 
-/** A claim of this client that has to leave before this one starts. @param {Claim} claim */
+/** Returns a claim of this client that has to leave before the given one can start, if there is any. @param {Claim} claim */
 export function blockerOf(claim) {
   if (!takesTurns(claim)) return undefined;
   for (const { claims } of claim.locks) {
@@ -135,7 +138,7 @@ export const isQuiet = ({ inFlight, claims }) => !inFlight.size && !claims.some(
 /** The claim whose acquire may be waiting. The service does not acknowledge a wait, so its reply may never come. @param {Lock} lock */
 const waiterOf = ({ claims }) => (claims.some(isHolding) ? undefined : claims.find((claim) => isAsking(claim) && claim.waits));
 
-/** The claim of a lock that starts now. @param {Lock} lock */
+/** The claim for this lock that can start now, if any. @param {Lock} lock */
 export function nextInTurn(lock) {
   const waiter = waiterOf(lock);
   const queued = lock.claims.filter(isQueued);
@@ -151,7 +154,7 @@ export function nextInTurn(lock) {
 /** The readers that share the outcome of a claim's acquire. @param {Claim} claim */
 export const ridersOf = ({ riders = [] }) => riders.filter((rider) => isQueued(rider) && !rider.isGuest && !blockerOf(rider));
 
-/** While a page has the lock, the tasks that wait for it become its guests. @param {Lock} lock */
+/** While a page claim holds the lock, the tasks that are waiting for the lock become guests of that claim. @param {Lock} lock */
 export function admitGuests({ claims }) {
   const host = claims.find((claim) => claim.policy.admitsGuests && isHolding(claim));
   if (!host) return;
@@ -160,8 +163,8 @@ export function admitGuests({ claims }) {
 }
 
 /**
- * Whether the service keeps the lock for nobody. A claim that is asking may get this very grant. But when a task ends, a basic call that
- * its function has made does not keep the lock.
+ * Whether the session has a grant that no claim wants. A claim that is asking counts as wanting it, because it may get this very grant. The
+ * exception is a basic call once a task has ended: a call that the task's function has made does not keep the lock.
  * @param {Lock} lock
  */
 export const isUnwanted = ({ token, isLeftToApp, isUsed, claims }) =>

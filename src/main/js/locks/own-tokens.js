@@ -5,12 +5,12 @@ import { keyOf } from "../base/lock-ref.js";
 
 /** @typedef {[key: string, { token: number, isUnbroken: boolean, isLost?: boolean }][]} StoredTokens */
 
-/** A lock that is forgotten counts as having changed hands. */
+/** How many locks are remembered. A lock that has been forgotten counts as having changed hands. */
 const LOCKS_MAX = 200;
 
 /** @param {(grant: GrantRef) => void} onChange */
 export function createOwnTokens(onChange) {
-  /** The most recent last. @type {Map<string, StoredTokens[number][1]>} */
+  /** Ordered by age, with the most recent grant last. @type {Map<string, StoredTokens[number][1]>} */
   let latest = new Map();
 
   return {
@@ -47,7 +47,7 @@ export function createOwnTokens(onChange) {
 
     isLost: (/** @type {Ref} */ lock) => !!latest.get(keyOf(lock))?.isLost,
 
-    /** For the next page of the tab. @returns {StoredTokens} */
+    /** Returns the tokens in the form in which they are stored for the next page of the tab. @returns {StoredTokens} */
     save: () => [...latest],
     restore: (/** @type {StoredTokens} */ stored) => void (latest = new Map(stored)),
   };

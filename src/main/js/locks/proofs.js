@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How the client learns that its grants are still valid (protocol/sessions.md#heartbeats). Heartbeats do that while all is well. When they
- * prove too little or come too late, it asks the lock's shard.
+ * Finds out whether the client's grants are still valid (protocol/sessions.md#heartbeats). Normally, heartbeats prove that. When they prove
+ * too little or come too late, the client asks the lock's shard.
  */
 import { VALID_PART, isVisible, now } from "../base/clock.js";
 import { channelRefOf } from "../base/lock-ref.js";
@@ -12,7 +12,7 @@ import { ignore } from "../base/promises.js";
 
 /** @typedef {{ n?: number, acked?: number, quorum?: boolean, returnMs?: number, held?: GrantRef[] }} Heartbeat */
 
-/** Answered heartbeats to remember; the service acknowledges the latest ones. */
+/** How many answered heartbeats to remember. The service acknowledges only recent ones. */
 const HEARTBEATS_MAX = 64;
 /** A client with more locks in a channel asks for all of the channel at once. */
 const NAMED_LOCKS_MAX = 8;
@@ -30,7 +30,7 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
   /** When each heartbeat of this connection was answered. @type {Map<number, number>} */
   const heartbeats = new Map();
 
-  /** Proves that the lock is ours, also to this client. @param {GrantRef} lock @returns {Promise<string>} */
+  /** Gets a ticket. The reply also proves to this client that it still owns the lock. @param {GrantRef} lock @returns {Promise<string>} */
   const getTicket = async (lock) => {
     /** @param {{ ticket: string, endsInMs?: number }} reply @param {Request} request */
     const onReply = ({ ticket, endsInMs }, { sentAt = 0 }) => {
@@ -40,7 +40,7 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
     return start("getTicket", lock, { onReply }).promise;
   };
 
-  /** Asks whether a lock is ours, unless the shard was asked since `earliest` and has not answered. @param {GrantRef} lock */
+  /** Asks the shard whether this client owns a lock. Reuses a pending query that was sent at `earliest` or later. @param {GrantRef} lock */
   const askShard = (lock, earliest = -Infinity) => {
     const channel = channelRefOf(lock);
     const only = countIn(channel) > NAMED_LOCKS_MAX ? undefined : lock.lockName;
@@ -56,7 +56,8 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       reportLost(grants.missingIn(channel, owned).filter(({ lockName }) => lockName === (only ?? lockName)));
     };
     const { promise } = asked ?? requests.start("getLock", { ...channel, only }, { onReply, isPatient: true });
-    // A login token may give the right to acquire locks, but not to list them. `getTicket` would log in a client that has failed.
+    // A login token may allow acquiring locks but not listing them, so fall back on a ticket. Skip that if the client
+    // has failed, because `getTicket` would log it in again.
     return promise.catch((error) => (connection.isOff() ? Promise.reject(error) : getTicket(lock)));
   };
 

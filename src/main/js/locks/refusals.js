@@ -4,16 +4,22 @@ import { NOT_LOGGED_IN, UNDECIDED, WAITS_ALREADY, causeOf, isNotWaiting } from "
 /** @import { RtmError } from "../rtm-locks.js" */
 /** @import { Claim } from "./lock-turns.js" */
 
-/** A refusal names an operation that the service does not know "RTMOperation". @param {RtmError} error */
+/** Whether the service is too old for the request. It names an unknown operation "RTMOperation" in its refusal. @param {RtmError} error */
 export const isEarlierRelease = (error) => error.operation === "RTMOperation" || causeOf(error) === "UPGRADING";
 
-/** Whether the claim may still get the lock as an ordinary waiter. @param {Claim} claim @param {RtmError} error */
+/**
+ * Whether only the take-over was refused, so that the claim may still get the lock as an ordinary waiter.
+ * @param {Claim} claim @param {RtmError} error
+ */
 export const isTakeOverRefused = ({ askedTakeOver }, error) => {
   const cause = causeOf(error);
   if (askedTakeOver?.own && (cause === "BUSY" || cause === "UPGRADING")) return true;
   return !!askedTakeOver && !error.retryable && error.errorCode !== WAITS_ALREADY && error.errorCode !== NOT_LOGGED_IN;
 };
 
-/** Whether a change of a wait or of terms was refused for the moment. The wait may not have arrived yet. @param {RtmError} error */
+/**
+ * Whether a refused change of a wait or of terms may succeed later. For example, the acquire may not have arrived yet.
+ * @param {RtmError} error
+ */
 export const mayChangeLater = (error) =>
   causeOf(error) !== "UPGRADING" && (isNotWaiting(error) || UNDECIDED.includes(error.errorCode) || error.errorCode === WAITS_ALREADY);

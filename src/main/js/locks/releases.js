@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Releases, and the acquires that cross them.
+ * Sends releases, and detects the acquires that cross them, which means that the two may take effect in either order.
  *
- * A release names the latest acquire that it means, but a shard of an earlier release ignores that: there a repeated release ends a
- * later grant. So an acquire that crosses a release of its lock never becomes a grant for the app, and what it got is given back.
+ * A release names the latest acquire to which it applies. Older versions of the service ignore that, so there a repeated release can end a
+ * later grant. An acquire that crosses a release of its lock therefore never becomes a grant for the app, and the lock that it got is
+ * released.
  */
 import { keyOf, lockRefOf } from "../base/lock-ref.js";
 /** @import { GrantRef, Ref } from "../base/internal.js" */
@@ -26,7 +27,7 @@ export function createReleases({ requests, grants, start, onReleased }) {
     }
   };
 
-  /** Those of this grant that have no reply yet. @param {GrantRef} lock */
+  /** The releases and commits of this grant that have no reply yet. @param {GrantRef} lock */
   const releasesOf = (lock) =>
     ["releaseLock", "commitLock"]
       .flatMap((op) => requests.matching(op, lock))
@@ -53,7 +54,8 @@ export function createReleases({ requests, grants, start, onReleased }) {
         onEnded(lock, reply, to);
         return reply;
       };
-      // The refusal of its last attempt does not say what the earlier ones did to a grant whose reply was lost.
+      // If the release was retried, its final refusal does not rule out that an earlier attempt ended a grant whose
+      // reply was lost.
       const onRefusal = (/** @type {Request} */ { wasPostponed }) => !to && wasPostponed && markCrossing(lock, ({ sends }) => sends > 1);
       if (endsAtOnce) grants.lose({ ...lock, fencingToken: lock.fencingToken ?? 0 }, { cause: "RELEASED" });
       return start("releaseLock", { ...lock, to, keep }, { onReply, onRefusal }).promise;

@@ -3,8 +3,8 @@
  * Who else in this tab may have written the data that a lock protects. A fencing token cannot tell, because the handles and tasks of a
  * page share one grant, and the pages of a tab share one session.
  *
- * Under a shared grant, loads, saves and tasks take turns. Each save and each task gives its lock a new stamp, so a handle knows that its
- * data is current for as long as the stamp is the one that it has seen.
+ * Loads, saves and tasks that use the same grant take turns. Each save and each task gives its lock a new stamp, so a handle knows that its
+ * data is current as long as the stamp has not changed.
  */
 import { keyOf } from "../base/lock-ref.js";
 import { deferred } from "../base/promises.js";
@@ -14,12 +14,15 @@ import { deferred } from "../base/promises.js";
  * A handle that has or wants the lock.
  * @typedef {object} Watcher
  * @property {() => void} onWrite the stamp has changed
- * @property {() => void} onTask a task is about to take its turn; a turn that is asked for now comes first
+ * @property {() => void} onTask a task is about to take its turn; a turn that the handle requests now comes before it
  *
  * @typedef {{ stamp: number, handles: number, watchers: Set<Watcher>, lastTurn?: Promise<void> }} Entry
  */
 
-/** Beyond so many, a lock whose handles are all idle is forgotten: an app need not close them. It then counts as written. */
+/**
+ * Above this number, a lock whose handles are all idle is forgotten, because an app need not close its handles. A forgotten lock counts as
+ * written.
+ */
 const LOCKS_MAX = 1000;
 
 export function createWriters() {
@@ -43,7 +46,10 @@ export function createWriters() {
     return entry;
   };
 
-  /** Starts the work at once if it is nobody's turn. @param {LockRef} lock @param {() => Promise<unknown>} work */
+  /**
+   * Runs the work after the lock's earlier turns, or at once if there are none.
+   * @param {LockRef} lock @param {() => Promise<unknown>} work
+   */
   const inTurn = async (lock, work) => {
     const entry = open(lock);
     const before = entry.lastTurn;
@@ -97,7 +103,7 @@ export function createWriters() {
     otherPages: () => otherPages,
     noteOtherPage: () => void otherPages++,
 
-    /** A task that a handle's callback starts belongs to that callback's turn. */
+    /** Whether a handle's callback is running. A task that it starts is part of that callback's turn. */
     isInCallback: () => isInCallback,
 
     /** @template T @param {() => T} callback */

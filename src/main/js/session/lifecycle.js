@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client's life in its page: which page owns the session, when the page is gone, and which locks stay.
+ * Follows the lifecycle of the page. It decides which page owns the session, when the page is gone, and which locks stay.
  *
  * | state | what happens | next | stored session | connection | locks |
  * | --- | --- | --- | --- | --- | --- |
@@ -16,8 +16,8 @@
  * | ACTIVE | hot reload | OUT | passed on to the new client | closes with 4001 | the new client has the same grants |
  * | ACTIVE | close code 4409 | OUT | removed | closed, does not come back | signals abort |
  *
- * So a session has one owner: the newest page of its tab, and in it the client that logged in. A tab that is copied, duplicated or
- * opened by `window.open` begins a session of its own; stored-session.js says how it knows.
+ * A session therefore has one owner: the client that logged in on the newest page of its tab. A tab that is copied, duplicated or opened by
+ * `window.open` begins its own session; stored-session.js explains how such a tab is recognized.
  *
  * The grace period of a page that leaves is `leaveGraceMs` or its `reloadMs`, whichever is longer, and `reloadMs` counts for at most 30 s.
  * `reloadMs` is one and a half times the time from the start of loading to the login, without time spent waiting for the user. A page on
@@ -39,12 +39,12 @@ import { isInFrame } from "../base/storage.js";
 
 const { addEventListener, removeEventListener } = globalThis;
 
-/** A client that logs in later than this does not belong to the loading of its page. */
+/** A login that comes later than this is not counted as part of loading the page. */
 const LOADING_MS_MAX = 20_000;
-/** The next load may be slower. */
+/** A safety factor, because the next load may be slower than this one. */
 const SLOWER_LOAD = 1.5;
 
-/** A page that runs so long after it was to go has stayed. */
+/** If the page is still running this long after it began to unload, the navigation was cancelled. */
 const STAYS_AFTER_MS = 2000;
 
 const scriptAtMs = performance.now();
@@ -53,13 +53,16 @@ let loadedInMs = scriptAtMs;
 let idleMs = 0;
 
 const { navigator } = globalThis;
-/** Chromium carries `hasBeenActive` over from the page before: then only a recent action says that the user has caused the login. */
+/**
+ * The flag that tells whether the user has caused the login. Chromium carries `hasBeenActive` over from the previous page, so if that is
+ * already set, only a recent action counts.
+ */
 const userSign = navigator?.userActivation?.hasBeenActive ? "isActive" : "hasBeenActive";
 
 /**
- * How many milliseconds the page may take to be back after a reload, judged by this load: until the first login that is answered, less
- * the time in which it waited for the user.
- * @param {boolean} isFirst no login has been answered
+ * Estimates how many milliseconds the page needs to come back after a reload. The estimate is based on this load: the time until the first
+ * answered login, less the time spent waiting for the user.
+ * @param {boolean} isFirst whether no login has been answered yet
  */
 export const reloadMs = (isFirst) => {
   if (!globalThis.document) return undefined;
@@ -83,7 +86,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
   const onWake = () => {
     checkGrants();
     if (!isVisible()) onHiding();
-    // A page that goes into the cache is told so after `pagehide`.
+    // A page that enters the back/forward cache gets `visibilitychange` after `pagehide`. It is not waking up.
     if (state === "HIDDEN" && globalThis.document?.visibilityState === "hidden") return;
     if (state === "FROZEN") storedSession.takeBack();
     if (state === "HIDDEN") onBack();
@@ -98,7 +101,10 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
     if (!connection.isOff()) connection.pause("the page is frozen");
   };
 
-  /** A frame of another site passes its session on before it goes: of what it stores later, Firefox keeps nothing. It may also stay. */
+  /**
+   * A cross-site frame has to pass its session on before it unloads, because Firefox discards whatever it stores later. The navigation may
+   * still be cancelled, in which case the frame takes the session back.
+   */
   const onBeforeUnload = () => {
     storedSession.passOn();
     startTimer(() => state === "ACTIVE" && storedSession.takeBack(), STAYS_AFTER_MS);
@@ -113,7 +119,10 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
 
   const onUnload = ({ persisted = false }) => persisted || onHidden();
 
-  /** The app may still save, release or log out in its own listeners of `pagehide`. Listeners run in the order in which they were added. */
+  /**
+   * Moves `onUnload` behind the app's own `pagehide` listeners, which may still save, release or log out. Listeners run in the order in
+   * which they were added.
+   */
   const listenLast = () => {
     removeEventListener?.("pagehide", onUnload);
     if (state !== "OUT") addEventListener?.("pagehide", onUnload);
@@ -126,22 +135,22 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
     visibilitychange: onWake,
     freeze: onFreeze,
     pagehide: onPageHide,
-    // Elsewhere this listener would keep a page out of the browser's cache.
+    // Only in frames, because this listener would keep a top-level page out of the back/forward cache.
     ...(isInFrame() && { beforeunload: onBeforeUnload }),
   });
 
-  /** Node has no such events. */
+  /** Adds or removes the page listeners. It does nothing in Node, which has no such events. */
   const watchPage = (/** @type {typeof removeEventListener | undefined} */ change) =>
     listeners.forEach(([type, listener]) => change?.(type, /** @type {EventListener} */ (listener), { capture: true }));
 
   return {
     listenLast,
 
-    /** The client logs in: from now on it has a session to look after. @param {boolean} wasPrerendered */
+    /** Called when the client logs in. Opens the stored session, and starts to watch the page. @param {boolean} wasPrerendered */
     enter(wasPrerendered) {
       if (state === "OUT" && (wasPrerendered || navigator?.userActivation?.[userSign])) idleMs = performance.now() - scriptAtMs;
       if (state === "OUT" && wasPrerendered) onBack();
-      // A timer may log in before the event that says that the page runs again.
+      // After a freeze, a timer may log in before the `resume` event arrives.
       if (state === "FROZEN") storedSession.takeBack();
       if (state !== "HIDDEN") state = "ACTIVE";
       watchPage(addEventListener);

@@ -8,15 +8,15 @@ import { ignore } from "../base/promises.js";
 /**
  * @param {Pick<RTMOptions, "token" | "getToken">} options
  * @param {(token: string) => Promise<Reply>} send renews the token of the connection
- * @param {() => void} onRenewed not after a refusal, which would make those that it is for ask in a circle
+ * @param {() => void} onRenewed not called for a renewal that a missing right has caused, or its listeners would retry in an endless loop
  */
 export function createLoginToken({ token, getToken }, send, onRenewed) {
   let needsToken = !token;
-  /** A new token that the service has not judged yet. Logins try it first. @type {string | undefined} */
+  /** A new token that the service has not yet accepted or refused. Logins try it first. @type {string | undefined} */
   let offered;
   /** The token of the latest connection. */
   let used = token;
-  /** `getToken` gave the token of the login that is under way. */
+  /** Whether the token of the current login attempt has just come from `getToken`. */
   let isFresh = false;
   /** The latest renewal for a missing right. @type {{ startedAt: number, done: Promise<unknown> } | undefined} */
   let renewal;
@@ -58,7 +58,7 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
       if (offered && used === offered) accept(used);
     },
 
-    /** @param {string} [given] to `login` */
+    /** @param {string} [given] the token that the app has passed to `login` */
     set(given) {
       needsToken &&= !given;
       if (given !== undefined && given !== null) [token, offered] = [given, undefined];
@@ -80,7 +80,8 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
     onWillExpire: () => void (getToken && renew(Promise.resolve().then(getToken)).catch(console.error)),
 
     /**
-     * A request lacks a right, which the user may have got since the token was made. Requests that are refused together share a renewal.
+     * Renews the token after a request was refused for a missing right, because the user may have gained that right since the token was
+     * issued. Requests that are refused together share one renewal.
      * @param {number} madeAt when the app made the request
      */
     onForbidden(madeAt) {

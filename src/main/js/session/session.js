@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One session with the service, over as many connections as it takes: joins connection, requests, grants, claims and subscriptions.
+ * One session with the service, which can span many connections. It ties together the connection, requests, grants, claims and
+ * subscriptions.
  *
  * After each login, in this order: expired grants end, what the service has is compared with what the client knows, subscriptions are
  * renewed, and requests without a reply are sent again. When the service could not resume the session, its locks are reported as lost,
@@ -43,7 +44,7 @@ export function createSession(options, emit) {
   let logoutWait;
   /** How often the app has logged out, or the client has ended in another way. */
   let endings = 0;
-  /** After a logout, a hot reload that made the client again, or when another page has its session: only `login` connects. */
+  /** True after a logout, after a hot reload has replaced the client, or when another page has the session. Only `login` connects then. */
   let isEnded = false;
   /** False from the loss or failure of a connection until the next login, or a logout. */
   let isOnline = true;
@@ -53,9 +54,9 @@ export function createSession(options, emit) {
   const lostWhileHidden = [];
   /** The page has been in the browser's cache, or prerendered, since the latest login: another page may have had the session. */
   let isBack = false;
-  /** Resolves when it is known whether that page has left the session to this one. @type {Promise<void> | undefined} */
+  /** Resolves once it is known whether the other page has passed the session on to this one. @type {Promise<void> | undefined} */
   let adopting;
-  /** After the URLs of the page, the connection tries those of the nodes that the service names. */
+  /** The number of URLs that the app has given. The URLs that the service announces are appended to them. */
   const ownUrls = urls.length;
 
   const listeners = {
@@ -65,7 +66,7 @@ export function createSession(options, emit) {
     hidden: new Set(),
     /** `isOnline` has changed. @type {Set<() => void>} */
     online: new Set(),
-    /** A logout waits for what these return. @type {Set<() => Promise<unknown> | undefined>} */
+    /** Called at a logout, which waits for the promises that they return. @type {Set<() => Promise<unknown> | undefined>} */
     logout: new Set(),
   };
   const tellAll = (/** @type {Set<() => void>} */ all) => [...all].forEach((listener) => listener());
@@ -131,7 +132,7 @@ export function createSession(options, emit) {
     checkGrants: grants.check,
     onHiding: () => tellAll(listeners.hidden),
     onHidden() {
-      // First the connection: the next page may want the locks that this one would release.
+      // Close the connection first, so that no releases are sent: the next page may want these locks.
       if (!connection.isOff()) connection.leave(grants.isAnyStated());
       lostWhileHidden.push(...grants.loseAll("PAGE_HIDDEN"));
     },
@@ -146,7 +147,11 @@ export function createSession(options, emit) {
     return !claims.machine.isEmpty() || !inherited.isEmpty();
   }
 
-  /** A shard that was down at the login may have locks of which the client has not heard. @param {ChannelRef} channel */
+  /**
+   * Whether the session may own or wait for a lock in a channel. A shard that was down at the login may have locks that the client does not
+   * know.
+   * @param {ChannelRef} channel
+   */
   function hasLocksIn(channel) {
     const isAsked = (/** @type {Request} */ { op, fields }) => op.endsWith("Lock") && channelKeyOf(fields) === channelKeyOf(channel);
     return isLoginPartial() || claims.machine.countIn(channel) > 0 || inherited.hasIn(channel) || requests.all().some(isAsked);
@@ -165,7 +170,7 @@ export function createSession(options, emit) {
     return { id, op: "login", userId, token: token.forLogin(), ...resume, ...page };
   }
 
-  /** @returns {boolean} whether the service keeps something for this client only for so long, or a caller waits */
+  /** @returns {boolean} whether the client must reconnect soon, because something of its session could expire or a caller is waiting */
   function isUrgent() {
     const isReturning = !loginReply && storedSession.resumeToken();
     return !!(loginWait || isReturning || grants.isHolding() || requests.all().length);
@@ -198,7 +203,7 @@ export function createSession(options, emit) {
     else inherited.onResume(reply, (lock) => claims.machine.tokenOf(lock) === lock.fencingToken);
     if (isBack) requests.onNewSession(storedSession.nextId);
     requests.all().forEach(inheritWait);
-    // The app may acquire them again: the service has kept them.
+    // The service has kept these locks, so the app may acquire them again.
     for (const lock of lostWhileHidden.splice(0)) tell({ event: "session", type: "LOCK_LOST", cause: "PAGE_HIDDEN", ...lock });
   };
 
@@ -220,7 +225,7 @@ export function createSession(options, emit) {
     for (const lock of locks) onMessage({ event: "session", type: "LOCK_LOST", cause: "SESSION_LOST", ...lock });
   }
 
-  /** @returns what the callers of `login` wait for, to be settled */
+  /** Stops the login timer. @returns the promise that the callers of `login` are waiting for, which still has to be settled */
   const endLoginWait = () => {
     const wait = loginWait;
     clearTimeout(wait?.timer);
@@ -266,7 +271,7 @@ export function createSession(options, emit) {
     emit("linkState", { currentState, previousState, reason, ...(error && { errorCode: error.errorCode }), timestamp: Date.now() });
   }
 
-  /** Sent again, the longest request would end each connection. */
+  /** Fails the longest request after a frame was too large. Sending it again would close every new connection. */
   const refuseLongest = (/** @type {string} */ reason) => {
     const [longest] = requests.all().sort((a, b) => b.text.length - a.text.length);
     if (longest) requests.abandon(longest, refusal(longest.op, FAILED, reason), true);
@@ -343,7 +348,8 @@ export function createSession(options, emit) {
   // Calls
 
   /**
-   * Connects if need be. Throws after a logout: the request would go to the session that ends, or log the user in again.
+   * Starts a request, and connects if necessary. Throws after a logout, because the request would either go to the session that is ending
+   * or log the user in again.
    * @type {Start}
    */
   function start(op, fields, more) {
@@ -375,7 +381,8 @@ export function createSession(options, emit) {
   }
 
   /**
-   * For callers that log in by themselves: lets the next request connect, as soon as a logout that is under way has ended.
+   * Allows the next request to connect again after a logout, and then calls `run`. If a logout is in progress, it waits for that first.
+   * This is for callers that log in by themselves.
    * @param {() => void} run
    */
   function revive(run) {
@@ -396,7 +403,7 @@ export function createSession(options, emit) {
     for (const request of requests.all()) if (request.op === "acquireLock") requests.abandon(request, "logged out", true);
     const isKnown = loginReply && !connection.isOff();
     const isPassedOn = !loginReply && storedSession.resumeToken();
-    // Now: the next client of this page may log in before the service has answered.
+    // Update the stored session now, because the next client of this page may log in before the service has answered.
     if (isPassedOn) {
       storedSession.passOn();
       storedSession.leaveSlot();
@@ -415,7 +422,7 @@ export function createSession(options, emit) {
   function logout() {
     endings++;
     if (logoutWait) return logoutWait;
-    // Set first, because the app's listeners may call the client while it leaves.
+    // Set `logoutWait` first, because the app's listeners may call the client during `leave`.
     /** @type {import("../base/promises.js").Deferred<Reply>} */
     const { promise, resolve, reject } = deferred();
     logoutWait = promise;

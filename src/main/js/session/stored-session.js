@@ -2,12 +2,13 @@
 /**
  * The session of a tab, in its `sessionStorage`, where the next page of the tab finds it.
  *
- * A stored session belongs to the page that wrote it. A page that goes adds a ticket, and the one page that redeems the ticket has the
- * session. Browsers copy `sessionStorage` into a duplicated tab and into one that `window.open` makes; the copy of a living page's
- * session has no ticket, and of the copies of a ticket only the first is redeemed. The tabs agree on that through `localStorage`.
+ * A stored session belongs to the page that wrote it. A page that unloads adds a ticket, and the page that redeems the ticket gets the
+ * session. Browsers copy `sessionStorage` into duplicated tabs and into tabs that `window.open` creates. If the original page is still
+ * running, the copy has no ticket. If a ticket is copied, only the first tab can redeem it, because redeemed tickets are recorded in
+ * `localStorage`.
  *
- * Each client of a page has a slot of its own, so a second client of the same user does not adopt the first one's session. A client
- * that a hot reload made again takes the slot of the one it replaces. Frames have slots of their own too, apart from those of the top page.
+ * Each client of a page has its own slot, so a second client of the same user does not adopt the first one's session. A client that a hot
+ * reload has recreated takes the slot of the client that it replaces. Frames have their own slots too, separate from those of the top page.
  */
 import { startTimer } from "../base/clock.js";
 import { isInFrame, keysIn, tryTo } from "../base/storage.js";
@@ -26,14 +27,17 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
  */
 
 const REDEEMED = "rtm-locks:redeemed";
-/** Tickets to remember: more than there are tabs that may have a copy. */
+/** How many redeemed tickets to remember. It exceeds the number of tabs that could have a copy. */
 const REDEEMED_MAX = 100;
-/** Request ids count from the time of the page's load, in microseconds: above those of every page before. */
+/** Request ids start at the time of the page's load in microseconds, so they are higher than those of all earlier pages. */
 const IDS_PER_MS = 1000;
 /** The highest `attempt` of a login. */
 const ATTEMPTS_MAX = 1000;
 
-/** So often a page looks whether the one after it has left, and for so long. It may run in another process, and get its `pagehide` late. */
+/**
+ * How often, and for how long, a restored page checks whether the page that followed it has left. That page may run in another process, and
+ * get its `pagehide` late.
+ */
 const LEAVING_MS = 50;
 const LEAVING_MS_MAX = 1000;
 
@@ -42,7 +46,7 @@ const SECOND_CLIENT = "rtm-locks: this page has created two clients";
 /** The clients of this page, by their slot. @type {Map<string, { modules: Map<string, string>, onReplaced: () => void }>} */
 const slots = new Map();
 
-/** Whether nobody else has redeemed the ticket. */
+/** Redeems a ticket. Returns false if another page has already done so. */
 const redeem = (/** @type {string} */ ticket) => {
   /** @type {string[]} */
   const redeemed = tryTo(() => JSON.parse(localStorage.getItem(REDEEMED) ?? "[]")) ?? [];
@@ -51,14 +55,15 @@ const redeem = (/** @type {string} */ ticket) => {
   return true;
 };
 
-/** The scripts whose code runs now: their addresses, each with its query. */
+/** The scripts on the current call stack, as a map from each address to its query string. */
 const runningModules = () => {
   const found = `${new Error().stack}`.matchAll(/(\/\/[^\s?)]+?)(\?[^\s:)]*)?:\d+:\d+/g);
   return new Map([...found].map(([, address, query = ""]) => [address, query]));
 };
 
 /**
- * A hot reload runs a module again: Vite at the same address with another query, webpack and Next from a script that is named for it.
+ * Whether the second call stack comes from a hot reload. Vite runs a module again at the same address with another query string. webpack
+ * and Next run it from a script whose name shows that it is a hot update.
  * @param {Map<string, string>} before
  * @param {Map<string, string>} after
  */
@@ -69,18 +74,21 @@ const randomId = () => crypto.getRandomValues(new Uint32Array(4)).join();
 
 const pageAddress = () => globalThis.location?.href;
 
-/** Whether the page that stored it is gone. A tab that the browser has discarded had no time to say so. @param {Stored} stored */
+/**
+ * Whether the page that stored this session is gone. A tab that the browser has discarded had no chance to add a ticket.
+ * @param {Stored} stored
+ */
 const isLeft = ({ ticket }) => !!ticket || !!(/** @type {Runtime} */ (globalThis).document?.wasDiscarded);
 
 /** @param {Storage | undefined} storage @param {string} slot @returns {Stored | null | undefined} */
 const readSlot = (storage, slot) => tryTo(() => JSON.parse(storage?.getItem(slot) ?? "null"));
 
-/** What the slots of this frame begin with, by the name of their clients. @type {Map<string, string>} */
+/** The prefix of this frame's slots, by client name. @type {Map<string, string>} */
 const framePrefixes = new Map();
 
 /**
- * Nothing identifies a frame once a script has made it again. So it takes the slots that a frame with its address has left, or else those
- * that any frame has left last.
+ * Chooses the prefix of this frame's slots. A frame that a script has recreated has no identity that links it to its predecessor. It
+ * therefore takes the slots left by a frame with the same address, or else the most recent slots left by any frame.
  * @param {Storage | undefined} storage @param {string} name
  */
 function prefixInFrame(storage, name) {
@@ -100,7 +108,7 @@ function prefixInFrame(storage, name) {
  * @param {string} [options.name] without one, the session is not stored
  * @param {import("../locks/own-tokens.js").OwnTokens} options.ownTokens
  * @param {() => boolean} options.hasLocks
- * @param {() => void} options.onReplaced a hot reload made this client again, and it must pass its session on
+ * @param {() => void} options.onReplaced a hot reload has replaced this client, which must now pass its session on
  * @param {() => void} options.onOtherPage another page has had the session
  */
 export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onOtherPage }) {
@@ -112,7 +120,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
   let ticket;
   let slot = "";
   let nextId = 1;
-  /** Logins that were sent with this resume token, by this page and those before. */
+  /** The number of logins that this page and earlier ones have sent with this resume token. */
   let attempts = 0;
   let isSamePage = true;
   let hadLocks = false;
@@ -155,12 +163,12 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
   return {
     resumeToken: () => resumeToken,
     nextId: () => nextId++,
-    /** Whether the session comes from this very page, before a reload; not from another page of the site. */
+    /** Whether the session comes from a reload of this page, and not from another page of the site. */
     isSamePage: () => isSamePage,
-    /** Whether the page before had or wanted locks; until a login is answered. */
+    /** Whether the previous page had or wanted locks. It is reset when a login is answered. */
     hadLocks: () => hadLocks,
 
-    /** Adopts the session that the page before passed on, if there is one. */
+    /** Adopts the session that the previous page has passed on, if there is one. */
     open() {
       if (slot) return;
       takeSlot();
@@ -182,13 +190,13 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
       save();
     },
 
-    /** The page goes, or may never run again: the next page of this tab may have the session. */
+    /** Lets the next page of this tab adopt the session, because this page is unloading or may never run again. */
     passOn() {
       ticket ??= randomId();
       save();
     },
 
-    /** The page runs again. Its session is still its own, unless another page was quicker. */
+    /** Takes the session back when the page runs again, unless another page has adopted it meanwhile. */
     takeBack() {
       if (ticket && !redeem(ticket)) {
         resumeToken = undefined;
@@ -198,10 +206,13 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
       save();
     },
 
-    /** Leaves the slot to another client of this page, with the session in it. */
+    /** Frees the slot for another client of this page, and leaves the session in it. */
     leaveSlot,
 
-    /** The page was in the browser's cache, or prerendered: adopts what the tab's latest page passes on, as soon as that one is left. */
+    /**
+     * For a page that was prerendered or restored from the back/forward cache. Waits until the tab's latest page has left, and adopts the
+     * session that it passes on.
+     */
     async adoptAgain() {
       if (!slot) takeSlot();
       const ownTicket = ticket;
@@ -214,7 +225,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
       save();
     },
 
-    /** The session is over, or another page's: nobody adopts it. */
+    /** Deletes the stored session so that nobody adopts it, because it has ended or belongs to another page. */
     remove() {
       tryTo(() => storage?.removeItem(slot));
       leaveSlot();

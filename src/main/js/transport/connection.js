@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The WebSocket of a client, kept up. failover.js decides when a spare one opens beside it.
+ * The WebSocket of a client, which reconnects by itself. failover.js decides when a spare socket is opened beside it.
  *
  * | state                   | what happens                                             | next state                        |
  * |-------------------------|----------------------------------------------------------|-----------------------------------|
@@ -8,17 +8,18 @@
  * | CONNECTING              | the service answers the login                            | CONNECTED                         |
  * | CONNECTING, CONNECTED   | the socket closes, or is silent for `offlineAfterMs`     | DISCONNECTED                      |
  * | CONNECTED               | the service answers the login of the spare               | DISCONNECTED, and on to CONNECTED |
- * | CONNECTING              | no WebSocket gets through, but HTTP                      | DISCONNECTED, then over HTTP      |
+ * | CONNECTING              | WebSockets are blocked, but HTTP works                   | DISCONNECTED, then over HTTP      |
  * | CONNECTING, CONNECTED   | `pause`                                                  | DISCONNECTED, until `open`        |
  * | DISCONNECTED, SUSPENDED | the delay is over, or `open`                             | CONNECTING, at another URL        |
  * | CONNECTED               | close 1013 after a partial login: a shard is back        | CONNECTING, at the same URL       |
  * | any                     | `suspendAfterMs` without a connection                    | SUSPENDED at the next failure     |
- * | any                     | a refusal that another try does not change: close 4400, 4403, 4409, or 4401 without `getToken` | FAILED |
+ * | any                     | a permanent refusal: close 4400, 4403, 4409, or 4401 without `getToken` | FAILED |
  * | any                     | `close`                                                  | IDLE or FAILED                    |
  *
- * When a node dies, its clients spread over the other URLs. Those with locks or callers come back at once, and the others after them.
+ * When a node dies, its clients spread over the other URLs. Clients with locks or pending calls reconnect at once, and the others a little
+ * later.
  *
- * A proxy can close with 1000 or 1001, so only `PAGE_LEFT` tells the service that the client has left. A connection that is to come back
+ * A proxy can close with 1000 or 1001, so only `PAGE_LEFT` tells the service that the client has left. A client that intends to reconnect
  * closes with `COMES_BACK`.
  */
 import { latestJump, now, since, startTimer } from "../base/clock.js";
@@ -42,30 +43,33 @@ const MOVING = "moving to another node";
 
 const FINAL = [BAD_FRAMES, ORIGIN_REFUSED, TAKEN_OVER];
 
-/** The longest pause before the next attempt, doubled after each: at most this. */
+/** The upper bound of the random pause between attempts. It starts at `RETRY_MS`, and doubles with each failure up to `RETRY_MS_MAX`. */
 const RETRY_MS = 500;
 const RETRY_MS_MAX = 10_000;
-/** The same while locks or callers wait for this client: the service keeps its locks no longer than their ttl. */
+/** The maximum while the client has locks or pending calls. It is lower because the service keeps the locks only for their ttl. */
 const URGENT_RETRY_MS_MAX = 2000;
-/** A connection that breaks after so long may have lost its node. */
+/** If a connection breaks after it has lasted this long, its node may have died. */
 const STEADY_MS = 1000;
-/** A client in no hurry then waits between half of this and all of it, or of the longer time that a crowded node has named. */
+/**
+ * In that case, a client without locks or pending calls waits between half of this time and all of it. A node with many clients may have
+ * announced a longer time (`spreadMs`), which then applies instead.
+ */
 const YIELD_MS = 1000;
-/** After so long without a connection, no pause is shorter than `OUTAGE_RETRY_MS_MIN`. */
+/** After this long without a connection, no pause is shorter than `OUTAGE_RETRY_MS_MIN`. */
 const OUTAGE_MS = 5000;
 const OUTAGE_RETRY_MS_MIN = 1000;
-/** After so long without a reply to the first login, the client checks whether a WebSocket gets through at all. */
+/** If the first login has no reply after this time, the client checks whether WebSockets get through at all. */
 const SILENT_MS = 1500;
-/** The next page may try a WebSocket for so long before it falls back to HTTP: Firefox delays a retry of one that failed. */
+/** How long the next page may spend trying a WebSocket before it falls back to HTTP. Firefox delays the retry of a failed WebSocket. */
 const SEARCH_MS_MAX = 3000;
-/** One in so many failed attempts looks for the cause. */
+/** The client looks for the cause of a failure once in this many attempts. */
 const ATTEMPTS_PER_CAUSE = 4;
-/** Time to read the frames that arrived while the page stood still. */
+/** The time allowed for reading the frames that arrived while the page was paused. */
 const BACKLOG_MS = 1000;
-/** An overloaded node gets the delay of as many failures. */
+/** For the backoff, a refusal by an overloaded node counts as this many additional failures. */
 const FAILURES_OF_OVERLOAD = 4;
 
-/** The fallback where no WebSocket gets through, for all clients of the page. @type {SocketClass | undefined} */
+/** The socket class that all clients of the page use while WebSockets are blocked. @type {SocketClass | undefined} */
 let SubstituteSocket;
 
 /**
@@ -75,7 +79,7 @@ let SubstituteSocket;
  * @property {() => Promise<void>} prepareLogin
  * @property {() => { reloadMs?: number }} loginFrame the first frame of each socket
  * @property {(reply: WireLoginReply, sentAt: number) => void} onLogin
- * @property {{ discard: () => boolean, isFresh: () => boolean }} token after a fresh one, another one would hardly be better at once
+ * @property {{ discard: () => boolean, isFresh: () => boolean }} token if a fresh token is refused, fetching another at once would not help
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
  * @property {import("./failover.js").Stakes} stakes
  * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
@@ -89,7 +93,7 @@ let SubstituteSocket;
  */
 export function createConnection(options, hooks) {
   const { urls, onFrame, connectTimeoutMs, suspendAfterMs } = options;
-  /** The app has passed its own `WebSocket`. */
+  /** Whether the app has passed its own `WebSocket`. */
   const isChosen = "WebSocket" in options;
   /** @type {State} */
   let state = "IDLE";
@@ -101,33 +105,39 @@ export function createConnection(options, hooks) {
   let timer;
   let isLoggedIn = false;
   let loggedInAt = 0;
-  /** It lets the clients that are in a hurry go first. */
+  /** Whether this client is delaying its reconnect, so that clients with locks can go first. */
   let isYielding = false;
   let offlineAfterMs = Infinity;
   let disconnectedAt = now();
-  /** The first login is given up after `connectTimeoutMs`: until then each URL has its turn. */
+  /** The time limit of one attempt. The first login fails after `connectTimeoutMs`, so that time is divided among the URLs. */
   let attemptMs = connectTimeoutMs / urls.length;
   let attempts = 0;
   let urlIndex = 0;
   let failures = 0;
-  /** The first failure since the latest login. `open` does not change it, because `keepLock` logs in again and again. */
+  /** The time of the first failure since the latest login. `open` does not reset it, because `keepLock` calls `login` repeatedly. */
   let failingSince = Infinity;
-  /** Where the latest login was answered. */
+  /** The URL of the latest successful login. */
   let latestUrl = "";
   /** Why no WebSocket gets through, as far as it is known. */
   let knownCause = "";
   let lastRefusal = "";
   /** The first refusal of a fresh token since the latest login. @type {RtmError | undefined} */
   let tokenRefusal;
-  /** The first refusal of the page's origin since the latest login. Listeners recognize a repeat by it. @type {RtmError | undefined} */
+  /**
+   * The first refusal of the page's origin since the latest login. It is reused, so that listeners can ignore repeats.
+   * @type {RtmError | undefined}
+   */
   let originRefusal;
   /**
-   * They get that refusal whenever another fresh token is refused. They also hear that the page's origin is refused.
+   * These listeners get `tokenRefusal` whenever another fresh token is refused, and `originRefusal` whenever the page's origin is refused.
    * @type {Set<(error: RtmError) => void>}
    */
   const refusalListeners = new Set();
 
-  /** A change of the state that a listener causes is reported after the present one. @type {Parameters<Hooks["onState"]>[]} */
+  /**
+   * The state changes to report. If a listener causes another change, that is reported after the current one.
+   * @type {Parameters<Hooks["onState"]>[]}
+   */
   const changes = [];
 
   const setTimer = (/** @type {number} */ delayMs, /** @type {() => void} */ run) => {
@@ -195,14 +205,17 @@ export function createConnection(options, hooks) {
     isYielding = yields;
   };
 
-  /** That of another node, by chance. The service may name a node that the app has named too. */
+  /**
+   * The index of a random URL other than the latest one. The list can have duplicates, because the service may announce a URL that the app
+   * has given too.
+   */
   const otherUrlIndex = () => {
     const inTurn = urls.map((_, i) => urls[(urlIndex + i) % urls.length]);
     const others = [...new Set(inTurn)].filter((url) => url !== latestUrl);
     return Math.max(0, urls.indexOf(others[Math.max(0, Math.ceil(Math.random() * others.length) - 1)]));
   };
 
-  /** How long to wait before the next attempt; `Infinity` when another try changes nothing. */
+  /** How long to wait before the next attempt; `Infinity` if a retry cannot help. */
   const retryMs = (/** @type {number} */ code) => {
     if (FINAL.includes(code) || (code === TOKEN_EXPIRED && !hooks.token.discard())) return Infinity;
     if (code === TOKEN_EXPIRED ? !hooks.token.isFresh() : code === GOING_AWAY && isLoggedIn) return 0;
@@ -215,7 +228,7 @@ export function createConnection(options, hooks) {
 
   const socketClass = () => /** @type {SocketClass} */ (isChosen ? options.WebSocket : (SubstituteSocket ?? globalThis.WebSocket));
 
-  /** @param {number} [refusedUrls] how many the browser has just refused to open, as it does with `ws:` in a secure page */
+  /** @param {number} [refusedUrls] how many URLs the browser has just refused to open, as it does with `ws:` in a secure page */
   const connect = (refusedUrls = 0) => {
     const url = urls[urlIndex];
     const WebSocket = socketClass();
@@ -240,7 +253,10 @@ export function createConnection(options, hooks) {
     setState("CONNECTING", "connecting");
   };
 
-  /** One at a time: a browser does not open a WebSocket while another one to the same address is still opening. */
+  /**
+   * Replaces the spare. There is only one at a time, because a browser does not open a WebSocket while another one to the same address is
+   * still opening.
+   */
   function openSpare() {
     closeSpare();
     urlIndex = urls[urlIndex] === latestUrl ? otherUrlIndex() : (urlIndex + 1) % urls.length;
@@ -286,9 +302,9 @@ export function createConnection(options, hooks) {
     knownCause = `: ${cause}`;
     if (isChosen || SubstituteSocket || cause !== module.ONLY_HTTP) return;
     SubstituteSocket = /** @type {SocketClass} */ (/** @type {unknown} */ (module.SubstituteSocket));
-    // Also an attempt that began since.
+    // End the current attempt, even if it began while the check was running.
     if (socket && !isLoggedIn) lose(COMES_BACK, cause);
-    // The next one is due: it need not wait.
+    // If another attempt is scheduled, make it now.
     if (!socket && timer) connect();
   };
 
@@ -344,7 +360,7 @@ export function createConnection(options, hooks) {
       if (code === ORIGIN_REFUSED) reportOrigin(url);
     });
     mine.onclose = onClose;
-    // No close follows in Node's own WebSocket when it could not connect.
+    // Node's built-in WebSocket fires no close event after it has failed to connect.
     mine.onerror = () => isOpen || onClose({});
     const onText = ifCurrent((/** @type {string} */ data) => {
       const frame = JSON.parse(data);
@@ -353,7 +369,7 @@ export function createConnection(options, hooks) {
       if (!isLoggedIn) return onLoginReply(frame, sentAt, url);
       listenForSilence();
       failover.onFrame(frame);
-      // This node may not know that the other login has taken the session, so its heartbeats promise nothing.
+      // The login on the spare may have taken the session without this node knowing, so its heartbeats prove nothing.
       if (frame.event === "heartbeat" && failover.isCommitted()) return hooks.onMessage({ event: frame.event, n: frame.n });
       for (const message of unpack(frame)) if (mine === socket) hooks.onMessage(message);
     });
@@ -363,7 +379,10 @@ export function createConnection(options, hooks) {
     });
   };
 
-  /** Handles and watchers go on waiting for a login, so no caller may ever see this refusal. @param {string} url */
+  /**
+   * Reports a refused origin. Handles and watchers keep waiting for a login, so there may be no caller who sees the error.
+   * @param {string} url
+   */
   const reportOrigin = (url) => {
     const reason = `${url} refuses pages from ${globalThis.location?.origin}: add this origin to http.allowedOrigins on the nodes`;
     warnOnce(reason);
@@ -379,7 +398,7 @@ export function createConnection(options, hooks) {
 
   const loseSilent = () => lose(BROKEN, "silent");
 
-  /** After the code of a page stood still, the browser runs due timers before it delivers the frames that arrived. */
+  /** After a page was paused, the browser runs due timers before it delivers the frames that arrived meanwhile, so wait for those first. */
   const onSilence = () => (now() - latestJump().at < BACKLOG_MS ? setTimer(BACKLOG_MS, loseSilent) : loseSilent());
 
   const listenForSilence = () => setTimer(offlineAfterMs, onSilence);
@@ -406,7 +425,7 @@ export function createConnection(options, hooks) {
     const code = TOKEN_REFUSED.includes(error.code) ? TOKEN_EXPIRED : error.retryable ? COMES_BACK : BAD_FRAMES;
     // Another token may be better.
     if (code === TOKEN_EXPIRED && hooks.token.discard()) error.retryable = true;
-    // `watchOwners` and the hooks go on trying, so no caller may ever see the error.
+    // `watchOwners` and the hooks keep retrying, so there may be no caller who sees the error.
     if (hooks.token.isFresh() && lastRefusal !== error.reason) console.warn(`rtm-locks: ${(lastRefusal = error.reason)}`);
     lose(code, error.reason, error);
     if (code !== TOKEN_EXPIRED || !hooks.token.isFresh()) return;
@@ -428,36 +447,40 @@ export function createConnection(options, hooks) {
       connect();
     },
 
-    /** A caller waits now. */
+    /** Called when a request is started. Ends a voluntary delay of the reconnect, or has the failover reviewed soon. */
     hurry() {
       if (isYielding) connect();
       if (isLoggedIn) failover.reviewSoon();
     },
 
-    /** Whether the frame left. Nothing leaves before the login is answered. */
+    /** Sends a frame, and returns whether it did. Nothing is sent before the login is answered. */
     send: (/** @type {string} */ text) => isLoggedIn && transmit(text),
 
-    /** Breaks the connection as a network would, and comes back. */
+    /** Drops the connection as a network failure would. The client then reconnects. */
     drop: (reason = "dropped") => socket && lose(COMES_BACK, reason),
 
     /** Closes the connection, and opens none before `open`. */
     pause: (/** @type {string} */ reason) => stop("DISCONNECTED", reason, undefined),
 
     /**
-     * The page goes. Firefox has closed its WebSocket with 1001 by then, and nothing but a beacon outlives a page: so without a
-     * connection, one request over HTTP resumes the session and closes with `PAGE_LEFT`.
-     * @param {boolean} mayResume whether the service refuses that login if the next page is quicker
+     * Tells the service that the page is leaving. By then, Firefox has closed the WebSocket with 1001, and only a beacon outlives a page.
+     * If there is no connection, a single HTTP request therefore resumes the session and closes it with `PAGE_LEFT`.
+     * @param {boolean} mayResume whether that is safe, because the service refuses this login if the next page has logged in first
      */
     leave(mayResume) {
       // A page that has paused its connection may have passed its session on.
       const isUnheard = isLoggedIn ? socket?.readyState !== OPEN : !!timer;
-      // First of all: Firefox may abort this script when it ends the page's process, and closing a socket that still connects is slow.
+      // Send the beacon first. Firefox may abort this script when it ends the page's process, and closing a socket that
+      // is still connecting is slow.
       if (isUnheard && mayResume)
         globalThis.navigator?.sendBeacon?.(toHttp(latestUrl), toForm(`{"received":0,"close":${PAGE_LEFT}}\n${loginText()}`));
       stop("DISCONNECTED", "the page is hidden", undefined, PAGE_LEFT);
     },
 
-    /** Ends in a state that only `open` leaves. @param {{ state: State, reason: string, cause?: Cause, code?: number }} end */
+    /**
+     * Closes the connection, and stays in the given state until `open` is called.
+     * @param {{ state: State, reason: string, cause?: Cause, code?: number }} end
+     */
     close: ({ state: next, reason, cause, code = next === "IDLE" ? NORMAL : COMES_BACK }) => stop(next, reason, cause, code),
   };
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * When a client tries another node (protocol/sessions.md#failover). It opens a spare socket beside the one that it has, so a node that was
- * only slow costs nothing. The Java client has the same rule in `Failover`.
+ * Decides when a client tries another node (protocol/sessions.md#failover). The client opens a spare socket beside its current one, so it
+ * loses nothing if the node was only slow. The Java client has the same rule in `Failover`.
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
@@ -16,20 +16,26 @@
 import { now, since, startTimer } from "../base/clock.js";
 /** @import { Json, Timer, WireLoginReply } from "../base/internal.js" */
 
-/** A heartbeat may be this late for a client that has or wants a lock. No client leaves a node sooner after its login. */
+/**
+ * How late a heartbeat may be for a client that has or wants a lock. It is also the minimum time that any client stays at a node after its
+ * login.
+ */
 const LATE_MS = 2500;
-/** A node that wakes from a stall accepts the spare and catches up at the same moment. It needs no login then. */
+/**
+ * How long an open spare waits before it logs in. A node that recovers from a stall accepts the spare and catches up at the same moment,
+ * which makes the login unnecessary.
+ */
 const GRACE_MS = 250;
-/** The time between two attempts: the least, the most on a slow line or in a crowd, and the most in a long outage. */
+/** The time between two attempts: the minimum, the maximum on a slow network or at a busy node, and the maximum during a long outage. */
 const STEP_MS = 500;
 const SLOW_STEP_MS = 2000;
 const OUTAGE_STEP_MS = 10_000;
-/** A move that takes longer has met an outage. */
+/** If moving to another node takes longer than this, the client assumes an outage. */
 const MOVE_MS = 5000;
 const STEPS_PER_LOGIN = 4;
-/** For a name lookup, TCP, TLS and the upgrade. */
+/** The round trips that an attempt needs for the name lookup, TCP, TLS and the upgrade. */
 const ROUND_TRIPS_PER_STEP = 5;
-/** Frames change the grants. They are looked at this much later, once for all frames. */
+/** Frames can change the grants. The client reviews the grants this long after a frame, once for all frames of that time. */
 const REVIEW_MS = 1000;
 
 /**
@@ -47,18 +53,18 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   const { halfValidAt, validUntil, hasLocks, askForProofs, roundTripMs } = stakes;
   let login = { at: 0, tookMs: 0, heartbeatMs: 0, offlineAfterMs: 0 };
   let spreadMs = 0;
-  /** A random part of that, for which a client without locks lets the others go first. */
+  /** A random part of `spreadMs`. A client without locks waits this much longer, so that the others can go first. */
   let yieldMs = 0;
   let hasQuorum = true;
-  /** The latest heartbeat with a quorum, or the login. */
+  /** The time of the latest heartbeat with a quorum, or of the login. */
   let quorumAt = 0;
-  /** The same, or a later frame: on a slow line, the next heartbeat may be queued behind many others. */
+  /** Like `quorumAt`, but any later frame counts too. On a slow network, the next heartbeat may be queued behind many other frames. */
   let servedAt = 0;
   let isCommitted = false;
   let overdueSince = Infinity;
   let attemptAt = 0;
   let isOpening = false;
-  /** The longest time for which a socket of this move has failed to open, 0 if none has hung. */
+  /** The longest time that a socket of this move has spent opening without success, or 0 if none has hung. */
   let hungMs = 0;
   let nextAttemptAt = 0;
   /** Sends the login of the open spare. @type {(() => void) | undefined} */
@@ -75,15 +81,16 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   };
 
   const stepMs = () => {
-    // Either measurement may have met a stall. A waiter that has had no reply yet knows only the first.
+    // Either measurement may include a stall, so take the lower one. A waiter without any reply has only the first.
     const lineMs = Math.min(2 * login.tookMs, ROUND_TRIPS_PER_STEP * roundTripMs() || Infinity);
     const slowMs = hasLocks() ? Math.min(SLOW_STEP_MS, Math.max(lineMs, spreadMs / 2)) : SLOW_STEP_MS;
     return Math.max(STEP_MS, slowMs, Math.min(OUTAGE_STEP_MS, (since(overdueSince) - MOVE_MS) / 2));
   };
 
   /**
-   * After a socket has hung, the client may be on a slower line than it has measured, so its attempts grow. The socket may as well have met
-   * a dead node. Only the first long attempt may therefore take more than half of the time until a grant ends or the session goes offline.
+   * The minimum time for an attempt after a socket has hung. The network may be slower than the client has measured, so the time grows. But
+   * the socket may also have reached a dead node, so only the first long attempt may use more than half of the time that is left until a
+   * grant ends or the session goes offline.
    */
   const grownMs = () => {
     if (hungMs < SLOW_STEP_MS) return hungMs && SLOW_STEP_MS;
@@ -138,17 +145,19 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     stop,
     reviewSoon,
     spreadMs: () => spreadMs,
-    /** Whether a login was sent beside the connection. */
+    /** Whether a spare has sent a login while the current connection is still logged in. */
     isCommitted: () => isCommitted && isLoggedIn(),
 
-    /** A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. */
+    /** A socket begins to open. With a single URL, it is likely to reach the failed node again, so it gets less time. */
     onAttempt() {
       attemptAt = now();
       isOpening = true;
       wait(Math.max(Math.min(2, urls.length) * stepMs(), grownMs()));
     },
 
-    /** The login waits for its token, which another socket would not get sooner. */
+    /**
+     * A socket has opened. Its login may have to wait for a token, and another socket would not get that any sooner, so allow a long time.
+     */
     onOpen() {
       isOpening = false;
       wait(STEPS_PER_LOGIN * SLOW_STEP_MS);
@@ -159,7 +168,10 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
       wait(stepMs() - since(attemptAt));
     },
 
-    /** After a stall or an election, the old node can answer a question sooner than its heartbeats prove anything. */
+    /**
+     * The spare is ready to log in. Query the old node first: after a stall or an election, its reply can extend the grants sooner than its
+     * heartbeats would.
+     */
     onSpareReady(/** @type {() => void} */ sendLogin) {
       if (isLoggedIn()) askForProofs();
       wait(GRACE_MS, sendLogin);

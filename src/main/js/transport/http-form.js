@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /**
- * The lines of an HTTP request to a node as a form (protocol/http-transport.md), for `fetch` and `sendBeacon`. A form needs no CORS
+ * Encodes the lines of an HTTP request to a node as a form (protocol/http-transport.md), for `fetch` and `sendBeacon`. A form needs no CORS
  * preflight, and web application firewalls accept it, whereas they refuse plain text.
  * @param {string} lines
  */

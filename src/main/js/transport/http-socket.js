@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Frames over HTTP where no WebSocket gets through (protocol/http-transport.md), for the client as a WebSocket.
+ * Carries frames over HTTP where WebSockets are blocked (protocol/http-transport.md). To the client, it looks like a WebSocket.
  *
  * | what happens | what the socket does |
  * | --- | --- |
- * | the first `send` | opens the connection by a request with the frame |
- * | a response ends or breaks | asks for the frames behind those that it has got |
- * | a streamed response does not begin | a proxy buffers it: asks for one that ends after its first frames |
- * | `send` | one request with the frames; the next one has those that come meanwhile |
+ * | the first `send` | opens the connection with a request that contains the frame |
+ * | a response ends or breaks | asks for the frames after those that it has received |
+ * | a streamed response does not begin | assumes that a proxy buffers it, and asks for a response that ends after its first frames |
+ * | `send` | sends the frames in one request; frames that are sent meanwhile go into the next one |
  * | that request is late | sends it again, and polls for a while: over HTTP/1.1 a browser has six connections for all its tabs |
- * | a node refuses a form | it has an earlier release: sends this request and all later ones as plain text |
+ * | a node refuses a form | assumes an earlier release, and sends this request and all later ones as plain text |
  * | the first request fails, and none to this URL has succeeded | a proxy may want cookies: the next socket sends them, or stops doing so |
  * | a request fails twice, or the service does not have the connection | closes with 1006 |
  * | a dialog stops the code of the page | a worker posts pongs, as a browser answers pings; the service decides for how long they count |
- * | `close` | tells the service the code, with the frames that wait |
+ * | `close` | tells the service the code, together with any unsent frames |
  */
 import { now, since, startTimer } from "../base/clock.js";
 import { ignore } from "../base/promises.js";
@@ -27,20 +27,20 @@ const BAD_REQUEST = 400;
 const REQUEST_TOO_LARGE = 413;
 const NO_NODE = "the response is not from a node";
 
-/** Characters of the frames in one request; a longer frame travels alone. */
+/** The maximum number of characters of the frames in one request. A longer frame is sent in a request of its own. */
 const REQUEST_LENGTH = 16_384;
-/** A response begins within this time; on a slow line within up to twice as long. */
+/** A response is expected to begin within this time, or up to twice this time on a slow network. */
 const BEGINS_WITHIN_MS = 1500;
-/** A socket that polls waits so long for frames, and then leaves the connection to other tabs. */
+/** A polling socket waits this long for frames, and then pauses so that other tabs can use the browser's connection. */
 const POLL_TIMEOUT_MS = 100;
 const POLL_PAUSE_MS = 500;
 const POLLING_MS = 300_000;
-/** From the click on a link until the page goes. */
+/** The longest expected time between a click on a link and the unloading of the page. */
 const LEAVING_MS_MAX = 30_000;
-/** Heartbeats of silence before each pong. */
+/** The worker sends a pong after the page has sent nothing for this many heartbeat intervals. */
 const PONG_HEARTBEATS = 1.25;
 
-/** Each message postpones the pongs: the page itself has sent something. */
+/** The script of the worker. The page posts a message whenever it has sent something itself, which postpones the next pong. */
 const WORKER = `let timer;
 onmessage = ({ data: [url, text, isForm, options, ms] }) => {
   const body = isForm ? new URLSearchParams(text) : text;
@@ -50,12 +50,13 @@ onmessage = ({ data: [url, text, isForm, options, ms] }) => {
 
 /** @type {string | undefined} */
 let workerUrl;
-/** A proxy has buffered a response: remembered for the life of the page. */
+/** Whether a proxy has buffered a response. This is remembered for the lifetime of the page. */
 let isBuffered = false;
 
 /**
- * By URL: whether requests to another origin carry its cookies, as a WebSocket does. They cannot always, because a browser then refuses
- * a response that allows every origin: that of an earlier release, or the one that tells a page that it may not connect.
+ * For each URL, whether cross-origin requests carry cookies, as a WebSocket does. They cannot always do so, because a browser then rejects
+ * any response that allows every origin. Earlier releases send such responses, and so does a node that tells a page that it may not
+ * connect.
  * @type {Map<string, { withCookies: boolean, isCertain: boolean }>}
  */
 export const cookieUse = new Map();
@@ -65,7 +66,7 @@ export const postOptions = (withCookies) => ({ method: "POST", ...(withCookies &
 
 /**
  * @param {{ url: string, body: () => string | URLSearchParams, options: RequestInit, heartbeatMs: number }} pong
- * @returns {{ postpone: () => void, stop: () => void } | undefined} nothing outside of a page, and where its policy allows no worker
+ * @returns {{ postpone: () => void, stop: () => void } | undefined} nothing outside a page, or if the page's policy forbids workers
  */
 const startPongs = ({ url, body, options, heartbeatMs }) => {
   const { document, Worker } = globalThis;
@@ -104,15 +105,15 @@ const countOfNext = (frames) => {
 export const createHttpSocket = (url) => {
   const { addEventListener } = globalThis;
   const { withCookies = false } = cookieUse.get(url) ?? {};
-  /** The secret name that the service gives this connection. @type {string | undefined} */
+  /** The secret id that the service gives this connection. @type {string | undefined} */
   let connectionId;
-  /** Frames that the service may lack, and how many it has. @type {string[]} */
+  /** The frames that the service may not have received yet. `sent` counts those that it has received. @type {string[]} */
   const outgoing = [];
   let sent = 0;
   let received = 0;
   let isSending = false;
   let closeCode = 0;
-  /** Ends the wait for frames, or the pause behind it. */
+  /** Aborts the wait for frames, or the pause after it. */
   let receiving = new AbortController();
   let isPausing = false;
   let sendsForms = true;
@@ -140,7 +141,10 @@ export const createHttpSocket = (url) => {
     return response;
   };
 
-  /** WebKit fails the requests of a page as soon as the next one begins to load. The service still has the connection then. */
+  /**
+   * Tells the service that the page has left, although the socket seemed broken. WebKit fails a page's requests as soon as the next page
+   * begins to load, while the service still has the connection.
+   */
   const onLeftAfterAll = () => {
     closeCode = PAGE_LEFT;
     tellCloseCode();
@@ -156,7 +160,7 @@ export const createHttpSocket = (url) => {
     queueMicrotask(() => socket.onclose?.({ code, reason }));
   };
 
-  /** In both ways that outlive a page: Firefox loses a beacon now and then when a window closes. */
+  /** Sends the close code both as a beacon and with `keepalive`, because Firefox sometimes loses a beacon when a window closes. */
   const tellCloseCode = () => {
     const body = bodyOf({ sent, close: closeCode }, outgoing);
     const { navigator } = globalThis;
@@ -173,7 +177,8 @@ export const createHttpSocket = (url) => {
       const { heartbeatMs } = line;
       const body = () => encode(bodyOf({ pong: true }));
       if (heartbeatMs) pongs ??= startPongs({ url: toHttp(url), body, options: postOptions(withCookies), heartbeatMs });
-      // Also when the service's close follows in the same response: its last frames say why, and how long the locks wait.
+      // Deliver the frame even if the service closes the connection in the same response. Its last frames say why, and
+      // for how long the locks are kept.
       queueMicrotask(() => closeCode || socket.onmessage?.({ data }));
     }
   };
@@ -207,7 +212,7 @@ export const createHttpSocket = (url) => {
     receiveAll();
   };
 
-  /** Reads one response. @param {boolean} isPoll @returns {Promise<boolean>} whether it began, or this socket gave it up */
+  /** Reads one response. @param {boolean} isPoll @returns {Promise<boolean>} whether the response began, or was aborted by this socket */
   const receive = async (isPoll) => {
     const stream = !isBuffered && !isPoll;
     const { signal } = (receiving = new AbortController());
@@ -249,7 +254,10 @@ export const createHttpSocket = (url) => {
     }
   };
 
-  /** The first response to a request, which is sent once more when it fails or is late. @returns {Promise<Response>} */
+  /**
+   * Posts frames, and returns the first response that arrives. The request is repeated once if it fails or is late.
+   * @returns {Promise<Response>}
+   */
   const postFrames = (/** @type {string} */ body) =>
     new Promise((resolve, reject) => {
       /** @type {Promise<void> | undefined} */
@@ -300,7 +308,7 @@ export const createHttpSocket = (url) => {
     close(code = 1000) {
       if (socket.readyState === CLOSED) return;
       closeCode = code;
-      // The response to the first request names the connection: until then the service cannot be told.
+      // The service cannot be told before the response to the first request has brought the connection's id.
       if (connectionId) tellCloseCode();
       end(code, "");
     },

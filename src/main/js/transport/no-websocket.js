@@ -1,35 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Why no WebSocket gets through: a browser does not say. Loaded when a connection fails, together with the fallback to HTTP. */
+/**
+ * Finds out why no WebSocket gets through, which browsers do not reveal. This module and the HTTP fallback are loaded when a connection
+ * fails.
+ */
 import { now, since, startTimer } from "../base/clock.js";
 import { ignore } from "../base/promises.js";
 import { toHttp } from "../base/urls.js";
 import { toForm } from "./http-form.js";
 import { cookieUse, createHttpSocket, postOptions } from "./http-socket.js";
 
-/** What Chromium calls the access to addresses of the user's own network. */
+/** Chromium's names for the permission to access addresses in the user's own network. */
 const LOCAL_NETWORK = ["local-network-access", "local-network", "loopback-network"];
 
-/** The status for a request without the line that names a connection. */
+/** A node's status for a request that lacks the line with the connection's id. */
 const BAD_REQUEST = 400;
 const NEEDS_SIGN_IN = [401, 403];
 
-/** A WebSocket that gets through answers within this time; on a slow line within the round trips of TCP, TLS, the upgrade and a frame. */
+/** A working WebSocket answers within this time or, on a slow network, within the round trips for TCP, TLS, the upgrade and one frame. */
 const ANSWERS_WITHIN_MS = 1000;
 const ROUND_TRIPS = 5;
 
-/** On the slowest line. */
+/** The limit for that time, however slow the network is. */
 const ANSWERS_WITHIN_MS_MAX = 4000;
 
-/** Until a WebSocket is tried again; each time twice as long. */
+/** The delay before a WebSocket is tried again. It doubles each time. */
 const RETRY_MS = 30_000;
 
 /** The code with which `SubstituteSocket` asks its client to try a WebSocket. No service closes with it. */
 const TRY_WEBSOCKET = 4000;
 
-/** The cause with which the client goes on over HTTP. */
+/** The cause that makes the client fall back to HTTP. */
 export const ONLY_HTTP = "the node is reachable, but WebSocket connections are blocked";
 
-/** URLs whose cause is in the console. */
+/** The URLs for which the console has already shown a cause. */
 const explained = new Set();
 
 /** @returns {Promise<boolean>} whether a WebSocket opens and brings an answer */
@@ -48,7 +51,10 @@ const doesWebSocketAnswer = (/** @type {string} */ url, withinMs = ANSWERS_WITHI
     socket.onclose = socket.onerror = () => end(false);
   });
 
-/** A request that a node answers with 400. A proxy before it may want cookies. @param {string} url */
+/**
+ * Sends a request that a node answers with 400. It tries again with cookies, because a proxy in front of the node may require them.
+ * @param {string} url
+ */
 const probe = async (url) => {
   let [reply, roundTripMs] = /** @type {[Response | void, number]} */ ([undefined, 0]);
   for (const withCookies of [false, true]) {
@@ -70,7 +76,7 @@ const findCause = async (/** @type {string} */ url) => {
   const withinMs = Math.max(ANSWERS_WITHIN_MS, ROUND_TRIPS * roundTripMs);
   if (reply?.status === BAD_REQUEST) return (await doesWebSocketAnswer(url, withinMs)) ? "" : ONLY_HTTP;
   if (reply) return `the server is not an rtm-locks node (HTTP status ${reply.status})`;
-  // Only now: a frame of another site never has the permission, and needs none for most nodes.
+  // Check the permission last, because a cross-site frame never has it, and does not need it for most nodes.
   for (const name of document ? LOCAL_NETWORK : []) {
     const permission = await navigator.permissions?.query({ name: /** @type {PermissionName} */ (name) }).catch(ignore);
     if (permission?.state === "denied") return "the browser blocks this page's access to the local network: check the site settings";
@@ -87,7 +93,7 @@ export const explore = async (/** @type {string} */ url, needsWebSocket = false)
   return cause;
 };
 
-/** An `HttpSocket` until a WebSocket gets through and its client can do without a connection for a moment. */
+/** An HTTP socket that asks its client to switch back once WebSockets work again and the client can afford a brief disconnection. */
 export class SubstituteSocket {
   constructor(/** @type {string} */ url) {
     const socket = createHttpSocket(url);

@@ -18,7 +18,9 @@
  * @property {number[]} [order] the group of each object; absent if there is only one group
  */
 
-/** The first character of a text cell counts what it shares with the previous text, in this base. */
+/**
+ * The first character of a text cell is a digit in this base. It gives the length of the prefix that the text shares with the previous one.
+ */
 const SHARED_LENGTH_RADIX = 36;
 
 /** @param {unknown[]} cells */

@@ -26,14 +26,19 @@ import { warnOnce } from "../base/warnings.js";
 const LACKS_RIGHT = [FORBIDDEN, STORAGE_FORBIDDEN];
 
 const IS_IDEMPOTENT = /^(ask|get|sub|unsub|ping|renew)/;
-/** Retried until the service has it, also after its promise has rejected: otherwise a lock that nobody wants stays held. */
+/**
+ * These operations are retried until the service has them, even after their promise has rejected. Otherwise a lock that nobody wants would
+ * stay held.
+ */
 const MUST_ARRIVE = /^(release|cancel)/;
-/** Waits for its turn when the service throttles. A subscribe or a write to the storage does not: a later one could overtake it. */
+/**
+ * These operations are retried when they hit the rate limit. A subscribe or a storage write is not, because a later one could overtake it.
+ */
 const IS_THROTTLED = /Lock$|^get/;
 const THROTTLE_MS = 100;
-/** A reply that takes longer has met a stall, and says nothing about the next frame. */
+/** A longer round trip is caused by a stall, and does not predict the next one. */
 const ROUND_TRIP_MS_MAX = 1000;
-/** So long a request waits for a new login token. */
+/** How long a request waits for a new login token. */
 const RENEWAL_MS_MAX = 10_000;
 
 /** A second or so, with jitter. */
@@ -47,14 +52,15 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {string} text the frame
  * @property {number} startedAt
  * @property {number} waitMs for how long it may wait at the service; `Infinity`: there is no deadline
- * @property {number} sends the attempts that may have had an effect
- * @property {number} [sentAt] of the first attempt: the reply that a frozen page finds may belong to that one
+ * @property {number} sends the number of attempts that may have had an effect
+ * @property {number} [sentAt] the time of the first attempt, because a reply that a page finds after a freeze may belong to that attempt
  * @property {boolean} [isAbandoned] its promise has rejected; the service's reply is still to come
  * @property {boolean} mustArrive
  * @property {boolean} [isPatient] is retried whenever no shard has decided
  * @property {boolean} [wasPostponed] it was sent again after a backoff, so later requests may have overtaken it
  * @property {boolean} [wasForbidden]
- * @property {Map<string, number>} [releasedTokens] of an acquire, by lock: a release that crossed it meant every grant up to this one
+ * @property {Map<string, number>} [releasedTokens] for an acquire, by lock: a release that crossed it applied to all fencing tokens up to
+ *   this one
  * @property {Timer} [deadline]
  * @property {Timer} [backoff]
  * @property {Promise<Json>} promise
@@ -80,7 +86,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   let roundTripMs = 0;
 
   const all = () => [...pending.values()];
-  /** Those of one kind for one channel, or for a lock, alone or in a list. */
+  /** The pending requests with this operation for a channel, or for a lock. Requests for several locks match if they include that lock. */
   const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) =>
     all().filter((request) => request.op === op && overlap(request.fields, ref));
 
@@ -97,7 +103,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   /** @type {Start} */
   const start = (op, fields, { id = nextId(), waitMs = 0, deadlineMs = waitMs + timeoutMs, ...more } = {}) => {
     const mustArrive = MUST_ARRIVE.test(op);
-    // However late it arrives, it concerns only what was asked for until now.
+    // `acquireId` limits the request to earlier acquires, however late it arrives.
     if (mustArrive) fields = { acquireId: id, ...fields };
     const text = textOf(id, op, fields);
     /** @type {Request} */
@@ -118,12 +124,12 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     const { sentAt, sends } = request;
     request.backoff = undefined;
     if (!pending.has(request.id)) return;
-    // Counted first, because the app may give the request up in `onFrame`.
+    // Count the attempt before sending, because the app may abandon the request in `onFrame`.
     Object.assign(request, { sentAt: sentAt ?? now(), sends: sends + 1 });
     if (!send(request.text)) Object.assign(request, { sentAt, sends });
   };
 
-  /** Whether a request that no shard has decided is sent again, instead of telling its caller. */
+  /** Whether to retry a request that no shard has decided, instead of reporting the error to its caller. */
   const repeats = (/** @type {Request} */ request, /** @type {number} */ errorCode) => {
     const { op, mustArrive, isPatient, waitMs, startedAt, sends, isAbandoned } = request;
     // An unsubscribe that comes late would end a later subscribe.
@@ -177,7 +183,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     try {
       if (error) throw error;
       const value = request.onReply ? request.onReply(reply, request) : reply;
-      // A promise handed to `resolve` would shut out a later abort.
+      // Passing the promise itself to `resolve` would make a later abort ineffective.
       if (value?.then) value.then(request.resolve, request.reject);
       else request.resolve(value);
     } catch (error) {
@@ -208,7 +214,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   const cancel = (/** @type {Partial<Ref>} */ lock, /** @type {number} */ acquireId) =>
     void start("cancelAcquire", { ...lockRefOf(lock), acquireId }).promise.catch(ignore);
 
-  /** With the new id, a reply can only belong to the next attempt. */
+  /** Gives a request a new id, so that any reply to it belongs to its next attempt. */
   const renumber = (/** @type {Request} */ request, /** @type {number} */ id) => {
     pending.delete(request.id);
     Object.assign(request, { id, text: textOf(id, request.op, request.fields), sentAt: undefined });
@@ -226,12 +232,12 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     onReply,
     abandon,
     cancel,
-    /** Of a recent request. */
+    /** The round-trip time of a recent request. */
     roundTripMs: () => roundTripMs,
 
     /**
      * A request that may have had its effect in the former session is not repeated in the next one.
-     * @param {(request: Request) => number} [idOf] the ids for a session that has seen the present ones
+     * @param {(request: Request) => number} [idOf] gives new ids, for a session that has already seen the current ones
      */
     onNewSession(idOf = ({ id }) => id) {
       for (const request of all()) {
