@@ -4,16 +4,17 @@
  * package.json derived from the top-level one. Maven runs it in every build. A package manager runs it when it installs the SDK from a
  * Git URL, as the script `prepare`, or as `prepack` in Yarn 4. The output depends only on the sources and on the version of esbuild.
  *
- * The argument is the esbuild program, which Maven unpacks to target/node/esbuild. Without it, the script uses the one from npm.
+ * Maven passes two arguments. The first is the esbuild program; without it, the script uses the one from npm. The second is a folder for
+ * the entry points as a node serves them, which are not part of the package.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
-import { basename, join, posix } from "node:path";
+import { basename, dirname, join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const ESBUILD = process.argv[2] ?? esbuildFromNpm();
+const [ESBUILD = esbuildFromNpm(), SERVED] = process.argv.slice(2);
 const SDK = fileURLToPath(new URL("../main/js/", import.meta.url));
 const LICENCE = "// SPDX-License-Identifier: Apache-2.0\n";
 
@@ -80,17 +81,21 @@ function bundleForRequire(sources, source, outfile, entry) {
 
 /** The name in a declaration, with the parameter of a generic type alias. */
 const NAME = /\w+(?:<\w+>(?= =))?/.source;
+const VALUES = "class|function|const";
+
+/** @param {string} types a file with declarations @param {string} kinds their keywords, as a pattern */
+const exportedNames = (types, kinds) =>
+  [...new Set([...read(types).matchAll(new RegExp(`^export (?:default )?(?:${kinds}) (${NAME})`, "gm"))].map(([, name]) => name))];
 
 /**
  * The declarations of a module as CommonJS sees them. They refer to those of the ES module, so both describe the same types.
  * @param {string} source @param {string} types the file with its declarations @param {boolean} isCore
  */
 function typesForRequire(source, types, isCore) {
-  const namesOf = (/** @type {string} */ kinds) =>
-    [...new Set([...read(types).matchAll(new RegExp(`^export (?:default )?(?:${kinds}) (${NAME})`, "gm"))].map(([, name]) => name))];
+  const namesOf = (/** @type {string} */ kinds) => exportedNames(types, kinds);
   const from = `from "${posix.join("..", source)}" with { "resolution-mode": "import" };`;
   const aliasOf = (/** @type {string} */ name) => `export type ${name} = Module.${name};`;
-  const values = namesOf("class|function|const").map((name) => `${name}: typeof Module.${name};`);
+  const values = namesOf(VALUES).map((name) => `${name}: typeof Module.${name};`);
   const lines = isCore
     ? [
       `declare const RTM: typeof Module.RTM & { default: typeof Module.RTM; ${values.join(" ")} };`,
@@ -102,6 +107,31 @@ function typesForRequire(source, types, isCore) {
     ]
     : [`export type * ${from}`, ...values.map((value) => `export declare const ${value}`), ...namesOf("class").map(aliasOf)];
   return `${LICENCE}import type * as Module ${from}\n\n${lines.join("\n")}\n`;
+}
+
+/**
+ * An entry point as a page imports it from a node: one ES module that wraps the CommonJS bundle.
+ *
+ * A browser caches each file separately, and may get them from different nodes during an upgrade. The source modules fit together only
+ * within a release. These files import nothing but the client, the handle and the app's framework, whose interfaces stay compatible.
+ * @param {string} source @param {string} types @param {string} bundled the bundle for `require` @param {boolean} isCore
+ */
+function servedModule(source, types, bundled, isCore) {
+  const root = posix.dirname(source) === "." ? "./" : "../";
+  const script = read(bundled).replace("sourceMappingURL=", `$&${root}dist/`);
+  const required = new Set([...script.matchAll(/\brequire\("([^"]+)"\)/g)].map(([, name]) => name));
+  const imports = [...required].map((name, i) => {
+    const binding = name === "./rtm-locks.min.js" ? `part${i}` : `* as part${i}`;
+    return `import ${binding} from "${name.replace("./", root).replace(".min.js", ".js")}"; imported["${name}"] = part${i}; `;
+  });
+  return [
+    // These add no line before the script, so its source map stays valid.
+    "const exports = {}, module = { exports }, imported = {}, require = (name) => imported[name]; ",
+    ...imports,
+    script,
+    `export const { ${exportedNames(types, VALUES).join(", ")} } = module.exports;\n`,
+    isCore ? "export { RTM as default };\n" : "",
+  ].join("");
 }
 
 const { scripts: _scripts, devDependencies, ...manifest } = JSON.parse(read("../../../package.json").replaceAll("./src/main/js/", "./"));
@@ -124,6 +154,9 @@ for (const [name, { default: source, types, require: forRequire }] of Object.ent
   const entry = isCore ? CORE_ENTRY : `import * as part from "${source}"; Object.assign(exports, part);`;
   bundleForRequire(commonJsSources, source, forRequire.default, entry);
   write(forRequire.types, typesForRequire(source, types, isCore));
+  if (!SERVED) continue;
+  mkdirSync(dirname(join(SERVED, source)), { recursive: true });
+  writeFileSync(join(SERVED, source), servedModule(source, types, forRequire.default, isCore));
 }
 
 const moduleSources = sourcesWith({ "./no-websocket.js": "./no-websocket.min.mjs" });

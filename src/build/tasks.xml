@@ -31,9 +31,12 @@
 
   <!-- Puts the SDK among the resources of the jar: as single files, and as the package that a node serves. -->
   <target name="sdk" depends="tools">
+    <property name="sdk.served" location="target/sdk-served"/>
+    <delete dir="${sdk.served}"/>
     <exec executable="${node}" failonerror="true">
       <arg value="src/build/bundle-sdk.js"/>
       <arg file="${esbuild}"/>
+      <arg file="${sdk.served}"/>
     </exec>
     <property name="sdk" location="${project.build.outputDirectory}/sdk"/>
     <delete dir="${sdk}"/>
@@ -43,6 +46,8 @@
     <tar destfile="${sdk}/rtm-locks.tar" longfile="fail">
       <tarfileset dir="${sdk}" includes="**/*.*,LICENSE" excludes="*.tar" prefix="package"/>
     </tar>
+    <!-- The package keeps the sources of the entry points. Among the single files, the modules for pages replace them. -->
+    <copy todir="${sdk}" overwrite="true"><fileset dir="${sdk.served}"/></copy>
   </target>
 
   <!-- Puts the manual among the resources of the jar, as web pages with their script and their search index. -->

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * This build keeps the stable interfaces of the previous release. {@code .ci/deep compatibility} runs it. Each comparison also has to find
- * the breaks that are planted in a copy of the jar.
+ * the breaks that are planted in a copy of this build.
  *
  * <p>It compares the Java API, with japicmp; the SDK's entry points, exports and types; the routes and fields of both OpenAPI descriptions;
  * and the names of settings, {@code rtm_} metrics, labels, log events, health routes, commands and options.
@@ -49,7 +49,7 @@ class CompatibilitySuite {
         // The types of 1.0.0 accepted any result of these callbacks, including those that lost data. See the changelog.
         String narrowed = "HandleOptions\\.(load|preview) has changed from \\S+ \\S+ => unknown\\).*";
 
-        assertThat(SdkComparison.breaks(PackagedJar.previousRelease(), PackagedJar.PATH, directory))
+        assertThat(sdkBreaks(PackagedJar.previousRelease(), currentSdk()))
                 .filteredOn(change -> !change.matches(narrowed))
                 .isEmpty();
     }
@@ -94,17 +94,18 @@ class CompatibilitySuite {
 
     @Test
     void plantedBreaksOfTheSdk_areFound() throws Exception {
-        plant("sdk/package.json", "\"./using\":", "\"./other\":");
-        plant("sdk/several.js", "const withLocks", "const other");
-        plant("sdk/rtm-locks.d.ts", "export type KeepOptions", "type KeepOptions");
-        plant("sdk/rtm-locks.d.ts", "autosave?: boolean;", "added: string;");
-        plant("sdk/rtm-locks.d.ts", "handOver(userId: Name)", "handOver(userId: string)");
-        plant("sdk/rtm-locks.d.ts", "save(): Promise<boolean>", "save(): Promise<void>");
-        plant("sdk/rtm-locks.d.ts", "saving: boolean", "saving: boolean | null");
-        plant("sdk/elements.d.ts", " | \"stale\"", "");
-        plant("sdk/http.d.ts", "url: string", "url: string, added: string");
+        Path sdk = currentSdk();
+        plant(sdk.resolve("package.json"), "\"./using\":", "\"./other\":");
+        plant(sdk.resolve("several.js"), "const withLocks", "const other");
+        plant(sdk.resolve("rtm-locks.d.ts"), "export type KeepOptions", "type KeepOptions");
+        plant(sdk.resolve("rtm-locks.d.ts"), "autosave?: boolean;", "added: string;");
+        plant(sdk.resolve("rtm-locks.d.ts"), "handOver(userId: Name)", "handOver(userId: string)");
+        plant(sdk.resolve("rtm-locks.d.ts"), "save(): Promise<boolean>", "save(): Promise<void>");
+        plant(sdk.resolve("rtm-locks.d.ts"), "saving: boolean", "saving: boolean | null");
+        plant(sdk.resolve("elements.d.ts"), " | \"stale\"", "");
+        plant(sdk.resolve("http.d.ts"), "url: string", "url: string, added: string");
 
-        assertThat(String.join("\n", SdkComparison.breaks(PackagedJar.PATH, brokenJar(), directory)))
+        assertThat(String.join("\n", sdkBreaks(PackagedJar.PATH, sdk)))
                 .contains(
                         "rtm-locks/using is no longer an entry point",
                         "withLocks is missing from rtm-locks/several",
@@ -176,6 +177,14 @@ class CompatibilitySuite {
                 .toList();
     }
 
+    private Path currentSdk() throws Exception {
+        return SdkComparison.unpack(PackagedJar.PATH, directory.resolve("current"));
+    }
+
+    private List<String> sdkBreaks(Path previousJar, Path sdk) throws Exception {
+        return SdkComparison.breaks(SdkComparison.unpack(previousJar, directory.resolve("previous")), sdk, directory);
+    }
+
     private static List<String> routeBreaks(Path previous, Path current, String description) throws Exception {
         return new Routes(current, description).breaksSince(new Routes(previous, description));
     }
@@ -194,9 +203,13 @@ class CompatibilitySuite {
     /** In a class file, the replacement must be as long as the text. */
     private void plant(String name, String text, String replacement) throws Exception {
         try (FileSystem files = FileSystems.newFileSystem(brokenJar())) {
-            String content = Files.readString(files.getPath(name), ISO_8859_1);
-            assertThat(content).as(name).contains(text);
-            Files.writeString(files.getPath(name), content.replace(text, replacement), ISO_8859_1);
+            plant(files.getPath(name), text, replacement);
         }
+    }
+
+    private static void plant(Path file, String text, String replacement) throws IOException {
+        String content = Files.readString(file, ISO_8859_1);
+        assertThat(content).as(file.toString()).contains(text);
+        Files.writeString(file, content.replace(text, replacement), ISO_8859_1);
     }
 }

@@ -36,7 +36,7 @@ record SdkPackage(String path, Buffer tarball) {
         return new SdkPackage(path, Buffer.buffer(tarball.toByteArray()));
     }
 
-    static byte[] resource(String name) throws IOException {
+    private static byte[] resource(String name) throws IOException {
         try (InputStream file = Objects.requireNonNull(SdkPackage.class.getResourceAsStream(name), name)) {
             return file.readAllBytes();
         }

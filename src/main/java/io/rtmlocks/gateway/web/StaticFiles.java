@@ -43,7 +43,7 @@ public final class StaticFiles {
 
     private static final String DEMO_ROOT = "/web-demo";
 
-    /** A reload does not wait for the SDK. A page may therefore get files of two releases: see {@link SdkModules}. */
+    /** A reload does not wait for the SDK. A page may therefore get files of two releases: see {@code src/build/bundle-sdk.js}. */
     private static final String SDK_CACHE_CONTROL = "max-age=300, stale-while-revalidate=86400";
 
     private static final String TICKET_KEYS = "/.well-known/jwks.json";
@@ -189,16 +189,8 @@ public final class StaticFiles {
     }
 
     private static Optional<Buffer> read(String name) throws IOException {
-        Optional<String> module = SdkModules.read(name);
-        if (module.isPresent()) {
-            return module.map(Buffer::buffer);
-        }
         // A page of the manual keeps the name of its Markdown source, so that links are the same as in the repository.
-        return readResource(name.endsWith(".md") ? name + ".html" : name);
-    }
-
-    private static Optional<Buffer> readResource(String name) throws IOException {
-        try (InputStream file = StaticFiles.class.getResourceAsStream(name)) {
+        try (InputStream file = StaticFiles.class.getResourceAsStream(name.endsWith(".md") ? name + ".html" : name)) {
             return file == null ? Optional.empty() : Optional.of(Buffer.buffer(file.readAllBytes()));
         }
     }
