@@ -3,49 +3,64 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.client.ClientTimes;
 import io.rtmlocks.lock.model.Times;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The default times satisfy the conditions in {@link Times}. */
+/** The default times and the measured times of both clients satisfy the conditions in {@link Times}. */
 class TimesTest {
 
     private static final int MILLIS_PER_SECOND = 1_000;
 
-    /** For how many milliseconds a client trusts a lock for each second that the service promises. */
-    private static final int TRUSTED_MILLIS_PER_SECOND = 980;
+    private static List<Named<ClientTimes>> clients = List.of();
 
-    // From protocol/sessions.md#failover: a spare opens, waits and logs in
-    private static final int MOVE_MILLIS = 1_000 + 250 + 2_000;
-    private static final int WAITER_OVERDUE_MILLIS = Times.HEARTBEAT_MILLIS + 2_500;
+    @BeforeAll
+    static void measureClients() throws Exception {
+        clients = List.of(Named.of("Java client", ClientTimes.ofJavaClient()), Named.of("SDK", ClientTimes.ofSdk()));
+    }
 
-    private static int trusted(int promisedMillis) {
-        return promisedMillis / MILLIS_PER_SECOND * TRUSTED_MILLIS_PER_SECOND;
+    static List<Named<ClientTimes>> clients() {
+        return clients;
+    }
+
+    @ParameterizedTest
+    @MethodSource("clients")
+    void owner_reconnectsWithinTheDelayThatTheServiceAssumes(ClientTimes client) {
+        assertThat(client.retryMillis()).isLessThanOrEqualTo(Times.CLIENT_RETRY_MILLIS);
     }
 
     /** The last answer of the client may be as old as a heartbeat when the node goes. */
-    @Test
-    void nodeRestarts_ownersReturnWhileTheyTrustTheirLocks() {
+    @ParameterizedTest
+    @MethodSource("clients")
+    void nodeRestarts_ownersReturnWhileTheyTrustTheirLocks(ClientTimes client) {
+        long trustedMillis = Times.RETURN_MILLIS * client.trustMillis() / Times.TTL_SECONDS / MILLIS_PER_SECOND;
+
         assertThat(Times.HEARTBEAT_MILLIS + Times.RESTART_MILLIS + Times.CLIENT_RETRY_MILLIS + Times.DELIVERY_MILLIS)
-                .isLessThan(trusted(Times.RETURN_MILLIS));
+                .isLessThan(Math.toIntExact(trustedMillis));
     }
 
-    @Test
-    void connectionBreaks_ownerReturnsWhileItTrustsItsLocks() {
-        assertThat(Times.HEARTBEAT_MILLIS + Times.CLIENT_RETRY_MILLIS)
-                .isLessThan(trusted(Times.TTL_SECONDS * MILLIS_PER_SECOND));
+    @ParameterizedTest
+    @MethodSource("clients")
+    void connectionBreaks_ownerReturnsWhileItTrustsItsLocks(ClientTimes client) {
+        assertThat(client.trustMillis()).isGreaterThan(Times.HEARTBEAT_MILLIS + Times.CLIENT_RETRY_MILLIS);
     }
 
-    @Test
-    void nodeFallsSilent_ownersMoveWhileTheyTrustTheirLocks_andNotBetweenHeartbeats() {
-        int halfMillis = trusted(Times.TTL_SECONDS * MILLIS_PER_SECOND) / 2;
-
-        assertThat(2 * Times.OWNER_HEARTBEAT_MILLIS).isLessThan(halfMillis);
-        assertThat(MOVE_MILLIS).isLessThan(halfMillis);
+    @ParameterizedTest
+    @MethodSource("clients")
+    void nodeFallsSilent_ownersMoveWhileTheyTrustTheirLocks_andNotBetweenHeartbeats(ClientTimes client) {
+        assertThat(client.ownerPatienceMillis()).isGreaterThan(2L * Times.OWNER_HEARTBEAT_MILLIS);
+        assertThat(client.ownerPatienceMillis() + client.moveMillis()).isLessThan(client.trustMillis());
     }
 
-    @Test
-    void nodeIsCutOff_waitersMoveBeforeTheyLoseTheirPlaces() {
-        assertThat(Times.LEADER_LOST_MILLIS + WAITER_OVERDUE_MILLIS + MOVE_MILLIS)
+    @ParameterizedTest
+    @MethodSource("clients")
+    void nodeIsCutOff_waitersMoveBeforeTheyLoseTheirPlaces(ClientTimes client) {
+        assertThat(Times.LEADER_LOST_MILLIS + client.waiterPatienceMillis() + client.moveMillis())
                 .isLessThan(Times.FAILURE_DETECTION_MILLIS + Times.RETURN_MILLIS);
     }
 

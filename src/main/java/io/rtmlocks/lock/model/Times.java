@@ -6,7 +6,7 @@ package io.rtmlocks.lock.model;
  *
  * <p>An owner that can come back should keep its lock, and one that cannot should lose it soon. That requires the four conditions below, so
  * the times are here together, and those that follow from others are derived. Clients trust only 98 % of a promised time, because clocks
- * drift. {@code TimesTest} checks the sums.
+ * drift. {@code TimesTest} checks the sums, with times that it measures on both clients.
  *
  * <p><b>A connection breaks.</b> The client must reconnect while it still trusts its locks. Its last acknowledged frame may be one
  * heartbeat old, so a heartbeat interval plus the reconnect delay (5 + 2 s) must be shorter than 98 % of the ttl (9.8 s).
