@@ -1,10 +1,14 @@
 #!/bin/sh
 # Builds the jar of an earlier release from the Git history, keeps it in target, and prints its path: `previous-release.sh [COMMIT]`. The
-# default is the previous release. Prints no path in a shallow clone or a source archive.
+# default is the previous release. Prints no path in a shallow clone or a source archive. `--commit` only prints the previous
+# release's commit.
 set -eu
 cd "$(dirname "$0")/../.."
 
-commit=${1:-020011f4}
+previous=020011f4
+[ "${1:-}" != --commit ] || exec echo "$previous"
+
+commit=${1:-$previous}
 jar=$PWD/target/releases/$commit.jar
 
 if [ ! -f "$jar" ]; then

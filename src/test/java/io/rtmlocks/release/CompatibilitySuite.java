@@ -18,7 +18,6 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.ZipEntry;
@@ -33,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the breaks that are planted in a copy of this build.
  *
  * <p>It compares the Java API, with japicmp; the SDK's entry points, exports and types; the routes and fields of both OpenAPI descriptions;
- * and the names of settings, {@code rtm_} metrics, labels, log events, health routes, commands and options.
+ * the names of settings, {@code rtm_} metrics, labels, log events, health routes, commands and options; and the {@linkplain Sources names}
+ * of the Django package and the custom elements.
  */
 class CompatibilitySuite {
     @TempDir
@@ -64,6 +64,20 @@ class CompatibilitySuite {
     @Test
     void settingsMetricsLogEventsHealthRoutesAndCommands_stillExist() throws Exception {
         assertThat(lostNames(PackagedJar.previousRelease(), PackagedJar.PATH)).isEmpty();
+    }
+
+    @Test
+    void namesOfTheDjangoPackage_stillExist() throws Exception {
+        List<String> previous = Sources.ofPreviousRelease(directory).pythonNames();
+
+        assertThat(lost(previous, Sources.CURRENT.pythonNames())).isEmpty();
+    }
+
+    @Test
+    void namesOfTheElements_stillExist() throws Exception {
+        List<String> previous = Sources.ofPreviousRelease(directory).elementNames();
+
+        assertThat(lost(previous, Sources.CURRENT.elementNames())).isEmpty();
     }
 
     @Test
@@ -158,6 +172,59 @@ class CompatibilitySuite {
                         "option --nodes of rtm-locks dev");
     }
 
+    @Test
+    void plantedRemovalsFromTheDjangoPackage_areFound() throws Exception {
+        Sources broken = Sources.copyOfCurrent(directory);
+        Path code = directory.resolve("src/main/python/rtm_locks");
+        plant(code.resolve("__init__.py"), "\"check_not_locked\", ", "");
+        plant(code.resolve("checks.py"), "Refused(PermissionDenied)", "Refused(Exception)");
+        plant(code.resolve("forms.py"), "ignored_fields", "other");
+        plant(code.resolve("forms.py"), "= (),\n    take_over: bool = False,", "= (),\n    take_over: bool,");
+        plant(code.resolve("forms.py"), "def version_field", "def other");
+        plant(code.resolve("service.py"), "RTM_LOCKS_INTERNAL_URL", "RTM_LOCKS_OTHER_URL");
+        plant(code.resolve("admin/base.py"), "lock_fail_open", "other");
+        plant(code.resolve("admin/change_form.py"), "def get_lock_values(self,", "def get_lock_values(self, added,");
+
+        assertThat(lost(Sources.CURRENT.pythonNames(), broken.pythonNames()))
+                .contains(
+                        "name rtm_locks.check_not_locked",
+                        "base PermissionDenied of rtm_locks.Refused",
+                        "parameter ignored_fields of rtm_locks.lock_form",
+                        "call rtm_locks.lock_form(request, form)",
+                        "name rtm_locks.FormLock.version_field",
+                        "setting RTM_LOCKS_INTERNAL_URL",
+                        "name rtm_locks.admin.LockMixin.lock_fail_open",
+                        "call rtm_locks.admin.LockMixin.get_lock_values(self, request, obj)");
+    }
+
+    @Test
+    void plantedRemovalsFromTheElements_areFound() throws Exception {
+        Sources broken = Sources.copyOfCurrent(directory);
+        Path code = directory.resolve("src/main/js/elements");
+        plant(code.resolve("base-element.js"), "\"fail-open\", ", "");
+        plant(code.resolve("lock-element.js"), "\"idle-seconds\"", "\"other\"");
+        plant(code.resolve("lock-element.js"), "get editable()", "get other()");
+        plant(code.resolve("rendering.js"), "rtm-lock-fetch", "rtm-lock-other");
+        plant(code.resolve("read-only.js"), "data-rtm-locked", "data-rtm-other");
+        plant(code.resolve("bar.js"), "part: \"countdown\"", "part: \"other\"");
+        plant(code.resolve("bar.js"), "[\"warning\",", "[\"other\",");
+        plant(code.resolve("bar.js"), "--rtm-lock-accent", "--rtm-lock-other");
+        plant(code.resolve("texts.js"), "handOver:", "other:");
+
+        assertThat(lost(Sources.CURRENT.elementNames(), broken.elementNames()))
+                .contains(
+                        "observed attribute fail-open of RtmLockElement",
+                        "attribute idle-seconds",
+                        "property editable of RtmLockElement",
+                        "event rtm-lock-fetch",
+                        "attribute data-rtm-locked",
+                        "part countdown",
+                        "part warning",
+                        "CSS property --rtm-lock-accent",
+                        "text handOver",
+                        "observed attribute text-hand-over of RtmLockOwnerElement");
+    }
+
     /** The lines of japicmp's report that it marks as incompatible with compiled programs (!) or with their sources (*). */
     private static List<String> javaBreaks(Path previous, Path current) {
         Options options = Options.newDefault();
@@ -190,9 +257,11 @@ class CompatibilitySuite {
     }
 
     private static List<String> lostNames(Path previous, Path current) throws Exception {
-        List<String> names = new ArrayList<>(Vocabulary.of(previous));
-        names.removeAll(Vocabulary.of(current));
-        return names;
+        return lost(Vocabulary.of(previous), Vocabulary.of(current));
+    }
+
+    private static List<String> lost(List<String> previous, List<String> current) {
+        return previous.stream().filter(name -> !current.contains(name)).toList();
     }
 
     private Path brokenJar() throws Exception {
