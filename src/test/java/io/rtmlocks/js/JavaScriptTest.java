@@ -79,6 +79,7 @@ class JavaScriptTest {
     void sdkTypes_areValid(@TempDir Path directory) throws Exception {
         List<Path> sources = new ArrayList<>(filesUnder(SDK, ".js", ".d.ts"));
         sources.addAll(filesUnder(Path.of("src/main/python/rtm_locks"), ".js"));
+        sources.add(SDK_TESTS.resolve("api.types.ts"));
         sources.add(Files.writeString(directory.resolve("peers.d.ts"), PEERS));
 
         NodeRuntime.Outcome outcome =
