@@ -66,7 +66,7 @@ public final class LeaseBenchmark {
     }
 
     /** @param arguments the unpacked archive of the service, its jar, or its class path */
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws Exception {
         Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
         Map<String, String> settings = Map.of("RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET);
         Path folder = Files.createTempDirectory("bench-etcd");
@@ -107,7 +107,7 @@ public final class LeaseBenchmark {
                 .start();
     }
 
-    private void compare(List<Integer> etcdPorts) throws IOException {
+    private void compare(List<Integer> etcdPorts) throws Exception {
         String etcdLease = Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
@@ -123,7 +123,8 @@ public final class LeaseBenchmark {
                         id -> id != null);
         Pair own = this::leaseAndRelease;
         Pair etcd = (client, turn) -> lockAndUnlock(etcdPorts.get(turn % NODES), etcdLease, client);
-        warmUp(own);
+        new CompilerWarmUp(WARM_UP_SECONDS, WARM_UPS_MAX, IDLE_PERCENT / 100.0)
+                .run("rtm-locks", servers::pids, i -> window(own, i % 2 == 0 ? CLIENTS_MAX : 1, WARM_UP_SECONDS));
         window(etcd, CLIENTS_MAX, WINDOW_SECONDS);
         System.out.println(
                 "| clients | p50 of a pair, µs | etcd | ratio | pairs/s | etcd | ratio |\n|---|---|---|---|---|---|---|");
@@ -158,16 +159,6 @@ public final class LeaseBenchmark {
         return send(port, "", HttpMethod.POST, "/v3/lock/lock", JsonObject.of("name", name, "lease", lease))
                 .compose(lock -> send(
                         port, "", HttpMethod.POST, "/v3/lock/unlock", JsonObject.of("key", lock.getString("key"))));
-    }
-
-    private void warmUp(Pair own) throws IOException {
-        long percent = 100;
-        for (int i = 0; i < WARM_UPS_MAX && percent > IDLE_PERCENT; i++) {
-            long before = ProcessStatistics.compilerMillis(servers.pids());
-            window(own, i % 2 == 0 ? CLIENTS_MAX : 1, WARM_UP_SECONDS);
-            percent = (ProcessStatistics.compilerMillis(servers.pids()) - before) / (10L * WARM_UP_SECONDS);
-            System.out.printf("warming up: the compilers used %d%% of a core%n", percent);
-        }
     }
 
     private void awaitIdleNodes() {

@@ -85,17 +85,8 @@ final class RoundRunner {
     }
 
     private void warmUp(Target target, Workload.Work work) throws Exception {
-        double cores = Double.MAX_VALUE;
-        int windows = 0;
-        for (; windows < runSettings.warmUpWindowsMax() && cores >= QUIET_COMPILERS_CORES; windows++) {
-            Set<Long> processes = ourProcesses();
-            long compilerMillis = ProcessStatistics.compilerMillis(processes);
-            work.measureWindow(WARM_UP_WINDOW_SECONDS);
-            cores = (ProcessStatistics.compilerMillis(processes) - compilerMillis) / 1e3 / WARM_UP_WINDOW_SECONDS;
-        }
-        System.out.printf(
-                "%s: after a warm-up of %d s, the compilers use %.2f cores%n",
-                target.name(), windows * WARM_UP_WINDOW_SECONDS, cores);
+        new CompilerWarmUp(WARM_UP_WINDOW_SECONDS, runSettings.warmUpWindowsMax(), QUIET_COMPILERS_CORES)
+                .run(target.name(), RoundRunner::ourProcesses, window -> work.measureWindow(WARM_UP_WINDOW_SECONDS));
     }
 
     private void measure(

@@ -2,7 +2,7 @@
 package io.rtmlocks.bench;
 
 import io.rtmlocks.FreePorts;
-import io.rtmlocks.Programs;
+import io.rtmlocks.LiveHeap;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -188,18 +188,13 @@ final class Servers implements AutoCloseable {
         return ProcessStatistics.residentKib(pids()) / 1024.0 / processes.size();
     }
 
-    /** The live objects on the heaps. A histogram collects and counts in one pause, so it includes no new garbage. */
+    /** The live objects on the heaps. */
     long liveHeapKib() throws IOException, InterruptedException {
         long bytes = 0;
         for (long pid : pids()) {
-            bytes += Long.parseLong(jcmd(pid, "GC.class_histogram").replaceAll("(?s).*\\sTotal +\\d+ +(\\d+).*", "$1"));
+            bytes += LiveHeap.bytesOf(pid);
         }
         return bytes / 1024;
-    }
-
-    private static String jcmd(long pid, String command) throws IOException, InterruptedException {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        return Programs.run(java.toString(), String.valueOf(pid), command);
     }
 
     private void killAll() {

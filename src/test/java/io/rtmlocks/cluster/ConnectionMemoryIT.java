@@ -62,7 +62,7 @@ class ConnectionMemoryIT {
     }
 
     @Test
-    void largeRequests_leaveNothingUncounted() throws IOException {
+    void largeRequests_leaveNothingUncounted() throws Exception {
         start(Map.of());
         SoftAssertions all = new SoftAssertions();
         for (String request : List.of(
@@ -95,7 +95,7 @@ class ConnectionMemoryIT {
     }
 
     @Test
-    void manySubscriptions_stayWithinTheirEstimate() throws IOException {
+    void manySubscriptions_stayWithinTheirEstimate() throws Exception {
         start(Map.of());
         int subscriptions = 20;
 
@@ -112,7 +112,7 @@ class ConnectionMemoryIT {
     }
 
     @Test
-    void tokensWithManyRules_fillTheNodeEarlier_untilTheirPagesLeave() throws IOException {
+    void tokensWithManyRules_fillTheNodeEarlier_untilTheirPagesLeave() throws Exception {
         start(Map.of(
                 "RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET, "RTM_LIMITS_STATE_BYTES", "4194304"));
         String[] rules = IntStream.range(0, 500).mapToObj(i -> i + "/a=*").toArray(String[]::new);
@@ -162,14 +162,14 @@ class ConnectionMemoryIT {
     }
 
     /** The heap of one connection, less what the buffer budget counts. */
-    private long uncountedBytesOf(IntConsumer connect) throws IOException {
+    private long uncountedBytesOf(IntConsumer connect) throws Exception {
         IntStream.range(-CONNECTIONS / 10, 0).forEach(connect);
         long before = uncountedBytes();
         IntStream.range(0, CONNECTIONS).forEach(connect);
         return (uncountedBytes() - before) / CONNECTIONS;
     }
 
-    private long uncountedBytes() throws IOException {
+    private long uncountedBytes() throws Exception {
         long countedBytes = (long) Scrape.of(node.managementPort(0)).value("rtm_buffer_bytes");
         return node.liveHeapBytes(0) - countedBytes;
     }

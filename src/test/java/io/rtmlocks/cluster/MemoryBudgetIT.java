@@ -8,7 +8,6 @@ import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -32,7 +31,7 @@ class MemoryBudgetIT {
     private int channels;
 
     @Test
-    void fullNode_staysWithinItsSharesAndStartsAgain(@TempDir Path directory) throws IOException {
+    void fullNode_staysWithinItsSharesAndStartsAgain(@TempDir Path directory) throws Exception {
         Map<String, String> settings = Map.of(
                 "RTM_DATA_DIR", directory.resolve("data").toString(),
                 "RTM_LIMITS_BYTES_PER_SECOND", "0",
@@ -79,7 +78,7 @@ class MemoryBudgetIT {
     }
 
     @Test
-    void pageThatWatchesTwoChannels_staysWithinTheBytesOfAConnection(@TempDir Path directory) throws IOException {
+    void pageThatWatchesTwoChannels_staysWithinTheBytesOfAConnection(@TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(1, directory, Map.of("RTM_HTTP_THREADS", "1"))) {
             openPages(cluster, 0, PAGES / 10);
             long bytesBefore = cluster.liveHeapBytes(0);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.rtmlocks.LiveHeap;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Vertx;
@@ -170,18 +171,8 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** The heap of the node after a full garbage collection. */
-    long liveHeapBytes(int node) throws IOException {
-        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-        Process histogram = new ProcessBuilder(
-                        jcmd,
-                        "-J-Xmx32m",
-                        "-J-XX:TieredStopAtLevel=1",
-                        String.valueOf(nodeProcess(node).pid()),
-                        "GC.class_histogram")
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        return Long.parseLong(output.substring(output.lastIndexOf(' ') + 1));
+    long liveHeapBytes(int node) throws IOException, InterruptedException {
+        return LiveHeap.bytesOf(nodeProcess(node).pid());
     }
 
     /** Changes an environment variable of the node from its next start on. */
