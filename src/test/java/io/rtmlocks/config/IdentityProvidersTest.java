@@ -36,8 +36,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -63,23 +61,23 @@ class IdentityProvidersTest {
 
     /** What each provider puts into the token of a user of the page. */
     private static final Map<String, String> USUAL_CLAIMS = Map.of(
-            "Auth0",
+            "auth0",
             "'iss':'https://DOMAIN/','sub':'bob','aud':['API_ID','https://DOMAIN/userinfo'],'azp':'CLIENT_ID','scope':'openid'",
-            "Keycloak",
+            "keycloak",
             "'iss':'https://HOST/realms/REALM','sub':'bob','aud':['API_ID','account'],'azp':'CLIENT_ID','typ':'Bearer'",
-            "Microsoft Entra",
+            "entra",
             "'iss':'https://login.microsoftonline.com/TENANT/v2.0','tid':'TENANT','sub':'x','oid':'bob',"
                     + "'aud':'API_ID','azp':'CLIENT_ID','scp':'Files.Read SCOPE','ver':'2.0'",
-            "Amazon Cognito",
+            "cognito",
             "'iss':'https://cognito-idp.REGION.amazonaws.com/POOL','sub':'bob','client_id':'CLIENT_ID',"
                     + "'token_use':'access'",
-            "Amazon Cognito with the updated issuer",
+            "cognito-updated-issuer",
             "'iss':'https://issuer-cognito-idp.REGION.amazonaws.com/POOL','sub':'bob','client_id':'CLIENT_ID',"
                     + "'token_use':'access'",
-            "Firebase",
+            "firebase",
             "'iss':'https://securetoken.google.com/PROJECT','aud':'PROJECT','sub':'bob',"
                     + "'firebase':{'sign_in_provider':'google.com'}",
-            "Supabase",
+            "supabase",
             "'iss':'https://PROJECT.supabase.co/auth/v1','aud':'authenticated','sub':'bob','is_anonymous':false");
 
     @AutoClose
@@ -98,30 +96,30 @@ class IdentityProvidersTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
-            Auth0; another app; 'azp':'other'; azp is "other"
-            Auth0; another app, in the profile of RFC 9068; 'azp':null,'client_id':'other'; client_id is "other"
-            Auth0; an ID token; 'aud':'CLIENT_ID'; (aud)
-            Keycloak; an ID token with the audience; 'typ':'ID','aud':['CLIENT_ID','API_ID']; typ is "ID"
-            Keycloak; another API; 'aud':'billing'; (aud)
-            Keycloak; another app; 'azp':'other'; azp is "other"
-            Keycloak; a logout token; 'events':{'http://schemas.openid.net/event/backchannel-logout':{}}; logout
-            Microsoft Entra; an app without roles; 'scp':null,'azp':'other'; neither a scope nor a role
-            Microsoft Entra; an app with a role; 'scp':null,'roles':['Read']; scp is absent
-            Microsoft Entra; another app of the user; 'azp':'other'; azp is "other"
-            Microsoft Entra; another scope; 'scp':'SCOPE.Other'; scp is
-            Microsoft Entra; an ID token; 'scp':null,'azp':null; scp is absent
-            Microsoft Entra; another tenant; 'iss':'https://login.microsoftonline.com/OTHER/v2.0'; (iss)
-            Amazon Cognito; an ID token; 'token_use':'id','aud':'CLIENT_ID'; token_use is "id"
-            Amazon Cognito; another app; 'client_id':'other'; (client_id)
-            Amazon Cognito with the updated issuer; another pool; 'iss':'https://issuer-cognito-idp.REGION.amazonaws.com/OTHER'; (iss)
-            Firebase; another project; 'aud':'other'; (aud)
-            Firebase; an anonymous user; 'firebase':{'sign_in_provider':'anonymous'}; is "anonymous"
-            Supabase; an anonymous user; 'is_anonymous':true; is_anonymous is true
-            Supabase; another app; 'client_id':'other'; client_id is "other"
+            auth0; another app; 'azp':'other'; azp is "other"
+            auth0; another app, in the profile of RFC 9068; 'azp':null,'client_id':'other'; client_id is "other"
+            auth0; an ID token; 'aud':'CLIENT_ID'; (aud)
+            keycloak; an ID token with the audience; 'typ':'ID','aud':['CLIENT_ID','API_ID']; typ is "ID"
+            keycloak; another API; 'aud':'billing'; (aud)
+            keycloak; another app; 'azp':'other'; azp is "other"
+            keycloak; a logout token; 'events':{'http://schemas.openid.net/event/backchannel-logout':{}}; logout
+            entra; an app without roles; 'scp':null,'azp':'other'; neither a scope nor a role
+            entra; an app with a role; 'scp':null,'roles':['Read']; scp is absent
+            entra; another app of the user; 'azp':'other'; azp is "other"
+            entra; another scope; 'scp':'SCOPE.Other'; scp is
+            entra; an ID token; 'scp':null,'azp':null; scp is absent
+            entra; another tenant; 'iss':'https://login.microsoftonline.com/OTHER/v2.0'; (iss)
+            cognito; an ID token; 'token_use':'id','aud':'CLIENT_ID'; token_use is "id"
+            cognito; another app; 'client_id':'other'; (client_id)
+            cognito-updated-issuer; another pool; 'iss':'https://issuer-cognito-idp.REGION.amazonaws.com/OTHER'; (iss)
+            firebase; another project; 'aud':'other'; (aud)
+            firebase; an anonymous user; 'firebase':{'sign_in_provider':'anonymous'}; is "anonymous"
+            supabase; an anonymous user; 'is_anonymous':true; is_anonymous is true
+            supabase; another app; 'client_id':'other'; client_id is "other"
             """)
-    void recipeOfTheGuide_admitsTheUser_butNot(String provider, String what, String changes, String reason)
+    void shippedSettings_admitTheUser_butNot(String provider, String what, String changes, String reason)
             throws Exception {
-        TokenVerifier verifier = verifier(recipe(provider), keySet(KEY, null));
+        TokenVerifier verifier = verifier(shippedSettings(provider), keySet(KEY, null));
         JsonObject usual = json(USUAL_CLAIMS.get(provider));
         String other = sign(KEY, "RS256", usual.copy().mergeIn(json(changes)));
 
@@ -310,15 +308,12 @@ class IdentityProvidersTest {
         return await().pollDelay(Duration.ZERO).ignoreExceptions().until(keys::tokenVerifier, Objects::nonNull);
     }
 
-    /** The settings in the guide's section for a provider. */
-    private static Map<String, String> recipe(String provider) throws IOException {
-        String guide = Files.readString(Path.of("src/docs/guides/identity-providers.md"));
-        Matcher block = Pattern.compile("(?s)### " + provider + "\n.*?```yaml\n(.*?)```")
-                .matcher(guide);
-        assertThat(block.find()).isTrue();
-        Map<String, String> settings = settings("mode=jwt defaultAllow=none");
-        new Yaml()
-                .<Map<String, Object>>load(block.group(1))
+    /** The settings in a provider's file in {@code conf/identity-providers}. */
+    private static Map<String, String> shippedSettings(String provider) throws IOException {
+        String file = Files.readString(Path.of("conf/identity-providers", provider + ".yaml"));
+        Map<String, Map<String, Object>> sections = new Yaml().load(file);
+        Map<String, String> settings = new HashMap<>();
+        Objects.requireNonNull(sections.get("auth"))
                 .forEach((name, value) -> settings.put(
                         "auth." + name,
                         value instanceof List<?> list
