@@ -11,6 +11,7 @@ import { documentAt, lockHandle } from "rtm-locks/handle";
 import { db } from "./db.js";
 import { openDocument } from "./document.js";
 import { documentRoutes } from "./documents.js";
+import { formRoute } from "./form.js";
 import { locks, tokenRoute } from "./lock-service.js";
 import { clientOf, rtm } from "./locks.js";
 import { saveTitle } from "./storage.js";
@@ -18,7 +19,8 @@ import { webhookRoute } from "./webhook.js";
 
 const events = [];
 const signIn = (request, _response, next) => ((request.session = { userId: request.get("X-User") }), next());
-const app = express().use(webhookRoute((event) => events.push(event)), signIn, tokenRoute, documentRoutes);
+const showForm = (response, form) => response.json(form);
+const app = express().use(webhookRoute((event) => events.push(event)), signIn, tokenRoute, documentRoutes, formRoute(showForm));
 await once(app.listen(process.env.PORT, "127.0.0.1"), "listening");
 
 const realFetch = globalThis.fetch;
@@ -72,6 +74,25 @@ for (const isLate of [true, false]) {
   assert.deepEqual([await handle.release(), handle.state.drafts, (await deliver()).status], [true, [], 409]);
   assert.equal(await stored(), `one ${isLate} two`);
 }
+
+// A form is saved only for the current owner of its lock, and only if it is based on the stored version.
+const submit = (user, fields) =>
+  fetchAs(user)("/documents/minutes/edit", { method: "POST", body: new URLSearchParams(fields), redirect: "manual" });
+const lastForm = await rtm.lock.withLock(lock, async (grant) => {
+  const { version } = await minutes.load(grant);
+  const form = { body: "from the form", lock_version: version, lock_ticket: await grant.ticket() };
+  assert.equal((await submit("bob", form)).status, 409);
+  for (const change of [{ lock_ticket: "" }, { lock_ticket: lateTicket }, { lock_version: "" }]) {
+    assert.equal((await submit("alice", { ...form, ...change })).status, 409);
+  }
+  assert.equal((await submit("alice", {})).status, 400);
+  assert.equal((await submit("alice", form)).status, 303);
+  const shownAgain = await (await submit("alice", { ...form, body: "stale" })).json();
+  assert.deepEqual([shownAgain.body, shownAgain.version], ["stale", String(version)]);
+  return { ...form, lock_version: (await minutes.load(grant)).version };
+});
+assert.equal((await submit("alice", { ...lastForm, body: "after the release" })).status, 409);
+assert.equal(await stored(), "from the form");
 
 await assert.rejects(minutes.save(lock, { value: "text" }), /403: the request has no ticket/);
 globalThis.fetch = fetchAs("bob");

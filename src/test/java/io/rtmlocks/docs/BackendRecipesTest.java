@@ -22,6 +22,7 @@ class BackendRecipesTest {
             "src/examples/react-express/server/lock-service.js",
             "src/examples/react-express/server/documents.js",
             "src/examples/react-express/server/schema.sql",
+            "src/examples/node/form.js",
             "src/examples/node/storage.js",
             "src/examples/node/webhook.js",
             "src/test/js/recipes/locks.js",
