@@ -335,6 +335,8 @@ journal:
   keepSeconds: 604800
   # The memory that the events of one shard may take, at about 1,500 bytes for each hold. Beyond it, the oldest are dropped, even if a
   # webhook has not delivered them. The journals of all shards together also take no more than a quarter of limits.stateBytes.
+  # The default is enough for about 10,000 holds. A busy channel shortens the history of the other channels in its shard. To keep events for
+  # years, let a webhook write them to your database.
   bytesPerShard: 16777216
 
 # The URLs to which the events of the journal are posted. Each has a name of lower-case letters and digits, which is also part of its
@@ -348,6 +350,8 @@ webhooks:
   #   # To change it, list the old and the new secret, and restart the nodes one at a time.
   #   secret: whsec_...
   #   # Instead of secret, a file with one secret per line. The node notices a change within seconds.
+  #   # To change the secret, add the new one as a second line, on all nodes. Requests are then signed with both. Switch the receiver to the
+  #   # new secret, and then remove the old line.
   #   secretFile: /etc/rtm-locks/shop-webhook
   #   # The Authorization header, if the receiver asks for one. authorizationFile names a file with it instead.
   #   authorization: Bearer ...
@@ -356,6 +360,8 @@ webhooks:
   #   # The default is both.
   #   events: [hold.started, hold.ended]
   #   # From 2 to 1000, each request is a batch of up to so many events, which has another form. The default is 1: no batches.
+  #   # Without batches, a channel's events are sent one at a time, so a receiver that needs 50 ms for each gets only 20 a second.
+  #   # verifyWebhook in the SDK and @signed in the example webhooks.py split a batch into its events.
   #   batchSize: 100
 
 # Limits per client, lock and channel. If a limit is too low, legitimate requests are refused. If it is too high, one client can use up the

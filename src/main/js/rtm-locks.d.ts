@@ -358,6 +358,10 @@ export interface SetLockOptions {
   /**
    * With false, the maximum hold time is a deadline: an owner cannot restart it, and `keepLock` and handles do not take the lock again when
    * it has passed. Defaults to true.
+   *
+   * To give the owner more time, call `setLock` with `ifExists: "update"` and a new `maxHoldSeconds`. If the owner acquires the lock with
+   * `keepSeconds`, make that long enough to cover any extension. It counts from when the user first got the lock, and extending the
+   * deadline does not change it.
    */
   renewable?: boolean;
 }
@@ -405,6 +409,9 @@ export interface AcquireOptions {
    * Reserves the lock for the user for this many seconds, even if the page is reloaded or closed, or the user logs out. The user's next
    * page or device that acquires the lock gets it immediately, ahead of all waiters. `releaseLock` ends the reservation. The maximum is
    * 86,400, and the option cannot be combined with `mode: "shared"`.
+   *
+   * If the user opens a second tab, the lock stays with the first tab while that tab is open. The second tab has to wait, unless it moves
+   * the lock to itself with `takeOver: { own: true }`.
    * @example rtm.lock.keepLock({ channel: "hall", lockName: "seat-12", keepSeconds: 900 }, (grant) => show(grant?.keptMs ?? 0));
    */
   keepSeconds?: number;
@@ -439,6 +446,8 @@ export interface AcquireOptions {
 /**
  * Options for taking a lock over from its owner. When a user moves their own lock to another session, its maximum hold time and its
  * `keepSeconds` do not start again.
+ *
+ * If several people share one user ID, the service cannot tell them apart, so each of them can take the others' locks with `own: true`.
  */
 export interface TakeOver {
   // generated from RequestFields: acquireLock.takeOver
@@ -834,6 +843,8 @@ export interface RTMOptions {
    * Called whenever the client needs a login token: at the first login if there is no `token`, and when a token expires or is refused. It
    * is also called when a request lacks a right, which is then tried once more with the new token.
    *
+   * The client cannot log in until this function returns, so give its `fetch` a timeout.
+   *
    * If it throws, the client calls it again after a pause, and reports the error as the `reason` of a `linkState` event. Display that
    * reason if the user may have to sign in again. If two new tokens in a row are refused, a handle also reports the refusal in its `error`,
    * and keeps trying.
@@ -1098,6 +1109,7 @@ export interface LockApi {
    * `withLock` is not reentrant. If your function awaits another `withLock` for the same lock, that call rejects with the cause
    * `WAITS_FOR_ITSELF`. The SDK cannot recognise such a call after the function's first `await`, and warns in the console instead.
    * The rejection comes after two seconds, and the warning after ten. Pass your grant on instead of asking for the lock again.
+   * Do the same in a handle's `load` or `save`, where a `withLock` for the handle's lock would also wait for your own function to end.
    *
    * If two clients each hold the lock that the other is waiting for, they deadlock, which `getLock` with `withQueue` reveals. To avoid or
    * resolve a deadlock, acquire the locks in a single call, acquire them in the same order everywhere, set `timeoutMs` and release what you
@@ -1347,6 +1359,9 @@ export interface HandleState<Value = any> {
  *
  * The handles of a client for the same lock and mode share one grant and one place in the queue. A handle that was stopped by a logout or a
  * missing right asks again after the next login or `renewToken`, unless it is `manual`. A handle ends with its page.
+ *
+ * In a Svelte component, create an inactive handle with `lockHandle(rtm, null)`. Call `handle.update(options)` in `onMount` to ask for the
+ * lock, and `handle.update(null)` in `onDestroy` to release it.
  */
 export interface LockHandle<Value = any> {
   /** The current state. */

@@ -39,7 +39,11 @@ export interface LoginTokenOptions {
   extraRights?: readonly ExtraRight[];
   /** Rules of the form `PATTERN=RIGHTS`, such as `room/seat-*=acquire,release`. They are not escaped, so keep user input out of them. */
   allow?: readonly string[];
-  /** Limits of the form `CHANNEL=NUMBER` on the locks that the user may own or wait for, such as `hall=4`. */
+  /**
+   * Limits of the form `CHANNEL=NUMBER` on the locks that the user may own or wait for. With `["hall=4"]`, the user can own or wait for at
+   * most four locks in the channel `hall`, counting all tabs and devices together. A fifth `acquireLock` fails with the error -14001 and
+   * the cause `TOO_MANY_IN_CHANNEL`.
+   */
   atMost?: readonly string[];
   /** Further claims, such as `name` and `picture`, or the `iss` and `aud` that the nodes require. */
   claims?: Record<string, unknown>;

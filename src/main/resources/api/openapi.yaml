@@ -35,6 +35,11 @@ info:
 
     The rights for an existing lease are checked against the locks that it has.
 
+    ## Connections
+
+    Keep `waitMs` below the timeouts of your proxy and your HTTP client, or they cut off a long wait. A node limits the new connections from
+    each IP address (`limits.handshakesPerSecondPerAddress`). If it refuses your backend's, reuse your connections or raise that limit.
+
     ## Retries
 
     A failed request gets problem details (RFC 9457). Retry after 429, 503, 504 or a broken connection, with the same `Idempotency-Key`.

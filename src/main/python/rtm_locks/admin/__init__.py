@@ -28,6 +28,25 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
     rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. Uploads are
     compared by their content. A repeat is not recognized if saving alters its values or files, or if the version leaves out its rows.
 
+    Set these options on your admin class:
+
+    - `lock_on_edit = True` takes the lock only at the user's first change, so a user who only reads blocks nobody.
+    - `lock_warn_only = True` lets several users edit at once. The form shows who else is editing, and the first save wins.
+    - `lock_fail_open = True` lets everybody save while the service is down, unless their form is stale. Without this option or
+      `lock_warn_only`, an outage of the service stops all writes.
+    - `has_take_over_permission(request, obj)` decides who may take a record over. By default, that is a user who may delete it.
+    - `lock_ignored_fields` names fields to leave out of the version, and an override of `get_lock_values(request, obj)` can add values to
+      it.
+
+    These problems come from the set-up of a project:
+
+    - No lock status appears above the form. Add `{{ media }}` to the template, to load the package's script. Without the script, the page
+      takes no lock, although Django still checks each save.
+    - A form is stale although nobody has saved. One of its fields has an initial value that keeps changing, such as the current time.
+      Django's log names the field. Add it to `lock_ignored_fields`, unless its value is stored data.
+    - A refused save shows a 403 page. Your `get_form` override does not call `super()`. Add that call, and the user gets a form error
+      instead and keeps their text.
+
     Two failures come from Django itself. SQLite has no row locks, so it fails one of two simultaneous saves with "database is locked",
     which overwrites nothing. Deleting 1,000 selected rows needs a higher `DATA_UPLOAD_MAX_NUMBER_FIELDS`.
 

@@ -56,8 +56,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Rate limit</h2>
  *
- * <p>The client queues the requests that exceed the service's {@code limits.acquirePerSecond}, and logs a warning if that goes on for 10
- * seconds. Releases and renewals do not wait in that queue.
+ * <p>By default, the service lets a client acquire 1,000 locks in a burst, and then 10 per second. The client queues faster requests, and
+ * logs a warning if that goes on for 10 seconds. Releases and renewals do not wait in that queue. If your program needs more, raise
+ * {@code limits.acquirePerSecond} on the nodes, or use several clients.
  */
 public final class LocksClient implements AutoCloseable {
     /** The client has methods for these, or does them by itself. */

@@ -28,7 +28,7 @@ class SpringExamplesTest {
 
     @Test
     void configuration_compiles() throws Exception {
-        String code = JavaExamples.code("src/docs/guides/java-client.md", "java", "class LocksConfiguration");
+        String code = Files.readString(Path.of("src/examples/spring/LocksConfiguration.java"));
         JavaExamples.compile(directory, "LocksConfiguration", code, System.getProperty("java.class.path"));
     }
 

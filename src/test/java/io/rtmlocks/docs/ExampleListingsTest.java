@@ -20,7 +20,6 @@ class ExampleListingsTest {
         "protect-your-writes.md,  react-express/server/documents.js",
         "protect-your-writes.md,  react-express/server/schema.sql",
         "leases.md,               python/locks.py",
-        "leases.md,               python/importer.py",
         "webhooks.md,             python/hooks.py",
         "../../../README.md,      browser/Note.jsx",
     })

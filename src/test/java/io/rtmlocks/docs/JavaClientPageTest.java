@@ -57,7 +57,7 @@ class JavaClientPageTest {
 
     @Test
     void springConfiguration_compiles() throws Exception {
-        String code = JavaExamples.code("src/docs/guides/java-client.md", "java", "class LocksConfiguration");
+        String code = Files.readString(Path.of("src/examples/spring/LocksConfiguration.java"));
         JavaExamples.compile(directory, "LocksConfiguration", code, System.getProperty("java.class.path"));
     }
 

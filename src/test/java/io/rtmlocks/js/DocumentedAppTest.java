@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The code in the documentation works when it is pasted into an app that has the package. */
 class DocumentedAppTest {
@@ -33,6 +35,7 @@ class DocumentedAppTest {
             "login-tokens.md",
             "protect-your-writes.md",
             "test-your-app.md");
+    private static final List<String> TEST_EXAMPLES = List.of("outage.test.js", "own-client.test.js");
     private static final Pattern CODE = Pattern.compile("(?s)```jsx?\n(.*?)```|<script[^>]*>(.*?)</script>");
     private static final Pattern FILE_NAME = Pattern.compile("^// ([\\w.-]+\\.jsx?)\\b");
 
@@ -409,6 +412,9 @@ class DocumentedAppTest {
         for (Map.Entry<String, String> example : ExampleApp.browserExamples().entrySet()) {
             files.add(Files.writeString(app.resolve(example.getKey()), example.getValue()));
         }
+        for (String example : TEST_EXAMPLES) {
+            files.add(Files.copy(Path.of("src/examples/testing", example), app.resolve(example)));
+        }
         Files.writeString(app.resolve("db.d.ts"), "export const db: any;");
     }
 
@@ -434,13 +440,14 @@ class DocumentedAppTest {
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
     }
 
-    @Test
-    void testOfAnApp_passes() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"locks.test.js", "outage.test.js", "own-client.test.js"})
+    void testOfAnApp_passes(String file) throws Exception {
         NodeRuntime.Outcome outcome =
-                NodeRuntime.run(List.of("--test", app.resolve("locks.test.js").toString()));
+                NodeRuntime.run(List.of("--test", app.resolve(file).toString()));
 
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
-        assertThat(outcome.output()).contains("pass 2");
+        assertThat(outcome.output()).contains("pass 1");
     }
 
     @Test

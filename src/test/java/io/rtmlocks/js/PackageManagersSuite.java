@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each package manager installs the SDK as install-the-sdk.md says, without {@code jose}, and the app then takes a lock. */
+/** Each package manager installs the SDK as install-the-sdk.md and its README say, without {@code jose}, and the app then takes a lock. */
 @Tag(Tags.EXTERNAL)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PackageManagersSuite {
