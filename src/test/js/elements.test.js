@@ -282,6 +282,33 @@ test("memory_ofATabThatStaysOpen_keepsOnlyTheRecentLocks_andSparesOtherData", ()
   assert.deepEqual(Object.keys(others).map((key) => storage.getItem(key)), Object.values(others));
 });
 
+test("ownReload_thatTheUserCancels_isNotConfusedWithTheirNextReload", () => {
+  const newPage = sdkModules(["globalThis", "document", "performance", "location", "sessionStorage", "addEventListener"]);
+  const sessionStorage = new TabStorage();
+  const open = (type) => {
+    const [window, document] = [new EventTarget(), { readyState: "loading" }];
+    const beginNavigation = () => window.dispatchEvent(new Event("beforeunload"));
+    const module = newPage({
+      globalThis: { document },
+      document,
+      performance: { getEntriesByType: () => [{ type }] },
+      location: { href: "/edit", replace: beginNavigation },
+      sessionStorage,
+      addEventListener: window.addEventListener.bind(window),
+    })("elements/navigation.js");
+    return { ...module, beginNavigation };
+  };
+
+  const confirmsTheSecondTime = open("navigate");
+  confirmsTheSecondTime.loadAgain("turn");
+  confirmsTheSecondTime.loadAgain("button");
+  const cancels = open("navigate");
+  cancels.loadAgain("button");
+  cancels.beginNavigation();
+
+  assert.deepEqual([cancels, open("reload")].map((page) => page.currentNavigation().type), ["button", "reload"]);
+});
+
 test("format_prefersTheAttribute_andNamesAnUnknownOwner", () => {
   const element = { getAttribute: (name) => ({ "text-waiting-for-yourself": "{name} {other}" })[name] ?? null };
   assert.equal(format(element, { text: "waitingForYourself", name: "" }), "Somebody else {other}");

@@ -32,11 +32,25 @@ export function mayFollowSubmissionOf(form) {
   return pathname === location.pathname || (!action && pathname === "/");
 }
 
+/** Whether the next `beforeunload` event belongs to the navigation that `loadAgain` starts. */
+let expectsOwnNavigation = false;
+
+/**
+ * The user can cancel the element's reload, for example at a `beforeunload` prompt. The next navigation therefore deletes the record of
+ * that reload. Otherwise the next page would mistake the user's own reload for it, and trust the values that the browser has restored.
+ */
+function onBeforeUnload() {
+  if (!expectsOwnNavigation) reloadMemory.write({ type: undefined });
+  expectsOwnNavigation = false;
+}
+
 /** @param {import("./arrival.js").OwnReload} type @returns whether the page is being loaded again */
 export function loadAgain(type) {
   reloadMemory.write({ type });
   // Without storage, the next page cannot know about this reload, and might reload again in an endless loop.
   if (type !== "button" && reloadMemory.read().type !== type) return false;
+  expectsOwnNavigation = true;
+  addEventListener("beforeunload", onBeforeUnload, { capture: true });
   // Unlike `reload`, this neither repeats a POST nor restores fields. With a fragment, it would only scroll.
   location.replace(location.href.split("#")[0]);
   return true;
