@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The decisions of the custom elements, with real handles. LockElementTest and FormGuideTest cover the DOM. */
 import assert from "node:assert/strict";
+import { getEventListeners } from "node:events";
 import { test } from "node:test";
 import { createOwners } from "../../main/js/api/owners.js";
 import { createChannelView } from "../../main/js/channels/channel-view.js";
@@ -307,6 +308,20 @@ test("ownReload_thatTheUserCancels_isNotConfusedWithTheirNextReload", () => {
   cancels.beginNavigation();
 
   assert.deepEqual([cancels, open("reload")].map((page) => page.currentNavigation().type), ["button", "reload"]);
+});
+
+test("frame_thatHasLeftThePage_leavesNoListenerOnTheWindow", () => {
+  const window = new EventTarget();
+  const names = ["addEventListener", "removeEventListener"];
+  const load = sdkModules(names)(Object.fromEntries(names.map((name) => [name, window[name].bind(window)])));
+  const { adapters } = load("elements/adapters.js");
+  const frame = Object.assign(new EventTarget(), { isConnected: true, getRootNode: () => ({ activeElement: frame.isConnected && frame }) });
+  let entries = 0;
+  adapters.find(({ selector }) => selector === "iframe").attach(frame).onEdit(() => entries++);
+
+  for (frame.isConnected of [true, true, false]) window.dispatchEvent(new Event("blur"));
+
+  assert.deepEqual([entries, getEventListeners(window, "blur").length], [2, 0]);
 });
 
 test("format_prefersTheAttribute_andNamesAnUnknownOwner", () => {

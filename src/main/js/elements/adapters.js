@@ -210,8 +210,14 @@ const frame = (element) => ({
     const listen = () => ["input", "keydown"].forEach((type) => element.contentDocument?.addEventListener(type, listener, true));
     listen();
     element.addEventListener("load", listen);
-    // `document.open` removes listeners without an event.
-    addEventListener("blur", () => element === element.getRootNode().activeElement && (listen(), listener()));
+    addEventListener("blur", function onBlur() {
+      // The window outlives the frame, and would keep it and its form in memory. A frame that returns is attached again.
+      if (!element.isConnected) return removeEventListener("blur", onBlur);
+      if (element !== element.getRootNode().activeElement) return;
+      // `document.open` removes the frame's listeners without an event, so add them again whenever the user enters the frame.
+      listen();
+      listener();
+    });
   },
 });
 
