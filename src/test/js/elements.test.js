@@ -324,6 +324,33 @@ test("frame_thatHasLeftThePage_leavesNoListenerOnTheWindow", () => {
   assert.deepEqual([entries, getEventListeners(window, "blur").length], [2, 0]);
 });
 
+test("ignoredPart_countsInsideTheElement_butNotAroundIt", () => {
+  /** An element that matches exactly the given selectors. */
+  class Element {
+    constructor(parent, ...selectors) {
+      this.closest = (selector) => (selectors.includes(selector) ? this : (parent?.closest(selector) ?? null));
+    }
+  }
+  const IGNORED = "[data-rtm-ignore]";
+  const load = sdkModules(["Element", "addEventListener"])({ Element, addEventListener() {} });
+  const outcomesIn = (host) => {
+    const listeners = {};
+    let outcome;
+    host.getRootNode = () => ({ addEventListener: (type, listener) => (listeners[type] = listener) });
+    const getTicket = async () => void (outcome = "needs a ticket");
+    load("elements/submits.js").guardSubmits(host, { getTicket, onExempt: () => (outcome = "exempt") });
+    return [[[], []], [[], [IGNORED]], [[IGNORED], []]].map(([ofForm, ofButton]) => {
+      const target = new Element(host, ...ofForm);
+      outcome = "unguarded";
+      listeners.submit({ target, submitter: new Element(target, ...ofButton), preventDefault() {}, stopImmediatePropagation() {} });
+      return outcome;
+    });
+  };
+
+  for (const host of [new Element(null, "rtm-lock"), new Element(new Element(null, IGNORED), "rtm-lock")])
+    assert.deepEqual(outcomesIn(host), ["needs a ticket", "exempt", "unguarded"]);
+});
+
 test("format_prefersTheAttribute_andNamesAnUnknownOwner", () => {
   const element = { getAttribute: (name) => ({ "text-waiting-for-yourself": "{name} {other}" })[name] ?? null };
   assert.equal(format(element, { text: "waitingForYourself", name: "" }), "Somebody else {other}");

@@ -22,10 +22,19 @@ export function formOf(element) {
 /** The content of a nested `<rtm-lock>` belongs to that one alone. @param {Element} host @param {Element} element */
 export const isInside = (host, element) => element.closest("rtm-lock") === host;
 
+/**
+ * Whether an element is in a part that the host ignores. A `data-rtm-ignore` on or around the host is meant for an outer `<rtm-lock>`.
+ * @param {Element} host @param {Element} element
+ */
+export function isIgnoredBy(host, element) {
+  const part = element.closest("[data-rtm-ignore]");
+  return !!part && part !== host.closest("[data-rtm-ignore]");
+}
+
 /** @param {Element} host @param {Element} element */
 export function isGuardedBy(host, element) {
   const owner = element.closest("rtm-lock") ?? formOf(element)?.closest("rtm-lock");
-  return owner === host && !element.closest("[data-rtm-ignore]");
+  return owner === host && !isIgnoredBy(host, element);
 }
 
 /** Includes fields outside the element whose attribute `form` names one of its forms. @param {Element} host */

@@ -5,7 +5,7 @@
  *
  * A second click on Save would carry the version that the first one is replacing, so it is dropped while the browser waits for the answer.
  */
-import { TICKET_FIELD, isGuardedBy } from "./fields.js";
+import { TICKET_FIELD, isGuardedBy, isIgnoredBy } from "./fields.js";
 
 /** If the answer is a download or has no content, the page stays and no event says so. The form can be sent again after this time. */
 const ANSWER_MS_MAX = 20_000;
@@ -19,9 +19,6 @@ function addTicket(url, request, ticket) {
   else (body instanceof FormData || body instanceof URLSearchParams ? body : address.searchParams).set(TICKET_FIELD, ticket);
   return [address.href, request];
 }
-
-/** @param {SubmitEvent | undefined} event */
-const needsNoLock = (event) => !!event?.submitter?.closest("[data-rtm-ignore]");
 
 /** Whether the browser posts the form and replaces the page with the answer. @param {SubmitEvent} event @param {Element} form */
 function replacesPage({ defaultPrevented, submitter }, form) {
@@ -54,6 +51,9 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
   const forgetSent = () => void (sent = undefined);
   /** The sources of the requests that are waiting for a ticket, so that a double click submits only once. @type {Set<Element>} */
   const waiting = new Set();
+
+  /** @param {SubmitEvent | undefined} event */
+  const needsNoLock = (event) => !!event?.submitter && isIgnoredBy(host, event.submitter);
 
   /** @param {Element} source @param {(ticket: string) => void} repeat @param {HTMLElement | null} [submitter] */
   const withTicket = async (source, repeat, submitter) => {
