@@ -6,6 +6,7 @@ import { test } from "node:test";
 import { createOwners } from "../../main/js/api/owners.js";
 import { createChannelView } from "../../main/js/channels/channel-view.js";
 import { texts } from "../../main/js/elements.js";
+import { hashOf } from "../../main/js/elements/fields.js";
 import { isTokenName } from "../../main/js/elements/form-tokens.js";
 import {
   afterCheck, afterHandleChange, afterOtherData, afterOtherEditor, afterOutage, afterUnknownEditors, rendered, withOldValues,
@@ -350,6 +351,8 @@ test("ignoredPart_countsInsideTheElement_butNotAroundIt", () => {
   for (const host of [new Element(null, "rtm-lock"), new Element(new Element(null, IGNORED), "rtm-lock")])
     assert.deepEqual(outcomesIn(host), ["needs a ticket", "exempt", "unguarded"]);
 });
+
+test("hashOfValues_tellsEmojiApart", () => assert.notEqual(hashOf("Status: 🔴"), hashOf("Status: 🟢")));
 
 test("format_prefersTheAttribute_andNamesAnUnknownOwner", () => {
   const element = { getAttribute: (name) => ({ "text-waiting-for-yourself": "{name} {other}" })[name] ?? null };

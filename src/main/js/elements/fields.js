@@ -95,7 +95,8 @@ export function valuesOf(field) {
   return isChoice(field) && !field.checked ? [] : [field.value];
 }
 
-export const hashOf = (/** @type {string} */ text) => [...text].reduce((hash, char) => (Math.imul(hash, 31) + char.charCodeAt(0)) | 0, 0);
+export const hashOf = (/** @type {string} */ text) =>
+  text.split("").reduce((hash, char) => (Math.imul(hash, 31) + char.charCodeAt(0)) | 0, 0);
 
 /** @param {Element | null | undefined} label */
 export function textOf(label) {
