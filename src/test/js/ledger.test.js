@@ -170,6 +170,14 @@ test("privateValue_isNeitherStoredNorPromised_evenLater", () => {
   }
 });
 
+test("cardNumberThatTheUserDeletes_isNotStoredAsTheEarlierValue", () => {
+  for (const before of ["Card: 4111 1111 1111 1111", "Card:\n4111 1111 1111 1111", "IBAN\tDE89 3704 0044 0532 0130 00"]) {
+    const tab = newTab();
+    tab.open(1, before).set("Paid");
+    assert.equal(tab.content(), "");
+  }
+});
+
 test("draft_outlivesACardNumberInItsField_andTheHiddenFieldOfAnEditorThatStarts", () => {
   const tab = newTab();
   tab.open(1, "old").set("mine");

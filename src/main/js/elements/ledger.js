@@ -73,9 +73,12 @@ const lettersOf = (/** @type {string} */ text) => text.toLowerCase().replace(/[^
 const survivesIn = ({ text, before }, reading) =>
   !isSame(reading.value, before) && !!lettersOf(text) && lettersOf(reading.text()).includes(lettersOf(text));
 
+/** JSON writes a line break or a tab with a letter, which would hide the start of a number that follows it. @param {unknown} value */
+const searchableTextOf = (value) => JSON.stringify(value).replace(/\\[nrt]/g, "\n");
+
 /** @param {Edit} edit */
 const revealsSecret = ({ label, text, value, before }) =>
-  isSecretName(label) || [text, JSON.stringify([value, before])].some(looksLikePaymentData);
+  isSecretName(label) || [text, searchableTextOf([value, before])].some(looksLikePaymentData);
 
 /** The title of a row can be an account or card number, which must not be stored. @param {Row | undefined} row */
 const withoutSecretTitle = (row) => (row?.title && looksLikePaymentData(row.title) ? { position: row.position } : row);
