@@ -173,7 +173,11 @@ function monaco(element) {
 /** An editor whose DOM has only the visible lines, and whose textarea only takes the keys. @type {Adapter["attach"]} */
 const unreadable = () => ({ read() {} });
 
-/** A value comes with its text, because the options of an autocomplete exist only once they are chosen. @type {Adapter["attach"]} */
+/**
+ * Reads each selected value together with its label. An autocomplete has an `<option>` only for what the user has chosen, so `write` may
+ * have to create the option again.
+ * @type {Adapter["attach"]}
+ */
 function select2(element) {
   const field = element.previousElementSibling;
   if (!(field instanceof HTMLSelectElement)) return undefined;

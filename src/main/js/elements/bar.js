@@ -63,7 +63,7 @@ function showLines(parent, lines) {
   while (parent.children.length > lines.length) parent.lastElementChild?.remove();
 }
 
-/** Whether the user can see the form, but not the place of its bar, which may also be under a fixed header or clipped by a box. */
+/** Whether the form is visible while the bar's normal position is scrolled away, covered by a fixed header or clipped by a box. */
 function isOutOfSight(/** @type {Element} */ host, /** @type {Element} */ place) {
   const [form, { left, top, width, height }] = [host.getBoundingClientRect(), place.getBoundingClientRect()];
   if (!form.height || form.bottom <= 0 || top + height / 2 >= innerHeight) return false;

@@ -66,7 +66,10 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
   /** Drafts are listed in the order of the form, and those without a field last. @param {Verdict} verdict */
   const placeOf = ({ draft }) => [...parts.keys(), idOf(draft)].indexOf(idOf(draft));
 
-  /** @param {Rendering} earlier @param {Rendering} later @returns {[Part, unknown][]} with their later values */
+  /**
+   * The visible parts whose rendered value differs between two renderings, each with its value in the later one.
+   * @param {Rendering} earlier @param {Rendering} later @returns {[Part, unknown][]}
+   */
   const differences = (earlier, later) => [...parts.values()].flatMap((part) => {
     const [from, to = "null"] = [earlier.visible.get(part.name), later.visible.get(part.name)];
     return from && from !== to ? [[part, JSON.parse(to)]] : [];

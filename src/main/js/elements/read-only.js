@@ -115,7 +115,7 @@ export function createReadOnly(host, signal) {
     else control.setAttribute(name, JSON.parse(marker));
   };
 
-  /** The app's own button may do anything but change a value. */
+  /** The app's own buttons keep working while the form is read-only, but any value that such a button changes is put back. */
   const undoAfterClick = () => {
     const all = [...widgets.map(undoOfWidget), ...fieldsOf(host).map(undoOf)];
     setTimeout(() => isFormLocked && all.forEach((undo) => undo()));
@@ -161,7 +161,8 @@ export function createReadOnly(host, signal) {
       isFormLocked = isLocked;
       widgets = parts.filter(({ fields }) => !fields);
       told = new Map(parts.filter(({ widget }) => widget.setReadOnly).map(({ widget, element }) => [widget, { element, isLocked }]));
-      // If such a widget came back still locked, its adapter would take that for the app's own choice, and never unlock it.
+      // Unlock each widget that has left the form. If it came back still locked, its adapter would assume that the app
+      // had made it read-only, and would never unlock it.
       for (const [widget, was] of before) if (was.isLocked && !told.has(widget)) safely(() => widget.setReadOnly?.(false));
       const controls = new Set(controlsOf(host).filter((control) => !locksItself(control)));
       for (const control of undos.keys()) if (!controls.has(control)) unlock(control);
