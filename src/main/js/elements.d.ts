@@ -39,7 +39,12 @@ export type TextName =
   | "stalePartlyKept" | "typingKept" | "rowDraft" | "uncheckedDraft" | "useAllDrafts"
   | "somebody" | "owner" | "ownerYou" | "ownerNone" | "ownerUnknown";
 
-/** The texts of all elements of the page. An attribute such as `text-take-over` replaces a text for one element. */
+/**
+ * The messages and labels of all elements of the page, which are always shown as plain text. `elements/texts.js` lists the defaults.
+ *
+ * To translate a text for one element, use an attribute such as `text-take-over="Übernehmen"`. To translate it for all elements, change
+ * this object right after importing it, as in `Object.assign(texts, { takeOver: "Übernehmen", owner: "{name} bearbeitet dies" })`.
+ */
 export const texts: Record<TextName, string>;
 
 /**
@@ -68,8 +73,12 @@ export interface Widget<Value = any> {
 }
 
 /**
- * Adds an adapter, which comes before the built-in ones. `attach` is called for each element that matches the selector. While it returns
- * nothing, because the widget is not ready, it is called again.
+ * Adds an adapter for a widget, which comes before the built-in ones. `attach` is called for each element that matches the selector. While
+ * it returns nothing, because the widget is not ready, it is called again.
+ *
+ * Adapters are built in for TinyMCE 5 or later, CKEditor 4 and 5, Trix, Tiptap, Lexical, CodeMirror 5 and 6, select2 4, Quill and Monaco.
+ * `<rtm-lock>` treats these widgets like ordinary fields: they become read-only, count as user activity, and get drafts. If you bundle
+ * Quill 2 or Monaco, assign the library to `window.Quill` or `window.monaco`, so that the element finds it.
  *
  * A widget without an adapter is blocked while the form is read-only. Frames become `inert`, and the user's events reach only links,
  * `<summary>`, elements with `role="tab"`, and buttons with `type="button"` outside toolbars and widgets. Any change that such a button
@@ -90,9 +99,19 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * `<rtm-lock>` makes the forms inside it read-only while somebody else has their lock, and adds a ticket to each submission.
  *
  * **Set-up.** With Turbo or htmx, load the script in the `<head>`. Let htmx swap the whole element or the form inside it, so that
- * `lock_version` is replaced after a save. If the page's own URL does not render the form, as with a dialog, set `src` to the URL that
- * does. Next to `token-url`, the attribute `user-id` counts only if the token has a claim with that value. The elements need no inline
- * scripts or styles.
+ * `lock_version` is replaced after a save. The elements need no inline scripts or styles. All elements of a page share one SDK client; call
+ * `setClient` to supply your own.
+ *
+ * **Attributes.** `src/docs/reference/elements.md#attributes` lists the common ones. These are needed less often:
+ *
+ * - `src` is the URL that renders this element with the stored data. Set it if the page's own URL does not, as with a form in a dialog.
+ * - `saved` confirms that the tab's latest submission was saved. See "Drafts" below.
+ * - `text-…` replaces one of the `texts`.
+ * - `state` is set by the element, so do not render it.
+ * - `data-rtm-ignore` on a part of the element's content, such as a search form, makes the element ignore that part. A submit button with
+ *   this attribute, such as "Save as new", needs no lock.
+ *
+ * Next to `token-url`, the attribute `user-id` counts only if the token has a claim with that value.
  *
  * **Fields.** The user can type at once, while the element asks for the lock. If somebody else turns out to have it, the form becomes
  * read-only, and the text is kept as a draft.
@@ -162,7 +181,17 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * - fields whose `autocomplete`, name, ID or label suggests a credential or payment data, such as `cc-name`, `cvc` or `new_password`
  * - a field from the moment that it contains what looks like a card number or an IBAN
  *
- * **Parts.** CSS can reach these with `::part()`:
+ * **Events.** The element's events bubble.
+ *
+ * - `rtm-lock-change` means that the property `state` or `editable` has changed. `detail` has both.
+ * - `rtm-lock-fetch` means that the element has fetched the page again to check for a stale form. If your script inserts `<rtm-lock>` into
+ *   the page, insert it into the fetched document, `detail.page`, too.
+ * - `rtm-lock-reload` means that the page is about to be loaded again for the latest version. To replace only the form, cancel the event
+ *   and replace the form yourself.
+ *
+ * **Styles.** The elements use the page's font and text colour. Set `--rtm-lock-accent` to change the colour that indicates the state.
+ * Fields have the attribute `data-rtm-locked` while they are read-only. Style the following parts with selectors such as
+ * `rtm-lock[state="editing"]::part(message)`:
  *
  * - `bar` is the box above the form. It is also `urgent` while it shows a warning or the form is stale, and `floating` while it stays at
  *   the top of the window to explain a warning, an error or a read-only form. Both use the colours of the page's `color-scheme`.
@@ -186,6 +215,8 @@ export class RtmLockElement extends HTMLElement {
 /**
  * `<rtm-lock-owner>` shows who has a lock. Its `state` is `loading`, `free`, `mine`, `taken` or `error`, which includes an outage. CSS can
  * reach its text with `::part(owner)`.
+ *
+ * It has the same attributes as `<rtm-lock>`, but ignores `take-over`, `idle-seconds`, `src`, `lock-on-edit`, `warn-only` and `fail-open`.
  */
 export class RtmLockOwnerElement extends HTMLElement {}
 

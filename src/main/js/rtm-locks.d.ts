@@ -1682,7 +1682,7 @@ export default class RTM {
   ping(): Promise<Reply>;
 
   /**
-   * Returns an object with the interface of `navigator.locks` for the locks of a channel.
+   * Returns an object with the interface of `navigator.locks` for the locks of a channel, which work across devices.
    * @example await rtm.locks("shop").request("cart", async (lock) => { await save(lock.fencingToken); });
    */
   locks(channelName: Name, options?: Loose<{ channelType?: ChannelType }>): WebLocks;
