@@ -409,6 +409,7 @@ limits:
   # With the defaults, workers that share one user id can always queue 200 waiters, and 500 if nobody else is waiting.
   # For a shared lock, its owners and waiters count together towards half of its maxHolders. One user therefore cannot fill a lock whose
   # maxHolders is above this number. The cause TOO_MANY_PLACES comes with -14007 for a queue, and with -14001 for a shared lock.
+  # The limit keeps one user from filling a lock's queue by opening many sessions.
   placesPerUser: 200
   # The number of channels with locks or storage in a shard. With the default, stateBytes is used up first.
   channelsPerShard: 250000

@@ -56,7 +56,15 @@ servers:
 channels:
   rtm:
     address: /rtm
-    description: The client's WebSocket.
+    description: |
+      The client's WebSocket. A node can refuse the handshake with one of these HTTP statuses:
+
+      - 404 for an unknown path
+      - 414 or 431 if the request line or the headers exceed `limits.headBytes`
+      - 429 for too many connections or handshakes from one address
+      - 503 for too many handshakes in total
+
+      Far above these limits, the node simply closes the TCP connection.
     messages:
       login: {$ref: "#/components/messages/login"}
       loggedIn: {$ref: "#/components/messages/loggedIn"}
@@ -1859,7 +1867,7 @@ components:
         3. `channelType`, `channel`, `lockName`, and then the other parameters;
         4. the right;
         5. the `id`, and then the number of unanswered requests;
-        6. the state budget, which limits.md explains;
+        6. the memory for state (`limits.stateBytes`);
         7. whether the lock exists, and then who owns it.
 
         For `acquireLock`, the service then checks for -14003, -14008, the limits and `BUSY`, in that order. For a storage write, it checks
@@ -2345,7 +2353,7 @@ components:
           channelType: {$ref: "#/components/schemas/ChannelType"}
           lockName: {$ref: "#/components/schemas/Name"}
           fencingToken: {$ref: "#/components/schemas/FencingToken"}
-          cause: {enum: [REVOKED, OFFLINE, REMOVED, LOGOUT, MAX_HOLD, DEADLINE]}
+          cause: {enum: [REVOKED, OFFLINE, REMOVED, MAX_HOLD, DEADLINE]}
           revokedBy: {type: string, description: "With the cause REVOKED, the user who revoked the lock or the name that an operator gave."}
           reason: {type: string, description: "Why the lock was revoked, if a reason was given."}
           timestamp: {$ref: "#/components/schemas/UtcMillis"}
@@ -2591,10 +2599,12 @@ components:
     closed:
       summary: This is not a frame. It describes the code and the reason with which the service closes the connection.
       description: |
-        RFC 6455 adds two codes, 1002 for invalid WebSocket frames and 1007 for text that is not valid UTF-8.
+        Three more codes come from the WebSocket protocol itself:
 
-        A frame is invalid if it has a missing mask or a reserved bit or opcode, or is a control frame that is fragmented or longer than 125
-        bytes.
+        - 1002 means that the client sent a frame that violates RFC 6455. Such a frame has a missing mask or a reserved bit or opcode, or is
+          a control frame that is fragmented or longer than 125 bytes. Over HTTP, 1002 means that the counter `sent` or `received` is wrong.
+        - 1007 means that the client sent text that is not valid UTF-8.
+        - 1006 is what WebSocket libraries report if a connection ends without a close frame. Reconnect and resume the session.
       payload:
         type: object
         required: [code]

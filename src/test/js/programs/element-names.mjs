@@ -30,9 +30,11 @@ for (const [name, { observedAttributes, prototype }] of Object.entries(exported)
   print("property", members.filter((member) => member in prototype), ` of ${name}`);
 }
 
-// The code reads many attributes of other elements, so the manual's table says which are its own.
+// The code reads many attributes of other elements, so the manual's table and the list in the declarations say which are its own.
 const table = found(read("src/docs/reference/elements.md"), /^\| Attribute \|.*\n((?:\|.*\n)+)/gm);
-print("attribute", found(found(table, /^\|([^|]+)/gm), /`([\w-]+)`/g).filter((name) => code.includes(`"${name}"`)));
+const list = found(declarations, /\*\*Attributes\.\*\*([^]*?)\*\*\w/g);
+const documented = [...found(table, /^\|([^|]+)/gm), ...found(list, /^ \* - (\S+)/gm)];
+print("attribute", found(documented, /`([\w-]+)`/g).filter((name) => code.includes(`"${name}"`)));
 print("attribute", found(code, /\b(data-rtm-[\w-]+)/g));
 
 // Some parts are chosen by a condition, and the strings that it compares are not parts.

@@ -17,6 +17,7 @@ import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +51,8 @@ public final class Problem extends RuntimeException implements Described {
     }
 
     /** @param cause as {@code detail.cause} in the protocol */
-    public Problem(ErrorCode code, String detail, String cause) {
-        this(statusOf(code), code, detail, out -> out.text("cause", cause));
+    public Problem(ErrorCode code, String detail, ErrorCause cause) {
+        this(statusOf(code), code, detail, out -> out.text("cause", cause.name()));
     }
 
     /** A failure that another part of the node has stated with a status. */
@@ -67,7 +68,7 @@ public final class Problem extends RuntimeException implements Described {
 
     /** The allowance of the caller is used up for this time. */
     public static Problem tooMuchWork(String detail, long waitMillis) {
-        Problem problem = new Problem(ErrorCode.RATE_LIMITED, detail, "TOO_MUCH_WORK");
+        Problem problem = new Problem(ErrorCode.RATE_LIMITED, detail, ErrorCause.TOO_MUCH_WORK);
         problem.waitMillis = waitMillis;
         return problem;
     }

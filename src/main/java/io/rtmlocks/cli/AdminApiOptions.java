@@ -23,6 +23,15 @@ import picocli.CommandLine.Option;
 
 /** The options {@code --url} and {@code --token}, and requests to the administration API that they select. */
 final class AdminApiOptions extends ConsoleCommand {
+    /** For the help of a group of commands that need answers from shards. */
+    static final String MISSING_SHARD_HELP = "These commands ask one node, which answers for the whole cluster. If a"
+            + " shard does not answer, for example during an election, the command reports that shard and exits with"
+            + " status 1. A command that makes a change says whether the change may have taken effect.";
+
+    /** For the help of a command that prints an incomplete result. */
+    static final String INCOMPLETE_HELP = "If a shard does not answer, prints what the other shards know and exits with"
+            + " status 1. With --json, such a result has \"complete\": false.";
+
     private static final int PAGE_SIZE = 500;
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
 

@@ -13,7 +13,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands {@code channels list} and {@code channels delete-storage}. They use the administration API of a node. */
-@Command(name = "channels", description = "Lists the channels of a running service, and deletes their storage.")
+@Command(
+        name = "channels",
+        description = {
+            "Lists the channels of a running service, and deletes their storage.",
+            AdminApiOptions.MISSING_SHARD_HELP
+        })
 final class ChannelsCommand extends ConsoleCommand implements Runnable {
 
     @Override
@@ -23,7 +28,10 @@ final class ChannelsCommand extends ConsoleCommand implements Runnable {
 
     @Command(
             name = "list",
-            description = "Prints the channels that have locks or storage, sorted by name.",
+            description = {
+                "Prints the channels that have locks or storage, sorted by name.",
+                AdminApiOptions.INCOMPLETE_HELP
+            },
             footer = {"", "Example: rtm-locks channels list --written-by mallory"})
     void list(
             @Mixin AdminApiOptions admin,

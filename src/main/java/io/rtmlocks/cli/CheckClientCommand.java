@@ -23,6 +23,8 @@ import picocli.CommandLine.Parameters;
             "The program reads the URL from the RTM_URL environment variable. It must print 'held TOKEN' when it"
                     + " may use the lock and 'lost' when it no longer may, and then acquire the lock again.",
             "",
+            "The exit status is 0 if the program passes, 1 if it fails, and 127 if the command does not exist.",
+            "",
             "Example: rtm-locks check-client --frames -- python3 keep_lock.py"
         })
 final class CheckClientCommand extends ConsoleCommand implements Callable<Integer> {

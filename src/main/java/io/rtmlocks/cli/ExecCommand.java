@@ -55,6 +55,9 @@ import picocli.CommandLine.Parameters;
             "  126  the command is not executable",
             "  127  the command does not exist",
             "",
+            "After 69, do not assume that another machine is running the command. After 71, check the limits on"
+                    + " processes and memory, and that Java and the jar are still in place.",
+            "",
             "The command gets the same arguments, file descriptors, terminal and process group as it would"
                     + " without exec. It does not get the login token.",
             "",

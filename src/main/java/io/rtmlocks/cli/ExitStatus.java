@@ -4,7 +4,7 @@ package io.rtmlocks.cli;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageException.FolderInUseException;
 
-/** The exit statuses of the process. {@code src/docs/reference/cli.md} lists them with their remedies. */
+/** The exit statuses of the process. The help of {@link RootCommand} and of {@link ExecCommand} lists them with their remedies. */
 final class ExitStatus {
     /** Success. A node has drained after SIGTERM or SIGINT. */
     static final int OK = 0;

@@ -25,7 +25,12 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
 /** The commands {@code locks list}, {@code show}, {@code watch} and {@code revoke}. They use the administration API of a node. */
-@Command(name = "locks", description = "Lists, shows, watches and revokes the locks of a running service.")
+@Command(
+        name = "locks",
+        description = {
+            "Lists, shows, watches and revokes the locks of a running service.",
+            AdminApiOptions.MISSING_SHARD_HELP
+        })
 final class LocksCommand extends ConsoleCommand implements Runnable {
     @Override
     public void run() {
@@ -98,7 +103,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
 
     @Command(
             name = "list",
-            description = "Prints the locks, sorted by channel and name.",
+            description = {"Prints the locks, sorted by channel and name.", AdminApiOptions.INCOMPLETE_HELP},
             footer = {"", "Example: rtm-locks locks list --held --contains alice"})
     void list(
             @Mixin AdminApiOptions admin,
@@ -157,7 +162,8 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
             name = "watch",
             description = {
                 "Prints the locks, then every lock whose owner or number of waiters has changed.",
-                "Polls the service, so if a lock changes several times between two polls, only the last state is shown."
+                "Polls the service, so if a lock changes several times between two polls, only the last state is shown.",
+                "If a shard does not answer, warns and keeps polling."
             },
             footer = {"", "Example: rtm-locks locks watch --channel nightly --json | jq .owner"})
     void watch(
@@ -179,7 +185,8 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
                             names = "--times",
                             paramLabel = "N",
                             defaultValue = "0",
-                            description = "The number of polls. Default: 0 (unlimited)")
+                            description = "Stop after this number of polls, and exit with the status of the last one."
+                                    + " Default: 0 (unlimited)")
                     int rounds)
             throws FailedException, InterruptedException {
         Map<JsonObject, JsonObject> previous = new LinkedHashMap<>();

@@ -21,7 +21,23 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
 /** The command {@code rtm-locks}: has all other commands and their environment, and turns their failures into an {@link ExitStatus}. */
-@Command(name = "rtm-locks", description = "A distributed lock service for browser applications.", sortOptions = false)
+@Command(
+        name = "rtm-locks",
+        description = "A distributed lock service for browser applications.",
+        sortOptions = false,
+        exitCodeListHeading = "%nExit codes (exec and check-client have more):%n",
+        exitCodeList = {
+            ExitStatus.OK + ":Success. For a node, this means an orderly shutdown (a drain).",
+            ExitStatus.FAILED + ":Failure, or a check has not passed, or the result is incomplete because a shard did"
+                    + " not answer.",
+            ExitStatus.BAD_CONFIGURATION + ":The arguments, the settings or the data folder are wrong, or this machine"
+                    + " does not have the configured address. Restarting does not help.",
+            ExitStatus.OUT_OF_MEMORY + ":Java ran out of memory, or could not start a thread. Give the node more memory"
+                    + " or threads, or lower its limits.",
+            ExitStatus.RESOURCE_IN_USE + ":A port or the data folder is in use, or a host name does not resolve.",
+            ExitStatus.INTERNAL_ERROR + ":A node could not go on after an internal error, or lost a part that it cannot"
+                    + " work without. The log event node-failed says why. Restart the node."
+        })
 public final class RootCommand extends ConsoleCommand implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(
             DevCommand.class,

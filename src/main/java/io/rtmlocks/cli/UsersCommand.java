@@ -17,7 +17,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands {@code users list}, {@code show}, {@code sign-out}, {@code blocked} and {@code unblock}, over the administration API. */
-@Command(name = "users", description = "Finds the users who use the most, signs one out, and lifts blocks.")
+@Command(
+        name = "users",
+        description = {
+            "Finds the users who use the most, signs one out, and lifts blocks.",
+            AdminApiOptions.MISSING_SHARD_HELP
+        })
 final class UsersCommand extends ConsoleCommand implements Runnable {
 
     private static final List<String> USAGE_HEADS =
@@ -38,7 +43,8 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
                         + " work in about the last minute, and REFUSED the requests that the allowance has refused in"
                         + " that time.",
                 "NEAREST LIMIT names the limit that the user has used the most of. For work it can exceed 100 percent,"
-                        + " because the default allowance refuses nothing while the nodes have room."
+                        + " because the default allowance refuses nothing while the nodes have room.",
+                AdminApiOptions.INCOMPLETE_HELP
             },
             footer = {"", "Example: rtm-locks users list --sort bytes"})
     void list(
@@ -80,7 +86,10 @@ final class UsersCommand extends ConsoleCommand implements Runnable {
 
     @Command(
             name = "show",
-            description = "Prints what one user uses, and the user's block if there is one.",
+            description = {
+                "Prints what one user uses, and the user's block if there is one.",
+                AdminApiOptions.INCOMPLETE_HELP
+            },
             footer = {"", "Example: rtm-locks users show mallory"})
     void show(
             @Mixin AdminApiOptions admin,

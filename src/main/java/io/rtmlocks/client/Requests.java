@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the event loop.
  */
 final class Requests {
-    /** The service exempts a request that keeps or frees a lock from its rate limits (reference/limits.md). */
+    /** The service exempts a request that keeps or frees a lock from its rate limits (protocol/README.md). */
     enum Purpose {
         WORK,
         KEEPS_LOCK,

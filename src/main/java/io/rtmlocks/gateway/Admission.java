@@ -16,6 +16,7 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.RequestFrame;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -52,7 +53,7 @@ final class Admission {
     private static final long WAIT_BACKLOG_MILLIS = 1_000;
 
     /** @param cause for {@code detail.cause}, or null */
-    record Refusal(Limit limit, String reason, @Nullable String cause, long retryAfterMillis) {}
+    record Refusal(Limit limit, String reason, @Nullable ErrorCause cause, long retryAfterMillis) {}
 
     private final GatewaySettings settings;
     private final GatewayLimits limits;
@@ -103,7 +104,8 @@ final class Admission {
         }
         String reason = (isStrict ? "your" : "the node is overloaded, and your")
                 + " requests together have exceeded limits.workPerSecond: send fewer";
-        return new Refusal(Limit.WORK_PER_USER, reason, "TOO_MUCH_WORK", isStrict ? waitMillis : OVERLOAD_RETRY_MILLIS);
+        return new Refusal(
+                Limit.WORK_PER_USER, reason, ErrorCause.TOO_MUCH_WORK, isStrict ? waitMillis : OVERLOAD_RETRY_MILLIS);
     }
 
     /** Also counts the frame towards the rate limits of its session. A refused frame may still be {@linkplain #demandOf exempt}. */
@@ -180,7 +182,7 @@ final class Admission {
                 && (user.sessions() >= RESUMED_SESSIONS_FACTOR * sessions.value() || !isResume.getAsBoolean())) {
             String reason =
                     "the user has as many sessions at this node as limits.sessionsPerUser allows: close one first";
-            return new Refusal(Limit.SESSIONS_PER_USER, reason, "TOO_MANY_SESSIONS", SESSIONS_RETRY_MILLIS);
+            return new Refusal(Limit.SESSIONS_PER_USER, reason, ErrorCause.TOO_MANY_SESSIONS, SESSIONS_RETRY_MILLIS);
         }
         Refusal refusal = refusalOf(user);
         return refusal == null || isResume.getAsBoolean() ? null : refusal;

@@ -26,6 +26,7 @@ import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.RequestFrame;
@@ -43,7 +44,7 @@ final class ClientConnection implements ClientSocket.Listener {
     private static final Admission.Refusal TOO_MANY_BYTES = new Admission.Refusal(
             Limit.BYTES_PER_SECOND,
             "the connection exceeded limits.bytesPerSecond: send less data",
-            "TOO_MANY_BYTES",
+            ErrorCause.TOO_MANY_BYTES,
             0);
 
     /** The parts of a gateway that its connections share. */
@@ -313,7 +314,7 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     /** See {@link FrameWriter#failure}. */
-    void fail(long id, @Nullable Operation operation, ErrorCode code, String reason, @Nullable String cause) {
+    void fail(long id, @Nullable Operation operation, ErrorCode code, String reason, @Nullable ErrorCause cause) {
         gateway.meters().countReply(operation, operation == null ? code : code.forOperation(operation));
         socket.send(FrameWriter.failure(id, gateway.timers().utcMillis(), operation, code, reason, cause));
     }

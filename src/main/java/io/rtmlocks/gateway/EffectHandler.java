@@ -14,6 +14,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.NameRules;
 
@@ -139,7 +140,7 @@ record EffectHandler(
     void onNotSent(Command.ClientRequest command, ShardStream stream) {
         boolean isPaused = stream.isPausedAcquire(command.request());
         String reason = isPaused ? GRANTS_PAUSED_REASON : CommandBatch.NOT_KNOWN_REASON;
-        String cause = isPaused ? null : "UPGRADING";
+        ErrorCause cause = isPaused ? null : ErrorCause.UPGRADING;
         ClientSession session = sessions.byId(command.caller().sessionId());
         if (session == null) {
             calls.onNotSent(command.caller(), reason, cause);

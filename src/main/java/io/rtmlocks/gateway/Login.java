@@ -27,6 +27,7 @@ import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.LoginOptions;
 import io.rtmlocks.wire.RequestFrame;
@@ -304,16 +305,16 @@ final class Login implements PendingLogin {
         if (!isAbandoned()) {
             gateway.meters().limits().requestRefused(Limit.LOGIN_QUEUE, userId);
             String reason = "too many sessions are resuming at this node: log in again after a pause";
-            connection.socket().runOrClose(() -> refuse(reason, "OVERLOADED"));
+            connection.socket().runOrClose(() -> refuse(reason, ErrorCause.OVERLOADED));
         }
     }
 
     private void refuseAsOutdated() {
-        refuse("a newer login attempt has taken over this session: use that connection", "OUTDATED_LOGIN");
+        refuse("a newer login attempt has taken over this session: use that connection", ErrorCause.OUTDATED_LOGIN);
     }
 
     /** @param cause for {@code detail.cause}, or null */
-    private void refuse(String reason, @Nullable String cause) {
+    private void refuse(String reason, @Nullable ErrorCause cause) {
         gateway.meters().login(LoginResult.FAILED);
         connection.fail(requestId, Operation.LOGIN, ErrorCode.UNAVAILABLE, reason, cause);
         connection.socket().close(CloseCode.OVERLOADED);

@@ -20,6 +20,7 @@ import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.RequestFrame;
@@ -102,7 +103,7 @@ record RequestHandler(
             connection.refuseForRate(
                     session,
                     frame,
-                    new Admission.Refusal(Limit.IN_FLIGHT_PER_SESSION, reason, "TOO_MANY_IN_FLIGHT", 0));
+                    new Admission.Refusal(Limit.IN_FLIGHT_PER_SESSION, reason, ErrorCause.TOO_MANY_IN_FLIGHT, 0));
             return false;
         }
         return true;
@@ -140,7 +141,7 @@ record RequestHandler(
                 fail(
                         ErrorCode.UNAVAILABLE,
                         reason,
-                        isWithheld ? "OVERLOADED" : null,
+                        isWithheld ? ErrorCause.OVERLOADED : null,
                         () -> subscriptions.onReply(session, pending, true));
             }
 
@@ -152,7 +153,7 @@ record RequestHandler(
             }
 
             /** Does nothing unless the request is pending on that connection. */
-            private void fail(ErrorCode code, String reason, @Nullable String cause, Runnable afterReply) {
+            private void fail(ErrorCode code, String reason, @Nullable ErrorCause cause, Runnable afterReply) {
                 connection.socket().runOrClose(() -> {
                     if (session.isConnectedBy(connection.socket())
                             && session.requests().fail(pending)) {

@@ -19,6 +19,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.Vertx;
@@ -161,11 +162,11 @@ final class SessionReplies {
             session.requests().markOutcomeUnknown(pending.id());
             code = ErrorCode.OUTCOME_UNKNOWN;
         }
-        refuse(session, pending, code, shortage.reason, shortage.name());
+        refuse(session, pending, code, shortage.reason, shortage.cause);
     }
 
     /** The refusal is not kept for a later connection, because the client repeats the request there, and that may succeed. */
-    void onNotSent(ClientSession session, long number, String reason, @Nullable String cause) {
+    void onNotSent(ClientSession session, long number, String reason, @Nullable ErrorCause cause) {
         PendingRequest pending = session.requests().sentAs(number);
         if (pending != null
                 && session.requests().complete(pending)
@@ -177,7 +178,7 @@ final class SessionReplies {
 
     /** @param cause for {@code detail.cause}, or null */
     private void refuse(
-            ClientSession session, PendingRequest pending, ErrorCode code, String reason, @Nullable String cause) {
+            ClientSession session, PendingRequest pending, ErrorCode code, String reason, @Nullable ErrorCause cause) {
         Operation operation = pending.request().operation();
         ErrorCode error = code.forOperation(operation);
         String frame = FrameWriter.failure(pending.id(), timers.utcMillis(), operation, error, reason, cause);

@@ -18,6 +18,7 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -216,7 +217,7 @@ final class ShardCalls {
         } else if (effect instanceof Effect.NotAccepted refusal) {
             Shortage shortage = Shortage.of(refusal);
             admission.onNotAccepted(senderOf(refusal.sessionId()), shortage);
-            onNotApplied(refusal.sessionId(), refusal.requestId(), shortage.reason, shortage.name());
+            onNotApplied(refusal.sessionId(), refusal.requestId(), shortage.reason, shortage.cause);
         } else if (effect instanceof Effect.SessionTransferred transferred) {
             onTransferred(transferred);
         } else if (effect instanceof Effect.OfflineApplied applied) {
@@ -242,7 +243,7 @@ final class ShardCalls {
                 ? null
                 : rejection.detail().cause();
         if (rejection != null && (cause == Rejection.Cause.STATE_FULL || cause == Rejection.Cause.SHARE_FULL)) {
-            onNotApplied(effect.sessionId(), effect.requestId(), rejection.reason(), cause.name());
+            onNotApplied(effect.sessionId(), effect.requestId(), rejection.reason(), ErrorCause.of(cause));
             return;
         }
         for (Attempt attempt : findRequest(effect.sessionId(), effect.requestId())) {
@@ -278,14 +279,14 @@ final class ShardCalls {
     }
 
     /** The latest copy of a request was not applied. */
-    private void onNotApplied(String sessionId, long requestId, String reason, String cause) {
+    private void onNotApplied(String sessionId, long requestId, String reason, ErrorCause cause) {
         List<Attempt> attempts = findRequest(sessionId, requestId);
         attempts.forEach(
                 attempt -> giveUp(attempt, attempts.size() > 1 || attempt.pending.isPossiblyApplied(), reason, cause));
     }
 
     /** The shard cannot take the call yet, and has applied no earlier copy. */
-    void onNotSent(Caller caller, String reason, @Nullable String cause) {
+    void onNotSent(Caller caller, String reason, @Nullable ErrorCause cause) {
         findEpoch(caller.sessionId(), caller.epoch()).forEach(attempt -> giveUp(attempt, false, reason, cause));
     }
 
@@ -308,7 +309,7 @@ final class ShardCalls {
         giveUp(attempt, isUnknown, reason + (isUnknown ? "" : ", and nothing changed: send it again"), null);
     }
 
-    private void giveUp(Attempt attempt, boolean isPossiblyApplied, String reason, @Nullable String cause) {
+    private void giveUp(Attempt attempt, boolean isPossiblyApplied, String reason, @Nullable ErrorCause cause) {
         boolean isUnknown = isPossiblyApplied && !attempt.request().isRead();
         if (isUnknown) {
             announceDeparture(attempt);

@@ -3,25 +3,36 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.telemetry.Limit;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 
-/** Why a leader does not accept a request. Clients get the name as {@code detail.cause}. */
+/** Why a leader does not accept a request. */
 enum Shortage {
-    OVERLOADED(Limit.SHARD_BACKLOG, ErrorCode.UNAVAILABLE, "the service is overloaded: try again after a pause"),
+    OVERLOADED(
+            Limit.SHARD_BACKLOG,
+            ErrorCode.UNAVAILABLE,
+            ErrorCause.OVERLOADED,
+            "the service is overloaded: try again after a pause"),
     DISK_FULL(
-            Limit.DISK_SPACE, ErrorCode.UNAVAILABLE, "the service's disk is full: try again once space has been freed"),
+            Limit.DISK_SPACE,
+            ErrorCode.UNAVAILABLE,
+            ErrorCause.DISK_FULL,
+            "the service's disk is full: try again once space has been freed"),
     STATE_FULL(
             Limit.STATE_BYTES,
             ErrorCode.FAILED,
+            ErrorCause.STATE_FULL,
             "the service has no room for another session (limits.stateBytes): try again later");
 
     final Limit limit;
     final ErrorCode code;
+    final ErrorCause cause;
     final String reason;
 
-    Shortage(Limit limit, ErrorCode code, String reason) {
+    Shortage(Limit limit, ErrorCode code, ErrorCause cause, String reason) {
         this.limit = limit;
         this.code = code;
+        this.cause = cause;
         this.reason = reason;
     }
 

@@ -10,7 +10,7 @@ import io.rtmlocks.lock.model.TextBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a table takes while it is full, or a user is at their share: everything but additions (reference/limits.md, "State budget").
+ * Decides what a table takes while it is full, or a user is at their share: everything but additions (see {@code limits.stateBytes}).
  * It looks at the table before a request, so the last one that it admits may go beyond the {@link StateQuota}.
  */
 final class StateAdmission {

@@ -17,6 +17,7 @@ import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.LoginOptions;
@@ -147,7 +148,12 @@ final class MemoryGateway implements Transport {
         } else if (known != null && known.isOutdated(token, attempt)) {
             String reason = "a newer login attempt has taken over this session: use that connection";
             socket.deliver(FrameWriter.failure(
-                    frame.id(), clock.utcMillis(), Operation.LOGIN, ErrorCode.UNAVAILABLE, reason, "OUTDATED_LOGIN"));
+                    frame.id(),
+                    clock.utcMillis(),
+                    Operation.LOGIN,
+                    ErrorCode.UNAVAILABLE,
+                    reason,
+                    ErrorCause.OUTDATED_LOGIN));
             hangUp(socket, CloseCode.OVERLOADED);
         } else {
             MemorySession session = known == null ? new MemorySession("session-" + ++lastSession, userId) : known;

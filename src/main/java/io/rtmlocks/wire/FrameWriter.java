@@ -80,12 +80,12 @@ public final class FrameWriter {
             @Nullable Operation operation,
             ErrorCode code,
             String reason,
-            @Nullable String cause) {
+            @Nullable ErrorCause cause) {
         return failure(id, utcMillis, operation == null ? code : code.forOperation(operation), out -> {
             out.text("operation", operation == null ? "RTMOperation" : operation.failureName())
                     .text("reason", reason);
             if (cause != null) {
-                out.object("detail", detail -> detail.text("cause", cause));
+                out.object("detail", detail -> detail.text("cause", cause.name()));
             }
         });
     }
@@ -101,12 +101,12 @@ public final class FrameWriter {
             long utcMillis,
             Operation operation,
             String reason,
-            @Nullable String cause,
+            @Nullable ErrorCause cause,
             long retryAfterMillis) {
         return failure(id, utcMillis, ErrorCode.RATE_LIMITED, out -> {
             out.text("operation", operation.failureName()).text("reason", reason);
             if (cause != null) {
-                out.object("detail", detail -> detail.text("cause", cause));
+                out.object("detail", detail -> detail.text("cause", cause.name()));
             }
             out.optionalNumber("retryAfterMs", retryAfterMillis);
         });

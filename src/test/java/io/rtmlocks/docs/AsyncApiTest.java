@@ -8,6 +8,7 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.wire.CloseCode;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -128,7 +129,9 @@ class AsyncApiTest {
 
     @Test
     void everyCause_isDescribed() {
-        assertThat(describedCauses()).containsAll(stringsOfAll(Rejection.Cause.values(), Enum::name));
+        assertThat(describedCauses())
+                .isEqualTo(stringsOfAll(ErrorCause.values(), Enum::name))
+                .containsAll(stringsOfAll(Rejection.Cause.values(), Enum::name));
         assertThat(API.allowed("lockChange", "cause")).isEqualTo(stringsOfAll(LockEvent.Cause.values(), Enum::name));
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.Main;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.wire.CloseCode;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,7 +33,9 @@ class GeneratedReferenceTest {
 
     private static final String ERRORS = "src/docs/reference/errors.md";
     private static final String HELP = "the help of the commands";
+    private static final String EXIT_CODES = "the exit codes";
     private static final int HELP_COLUMNS = 100;
+    private static final Pattern LINK_TO_CODE = Pattern.compile("`ErrorCode#(\\w+)`");
 
     @Test
     void errorCodes_haveTheirComments() throws IOException {
@@ -43,6 +46,13 @@ class GeneratedReferenceTest {
                         commentOn(ErrorCode.class, code.name()),
                         code.isRetryable() ? "yes" : "no"));
         compare(ERRORS, "ErrorCode", table(rows, "code", "name", "meaning", "what the client should do", "retryable"));
+    }
+
+    @Test
+    void causes_haveTheirComments() throws IOException {
+        Stream<String> rows = Stream.of(ErrorCause.values())
+                .map(cause -> row("`" + cause + "`", withCodeNumbers(commentOn(ErrorCause.class, cause.name()))));
+        compare(ERRORS, "ErrorCause", table(rows, "`detail.cause`", "meaning", "error code"));
     }
 
     @Test
@@ -81,6 +91,18 @@ class GeneratedReferenceTest {
         compare("conf/rtm-locks.1", HELP, lines.toList());
     }
 
+    @Test
+    void exitCodes_areThoseOfTheHelp() throws IOException {
+        Map<String, String> meanings =
+                Main.commandLine(Map.of()).getCommandSpec().usageMessage().exitCodeList();
+        Stream<String> rows = meanings.entrySet().stream().map(code -> row(code.getKey(), code.getValue()));
+        compare("src/docs/reference/cli.md", EXIT_CODES, table(rows, "code", "meaning"));
+
+        List<String> lines = new ArrayList<>();
+        meanings.forEach((code, meaning) -> lines.addAll(List.of(".TP", ".B " + code, meaning)));
+        compare("conf/rtm-locks.1", EXIT_CODES, lines);
+    }
+
     private static Stream<CommandLine> commands() {
         return Main.commandLine(Map.of()).getSubcommands().values().stream();
     }
@@ -98,7 +120,9 @@ class GeneratedReferenceTest {
                     .forEach(line -> lines.add(line.stripTrailing()));
             lines.addAll(List.of("```", ""));
         } else {
-            lines.addAll(List.of(command.getCommandSpec().usageMessage().description()[0], ""));
+            for (String paragraph : command.getCommandSpec().usageMessage().description()) {
+                lines.addAll(List.of(paragraph, ""));
+            }
             command.getSubcommands().values().forEach(each -> addHelp(each, heading + "#", lines));
         }
     }
@@ -120,6 +144,13 @@ class GeneratedReferenceTest {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static String withCodeNumbers(String comment) {
+        return LINK_TO_CODE
+                .matcher(comment)
+                .replaceAll(
+                        link -> String.valueOf(ErrorCode.valueOf(link.group(1)).number()));
     }
 
     private static String row(Object... cells) {

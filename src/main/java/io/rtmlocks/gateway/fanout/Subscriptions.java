@@ -13,6 +13,7 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.HashMap;
@@ -143,7 +144,7 @@ public final class Subscriptions {
     private void subscribe(ClientSession session, @Nullable Subscription known, Submitted change) {
         String refusal = known == null ? limits.add(session, channelsOf(session).size()) : null;
         if (refusal != null) {
-            refuse(session, change.pending, ErrorCode.FAILED, refusal, "TOO_MANY_SUBSCRIPTIONS");
+            refuse(session, change.pending, ErrorCode.FAILED, refusal, ErrorCause.TOO_MANY_SUBSCRIPTIONS);
             return;
         }
         ChannelKey channel = change.pending.request().channel();
@@ -248,7 +249,7 @@ public final class Subscriptions {
     }
 
     private void refuse(
-            ClientSession session, PendingRequest pending, ErrorCode code, String reason, @Nullable String cause) {
+            ClientSession session, PendingRequest pending, ErrorCode code, String reason, @Nullable ErrorCause cause) {
         Operation operation = pending.request().operation();
         if (session.requests().fail(pending)) {
             meters.countReply(operation, code.forOperation(operation));
