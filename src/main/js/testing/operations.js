@@ -201,12 +201,12 @@ export const OPERATIONS = {
 /** @param {any} request @returns {string[]} */
 const namesIn = ({ lockName, lockNames = [lockName] }) => lockNames;
 
-const checkMayOwn = (/** @type {Waiter} */ { service, session: caller, request, locks }) => {
-  if (!request.lockNames && locks[0].keptFor(caller)) return;
-  const { userId } = caller;
+const checkMayOwn = (/** @type {Waiter} */ waiter) => {
+  const { service, session: { userId }, locks } = waiter;
+  const added = locks.filter((lock) => !lock.isHeldByCaller(waiter)).length;
   const { "limits.locksPerUser": ownedMax } = service.settings;
   const owned = service.locks.flatMap(({ owners }) => owners).filter(({ session }) => session.userId === userId).length;
-  if (owned + locks.length <= ownedMax) return;
+  if (!added || owned + added <= ownedMax) return;
   const reason = `your sessions own ${owned} locks, and limits.locksPerUser allows ${ownedMax}: release some first`;
   throw new Refusal(-14001, reason, { cause: "TOO_MANY_HELD" });
 };

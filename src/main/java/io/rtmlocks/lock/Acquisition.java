@@ -98,17 +98,11 @@ final class Acquisition {
 
     /** Only new requests are checked: a waiter gets its locks even if its user has reached a limit meanwhile. */
     private @Nullable Rejection checkLimitsOfUser() {
-        boolean isKept = !request.hasList() && locks.get(0).grants.keptFor(session, false) != null;
-        long added = isKept ? 0 : locks.size();
-        if (LeaseConversion.isAskedBy(request, context)) {
-            added = locks.stream()
-                    .filter(lock -> !isConverted(lock) && lock.grants.keptFor(session, false) == null)
-                    .count();
-        }
         // Counted per shard, because a global count would need several Raft groups to decide each acquire.
         // It is not checked again when a waiter gets the lock: a queue that skipped users would no longer be first
         // come, first served.
-        if (added > 0 && session.usage.locks + added > context.limits.locksPerUserMax()) {
+        int room = Math.max(0, context.limits.locksPerUserMax() - session.usage.locks);
+        if (locks.size() > room && countLocksNewToUser() > room) {
             return Rejections.tooManyHeld(session, context.limits);
         }
         Lock crowded =
@@ -123,6 +117,19 @@ final class Acquisition {
         return others + locks.size() > request.locksMax()
                 ? Rejection.tooManyInChannel(request.locksMax(), others)
                 : null;
+    }
+
+    /** A lock that the request reclaims, or moves from another session or lease of its user, already counts towards the user's limit. */
+    private long countLocksNewToUser() {
+        if (context.knows(FormatVersion.OWN_LOCKS_COUNT_ONCE)) {
+            return locks.stream().filter(lock -> !isHeldByCaller(lock)).count();
+        }
+        if (request.hasList() && !LeaseConversion.isAskedBy(request, context)) {
+            return locks.size();
+        }
+        return locks.stream()
+                .filter(lock -> !isConverted(lock) && lock.grants.keptFor(session, false) == null)
+                .count();
     }
 
     /**

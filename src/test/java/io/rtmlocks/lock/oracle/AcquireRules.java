@@ -37,9 +37,7 @@ final class AcquireRules {
                 oracle.replies.reject(session, command, Rejection.Kind.ALREADY_WAITING, null, null);
             } else if (lock == null && !command.newLock().create()) {
                 oracle.replies.reject(session, command, Rejection.Kind.NO_SUCH_LOCK, null, null);
-            } else if (model.findHolder(lock, session) == null
-                    && (lock == null || oracle.grants.keptFor(lock, session, false) == null)
-                    && !oracle.leases.isConverted(lock, session, command)
+            } else if ((lock == null || !oracle.lifecycle.continuesHold(lock, session, command))
                     && oracle.userLimits.countLocksOfUser(session.userId) >= model.limits.locksPerUserMax()) {
                 oracle.replies.reject(session, command, Rejection.Kind.FAILED, Rejection.Cause.TOO_MANY_HELD, null);
             } else if (lock != null && model.findHolder(lock, session) == null
@@ -163,9 +161,7 @@ final class AcquireRules {
                 .filter(Objects::nonNull)
                 .toList();
         long added = wanted.stream()
-                .filter(lock -> !oracle.leases.isConverted(lock, session, command))
-                .filter(lock -> !LeaseRules.asksForConversion(command)
-                        || oracle.grants.keptFor(lock, session, false) == null)
+                .filter(lock -> !oracle.lifecycle.continuesHold(lock, session, command))
                 .count();
         if (awaited != null) {
             oracle.replies.rejectFor(awaited, session, command, Rejection.Kind.ALREADY_WAITING, null);

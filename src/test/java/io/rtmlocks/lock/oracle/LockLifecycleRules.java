@@ -143,14 +143,20 @@ final class LockLifecycleRules {
 
     /** An acquire without {@code create} expects the lock to stay, unless it only continues its user's hold. */
     void relyOn(ModelLock lock, ModelSession session, Request.AcquireLock command) {
-        ModelHolder first = model.owner(lock);
-        boolean isOfUser = first != null && first.session.userId.equals(session.userId);
-        boolean continuesHold = model.findHolder(lock, session) != null
-                || oracle.grants.keptFor(lock, session, false) != null
-                || (isOfUser && command.takeOver() != null && command.takeOver().isOwn());
-        if (!command.newLock().create() && !command.newLock().keepsTemporary() && !continuesHold) {
+        if (!command.newLock().create()
+                && !command.newLock().keepsTemporary()
+                && !continuesHold(lock, session, command)) {
             makeLasting(lock);
         }
+    }
+
+    /** Whether the request renews a grant, reclaims a kept lock, or moves a lock within its user. */
+    boolean continuesHold(ModelLock lock, ModelSession session, Request.AcquireLock command) {
+        ModelHolder first = model.owner(lock);
+        boolean isOfUser = first != null && first.session.userId.equals(session.userId);
+        return model.findHolder(lock, session) != null
+                || oracle.grants.keptFor(lock, session, false) != null
+                || (isOfUser && command.takeOver() != null && command.takeOver().isOwn());
     }
 
     private void makeLasting(ModelLock lock) {
