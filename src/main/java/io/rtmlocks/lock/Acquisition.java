@@ -21,21 +21,22 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * the locks                             | acquire                | effects, in order
  * --------------------------------------+------------------------+-----------------------------------------------
- * all have room, nobody waits           | all OWNED              | SET of new ones, reply, ACQUIRED for each
- * the session owns all                  | the same               | reply with the same tokens
- * the session owns some                 | the same               | rejected: partly owned
- * one is busy, or somebody waits for it | the same               | rejected: busy
- *   the same, with retry                | one more waiter in all | SET of new ones, queues changed
- *   the same, take over of one lock     | see TakeOver           |
- *   the same, a lease takes its user's  | see LeaseConversion    |
+ * all have room, nobody waits           | all OWNED              | SET of new locks, reply, ACQUIRED for each
+ * the session owns all                  | unchanged              | reply with the same tokens
+ * the session owns some                 | unchanged              | rejected: partly owned
+ * one is busy, or somebody waits for it | unchanged              | rejected: busy
+ *   and the request has retry           | one more waiter in all | SET of new locks, queues changed
+ *   and the request takes it over       | see TakeOver           |
+ *   and a lease takes it from its user  | see LeaseConversion    |
  * </pre>
  *
- * <p>A request for a list waits in the queues of all its locks, and is granted when it is the first online waiter in each of them and each
- * has room. Until then a free lock stays free for it. Requests join all their queues in one step, so any two have the same order in every
- * queue and cannot deadlock.
+ * A request for a list waits in the queues of all its locks. It is granted when it is the first online waiter in every queue and every lock
+ * has room. Until then, a free lock of the list is reserved for it. A request joins all its queues in one step, so any two requests have
+ * the same order in every queue and cannot deadlock each other.
  *
- * <p>Only a session that owns one of those locks may pass such a request: the request cannot be granted before that session releases, and
- * the session may need another lock first. {@link WaitGraph} extends this to requests that wait for the session through others.
+ * Only a session that owns one of the listed locks may overtake such a request. The request cannot be granted until that session releases
+ * its lock, and the session may need another lock before it can do so. {@link WaitGraph} extends this rule to requests that wait for the
+ * session indirectly, through other sessions.
  */
 final class Acquisition {
 
@@ -72,7 +73,7 @@ final class Acquisition {
         return lock;
     }
 
-    /** Grants the locks, queues the request, or rejects it and names the lock that stands in the way. */
+    /** Grants the locks, queues the request, or rejects it and names the lock that caused the refusal. */
     void execute() {
         boolean isOwner = false;
         for (Lock lock : locks) {
@@ -96,7 +97,7 @@ final class Acquisition {
         }
     }
 
-    /** Only new requests are checked: a waiter gets its locks even if its user has reached a limit meanwhile. */
+    /** Checks the limits per user. Only new requests are checked, so a waiter gets its locks even if its user has since reached a limit. */
     private @Nullable Rejection checkLimitsOfUser() {
         // Counted per shard, because a global count would need several Raft groups to decide each acquire.
         // It is not checked again when a waiter gets the lock: a queue that skipped users would no longer be first
@@ -133,9 +134,10 @@ final class Acquisition {
     }
 
     /**
-     * Adds the new locks to the channel; a request without {@code create} makes its locks lasting if its sender may do so, except those
-     * that the caller holds already. A request for one lock does so even if the lock is busy, a request for a list only when it is granted
-     * or queued.
+     * Adds the new locks to the channel. A request without {@code create} also makes its locks permanent if its sender has the right to do
+     * so, except for locks that the caller already holds.
+     *
+     * <p>For a single lock, this happens even if the lock is busy. For a list, it happens only when the request is granted or queued.
      *
      * @return false when the request was rejected
      */
@@ -168,7 +170,7 @@ final class Acquisition {
                 || (isMove && grant != null && grant.session.userId.equals(session.userId));
     }
 
-    /** The session owns one of the locks already. */
+    /** Handles a request from a session that already owns at least one of the locks. */
     private void renew() {
         List<Grant> grants = locks.stream()
                 .map(lock -> lock.grantOf(session))
@@ -192,7 +194,7 @@ final class Acquisition {
         }
     }
 
-    /** A new lock that the request does not get stays free, so its countdown to removal starts. */
+    /** Grants the locks or queues the request. A new lock that is not granted stays free, so the countdown to its removal starts. */
     private void grantOrWait() {
         Lock busy = find(lock -> !lock.isAvailable(session, request.terms().isShared(), context) && !isConverted(lock));
         boolean isAdmitted = busy == null || admitWaiter(busy);

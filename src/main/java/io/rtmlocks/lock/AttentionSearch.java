@@ -20,7 +20,7 @@ final class AttentionSearch implements Search {
     private final Ranking<Described> queues;
     private final Ranking<Described> holds;
 
-    /** @param countMax of each of the three kinds */
+    /** @param countMax the maximum number of entries in each of the three lists */
     AttentionSearch(LockTable table, int countMax) {
         channels = table.channels.nonEmpty().iterator();
         deadlocks = new Ranking<>(countMax);
@@ -59,7 +59,7 @@ final class AttentionSearch implements Search {
         };
     }
 
-    /** Each names its {@code list}. */
+    /** The field {@code list} of each entry says which of the three lists it belongs to. */
     @Override
     public List<Described> entries() {
         return Stream.of(deadlocks.stream(), queues.stream(), holds.stream())

@@ -15,10 +15,10 @@ final class Commits {
     private Commits() {}
 
     /**
-     * The effects are those of the write, followed by those of a release or a removal of each lock.
+     * Writes to the storage, and then releases or removes each lock. The effects come in that order.
      *
-     * @param grants of one session in one channel. Its user is the author
-     * @param caller gets the reply
+     * @param grants the grants of one session in one channel. That session's user is the author of the write
+     * @param caller the session that gets the reply
      */
     static void apply(Commit commit, List<Grant> grants, Session caller, ApplyContext context) {
         Session author = grants.get(0).session;

@@ -9,17 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Finds the leases that a user has taken, or waits for, in the name of other users. It follows from the grants and waits of a table. */
+/**
+ * An index of the leases that each user has taken, or is waiting for, on behalf of other users. It is derived from the grants and waits of
+ * a table.
+ */
 final class DelegatedLeases {
 
-    /** In an order that does not depend on whether the table was restored from a snapshot. */
+    /** Sorts sessions by id, so that their order does not depend on whether the table was restored from a snapshot. */
     private static final Comparator<Session> BY_ID = Comparator.comparing(session -> session.id);
 
-    /** The number of grants and waits of each session. */
+    /** For each user who has taken leases, the sessions of those leases and the number of grants and waits in each session. */
     private final Map<String, Map<Session, Integer>> byTaker = new HashMap<>();
 
     /**
-     * The session has gained or lost a grant or a wait with these terms.
+     * Records that the session has gained or lost a grant or a wait with these terms.
      *
      * @param change 1 or -1
      */
@@ -35,7 +38,7 @@ final class DelegatedLeases {
         }
     }
 
-    /** @return a copy */
+    /** @return a copy of the list of lease sessions that this user has started for other users */
     List<Session> takenBy(String userId) {
         return List.copyOf(byTaker.getOrDefault(userId, Map.of()).keySet());
     }

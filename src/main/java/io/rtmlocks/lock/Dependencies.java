@@ -15,20 +15,20 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * A directed graph in which an edge leads from a node to one that it needs. Each search takes time in proportion to the nodes and edges,
- * and uses no recursion, because clients decide how long a path is.
+ * A directed graph in which an edge leads from a node to a node that it depends on, or <em>needs</em>. Each search takes linear time in the
+ * number of nodes and edges. The searches are not recursive, because clients control how long a path can be.
  */
 final class Dependencies<N> {
 
     private final Map<N, List<N>> needs = new HashMap<>();
     private final Map<N, List<N>> neededBy = new HashMap<>();
 
-    /** Each node after all that it needs, except around a cycle. */
+    /** The nodes in post-order: each node comes after all the nodes that it needs, unless they are on a cycle with it. */
     private final List<N> postOrder = new ArrayList<>();
 
     private record Visit<N>(N node, Iterator<N> rest) {}
 
-    /** Collects these nodes, what they need, and so on. */
+    /** Builds the graph of all nodes that can be reached from {@code starts}. */
     Dependencies(Iterable<N> starts, Function<N, List<N>> needsOf) {
         Deque<Visit<N>> path = new ArrayDeque<>();
         for (N start : starts) {
@@ -58,7 +58,7 @@ final class Dependencies<N> {
         return postOrder;
     }
 
-    /** @return the same nodes with some of the edges */
+    /** @return a graph with the same nodes, and only the edges that {@code isKept} accepts */
     Dependencies<N> filter(BiPredicate<N, N> isKept) {
         return new Dependencies<>(
                 postOrder,
@@ -67,7 +67,11 @@ final class Dependencies<N> {
                         .toList());
     }
 
-    /** @return tells whether two nodes need each other, directly or not: the strongly connected components, by Kosaraju's algorithm */
+    /**
+     * Finds the strongly connected components with Kosaraju's algorithm.
+     *
+     * @return a test of whether two nodes need each other, directly or indirectly
+     */
     BiPredicate<N, N> cycles() {
         Map<N, Integer> components = new HashMap<>();
         Deque<N> next = new ArrayDeque<>();
@@ -84,10 +88,11 @@ final class Dependencies<N> {
     }
 
     /**
-     * Sets aside the nodes that need nothing, then those that need only these, and so on.
+     * Finds the nodes that can never proceed. It repeatedly eliminates the nodes whose needs are met, starting with those that need
+     * nothing.
      *
-     * @param spareOf without how many of the nodes that it needs a node can go on
-     * @return the nodes that remain
+     * @param spareOf how many of a node's needs may stay unmet without blocking it
+     * @return the nodes that could not be eliminated
      */
     Set<N> stuck(ToLongFunction<N> spareOf) {
         Map<N, Long> lacking = new HashMap<>();

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Takes from sessions all that they have, for an operator: their waits end, and their locks are revoked, also those that are kept without a
- * session. As with any revocation, an owner is sent {@code LOCK_LOST} before the lock goes to the next one.
+ * Ends the waits of sessions and revokes their locks, including kept locks, at the request of an operator. As with any revocation, the
+ * owner is sent {@code LOCK_LOST} before the lock goes to the next waiter.
  */
 final class Eviction {
 
@@ -22,8 +22,8 @@ final class Eviction {
     private Eviction() {}
 
     /**
-     * Logs out each session of the user that is online or has something, and the leases that the user has taken for others. A gateway hears
-     * of it as if it had asked for that.
+     * Logs out each session of the user that is online, holds a lock or waits for one. It also ends the leases that the user has taken for
+     * other users. Each session's gateway gets the same effects as if it had requested the logout itself.
      */
     static void ofUser(UserBlock block, Sessions sessions, ApplyContext context) {
         List<Session> evicted = new ArrayList<>(sessions.ofUser(block.userId()));

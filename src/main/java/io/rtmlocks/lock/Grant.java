@@ -33,37 +33,42 @@ final class Grant {
 
     Tenure tenure;
 
-    /** The highest id of the requests that have made or renewed the grant; 0 if an earlier release did. */
+    /** The highest id among the requests that created or renewed the grant; 0 if an earlier version of the service made the grant. */
     long acquireId;
 
-    /** The reply to that request, once the session's cache has had to drop it. */
+    /** The reply to the request {@link #acquireId}. It is stored here only after the session's reply cache has had to evict it. */
     @Nullable
     StampedReply acquireReply;
 
-    /** The session has had no answer to a release of this lock with a higher id; 0 before {@link FormatVersion#RELEASES_ONCE}. */
+    /**
+     * An upper bound on the request ids of the session's releases of this lock that have been answered. A release with a higher id has
+     * therefore not been executed yet. It is 0 before {@link FormatVersion#RELEASES_ONCE}.
+     */
     long answeredUpToId;
 
     /**
-     * No earlier grant of the lock had a higher token; 0 if that is not known.
+     * An upper bound on the tokens of all earlier grants of the lock; 0 if unknown.
      *
-     * <p>A grant names this token instead of saying whether the lock had another owner, because only the client knows which grant its data
-     * is based on. That may be one of an earlier page or session.
+     * <p>Replies report this token instead of saying whether the lock had another owner in between, because only the client knows which
+     * grant its data is based on. That grant may have belonged to an earlier page or session.
      */
     long previousToken;
 
-    /** Null if the {@link Hold} began with this grant. */
+    /** The start of the {@link Hold} that this grant continues; null if the hold began with this grant. */
     Hold.@Nullable Start holdStart;
 
     /** Whether the grant is among the oldest {@value Grants#VISIBLE_MAX} of its lock, which are those that clients see. */
     boolean isVisible;
 
-    /** For how long the session keeps the lock at least while it is offline. A client relies on it, so it never becomes shorter. */
+    /**
+     * The minimum time for which the session keeps the lock while it is offline. The client relies on this value, so it never decreases.
+     */
     int ttlSeconds;
 
-    /** The session unsubscribed from the channel and therefore counts as offline for this lock. */
+    /** Whether the session has unsubscribed from the channel, and therefore counts as offline for this lock. */
     boolean leftChannel;
 
-    /** When the lock expires under the offline session; null while the session is online. */
+    /** When the grant expires because its session is offline; null while the session is online. */
     @Nullable
     Deadline expiry;
 
@@ -101,7 +106,7 @@ final class Grant {
                 lock.limits.isFixed());
     }
 
-    /** @return the latest end of the grant as replies state it, 0 for none */
+    /** @return the value of {@code endsInMs} in replies: how much longer the grant can last at most, or 0 if there is no limit */
     long endsInMillis(ApplyContext context) {
         return context.hasExplicitGrants() ? leftMillis(context.moment.monotonicMillis()) : 0;
     }
@@ -119,7 +124,7 @@ final class Grant {
         }
     }
 
-    /** Whether the release names this grant, and cannot have been executed before. */
+    /** Whether the release request refers to this grant, and cannot have been executed before. */
     boolean isNewRelease(Request.ReleaseLock release, long requestId) {
         boolean isNamed = release.fencingToken() == fencingToken || release.acquireId() >= Math.max(1, acquireId);
         return isNamed && requestId > answeredUpToId;
@@ -138,7 +143,7 @@ final class Grant {
         }
     }
 
-    /** @return for how long the lock stays taken, whatever becomes of the session; 0 when it ends with the session */
+    /** @return how much longer the lock stays taken even if the session ends; 0 if the grant ends with the session */
     long keptMillis(ApplyContext context) {
         return keep != null ? keep.leftMillis(context.moment.monotonicMillis()) : 0;
     }
@@ -148,7 +153,7 @@ final class Grant {
         return grantedReply(0, context.rules.nextWaiter(lock.queue) != null, context);
     }
 
-    /** Whether somebody is there to get events about the grant. */
+    /** Whether a client is connected that can receive events about the grant. */
     private boolean hasClient() {
         return tenure == Tenure.CONNECTED && session.online;
     }
@@ -157,17 +162,17 @@ final class Grant {
         return tenure == Tenure.KEPT;
     }
 
-    /** Whether the next session of this user has the lock at once. */
+    /** Whether the lock is kept for this user, so that any session of the user can reclaim it at once. */
     boolean isKeptFor(String userId) {
         return isKept() && keep != null && keep.isForUser && session.userId.equals(userId);
     }
 
-    /** Whether the lock stays with the owner when its session loses it for this reason. */
+    /** Whether the lock is kept, instead of becoming free, if the session loses it for this reason. */
     boolean outlasts(LockEvent.Cause cause, ApplyContext context) {
         return tenure == Tenure.CONNECTED && keep != null && keep.outlasts(cause, context);
     }
 
-    /** The session leaves the lock, which is kept. */
+    /** Turns this into a kept grant: the session stops owning the lock, but the lock stays taken. */
     void leave(ApplyContext context) {
         reportHeld(false, context);
         tenure = Tenure.KEPT;
@@ -176,7 +181,7 @@ final class Grant {
         terms = terms.withoutWaiters();
     }
 
-    /** This grant continues an earlier one of its user, and ends at the same times. A lease has its own terms. */
+    /** Makes this grant continue an earlier grant of the same user, with the same end times. A lease keeps its own terms. */
     void inheritFrom(Grant former, ApplyContext context) {
         if (tenure != Tenure.LEASED) {
             setTerms(former.terms.withoutWaiters().renewed(terms, true));
@@ -199,12 +204,12 @@ final class Grant {
         return tenure == Tenure.LEASED || (hasClient() && !leftChannel);
     }
 
-    /** Whether others wait until the owner releases the lock. */
+    /** Whether waiters depend on the owner to release the lock. A kept or leased grant, or that of an offline owner, expires by itself. */
     boolean isBlocking() {
         return session.online && !isKept();
     }
 
-    /** The session subscribed to the channel of the lock, or unsubscribed. */
+    /** Called when the session subscribes to the lock's channel, or unsubscribes from it. */
     void subscriptionChanged(boolean isSubscribed, ApplyContext context) {
         leftChannel = !isSubscribed;
         presenceChanged(context);
@@ -221,7 +226,7 @@ final class Grant {
         lock.ownersChanged(context);
     }
 
-    /** The session has more time to come back, unless it left the channel. */
+    /** Postpones the expiry after the session has been given more time to reconnect, unless it has unsubscribed from the channel. */
     void extendAbsence(ApplyContext context) {
         if (!leftChannel) {
             expiry = context.extend(expiry, session.absenceMillis(0, context));
@@ -232,7 +237,7 @@ final class Grant {
         return new Deadline.Action(lock, context -> lock.expire(this, LockEvent.Cause.OFFLINE, context));
     }
 
-    /** The ttl of the lock has changed: applies it if it is longer, also to a countdown that runs. */
+    /** Called when the lock's ttl changes. A longer ttl applies at once, even to a running countdown. A shorter one is ignored. */
     void extendTtl(ApplyContext context) {
         int addedSeconds = lock.ttlSeconds - ttlSeconds;
         if (addedSeconds > 0) {
@@ -243,7 +248,10 @@ final class Grant {
         }
     }
 
-    /** The session acquires the lock again: its times start anew, if it wants that, the lock allows it and nobody waits. */
+    /**
+     * Called when the owner acquires the lock again. The maximum hold time and the keep period restart if the request asks for that, the
+     * lock is renewable, and no online session is waiting.
+     */
     void renew(GrantTerms latest, long requestId, ApplyContext context) {
         acquiredBy(requestId, context);
         boolean timesGoOn = latest.keepsTimes() || !GrantTimers.mayRestart(this, context);
@@ -268,7 +276,7 @@ final class Grant {
         session.charge(StateBytes.of(this) - bytesBefore);
     }
 
-    /** @return the note for all who see the lock, or an empty text */
+    /** @return the owner's note, which everybody who sees the lock can read; an empty string if there is none */
     String note() {
         return terms.note() == null ? "" : terms.note();
     }
@@ -308,7 +316,7 @@ final class Grant {
         }
     }
 
-    /** Tells an online session that it loses the lock soon, if that is so. */
+    /** Sends {@code LOCK_ENDING} to an online owner if it is about to lose the lock. */
     void warn(ApplyContext context) {
         if (losesLockSoon()) {
             reportEnd(context);
@@ -319,7 +327,9 @@ final class Grant {
         return (timers != null && timers.isEnding()) || lock.takeOver != null;
     }
 
-    /** Tells an online session when it loses the lock, or that it does not lose it soon any more. */
+    /**
+     * Tells an online owner when it will lose the lock ({@code LOCK_ENDING}), or that it is no longer about to lose it ({@code LOCK_KEPT}).
+     */
     void reportEnd(ApplyContext context) {
         if (hasClient()) {
             context.effects.add(new Effect.LockEnding(
@@ -335,7 +345,7 @@ final class Grant {
         }
     }
 
-    /** @return how long the lock stays with an owner that is away, 0 while it is there */
+    /** @return the time until an absent owner loses the lock; 0 while the owner is present */
     long expiresInMillis(long nowMillis) {
         if (isOnline() || (expiry == null && !isKept())) {
             return 0;

@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  * ended, kept for the user    | removed                       | continues as in the first table
  * </pre>
  *
- * <p>Neither an extension nor a new limit brings the end forward, so a lease never expires before an end that a reply has stated. Before
- * {@link FormatVersion#LEASE_CONVERSION} the hold timer stands for both. Such a lease gets its own timer when one of them changes.
+ * <p>Neither an extension nor a new limit makes a lease end earlier, so a lease never expires before a time that a reply has reported. A
+ * lease from before {@link FormatVersion#LEASE_CONVERSION} uses the hold timer for both purposes. It gets a separate lease timer when it is
+ * next extended, or when the lock's limit changes.
  *
  * <p>The order in which the timers are scheduled is replicated state, see {@link Deadline}.
  */
@@ -88,7 +89,10 @@ final class GrantTimers {
         }
     }
 
-    /** Starts the timers of a new grant that continues an earlier one of its user. A lease inherits only the lock's limit. */
+    /**
+     * Starts the timers of a new grant that continues an earlier grant of its user. A lease has its own duration, and inherits the
+     * remaining hold time only if the lock itself has a maximum hold time.
+     */
     static void inherit(Grant grant, Grant former, ApplyContext context) {
         GrantTimers formerTimers = former.timers;
         if (grant.tenure == Tenure.LEASED) {
@@ -103,7 +107,7 @@ final class GrantTimers {
         }
     }
 
-    /** The lock has another maximum hold time. */
+    /** Called when {@code setLock} sets the lock's maximum hold time. */
     static void limitChanged(Grant grant, ApplyContext context) {
         if (grant.tenure == Tenure.LEASED) {
             of(grant).applyLimitToLease(context);
@@ -112,7 +116,7 @@ final class GrantTimers {
         }
     }
 
-    /** Whether a renewal or an extension restarts the hold timer: the lock is renewable, and nobody waits online. */
+    /** Whether a renewal or an extension restarts the hold timer. It does if the lock is renewable and no online session is waiting. */
     static boolean mayRestart(Grant grant, ApplyContext context) {
         return !grant.lock.limits.isFixed() && context.rules.nextWaiter(grant.lock.queue) == null;
     }
@@ -196,7 +200,7 @@ final class GrantTimers {
         }
     }
 
-    /** @return the shorter one of the limits of the lock and of the grant, 0 for none */
+    /** @return the lock's or the grant's maximum hold time, whichever is shorter; 0 if neither has one */
     private static long holdMillis(Grant grant) {
         long ofLock = grant.lock.limits.maxHoldSeconds();
         long ofGrant = grant.terms.maxHoldSeconds();
@@ -228,7 +232,7 @@ final class GrantTimers {
         return !hasLockLimit(grant) || mayRestart(grant, context) || leftMillis(nowMillis) < holdLeftMillis(nowMillis);
     }
 
-    /** The grant lasts for this time from now, as far as the lock's limit allows. */
+    /** Extends the lease to at least this many seconds from now, as far as the lock's maximum hold time allows. */
     void extendLease(long seconds, ApplyContext context) {
         grant.setTerms(grant.terms.asLease(seconds, grant.terms.lease()));
         if (!context.knows(FormatVersion.LEASE_CONVERSION)) {
@@ -243,7 +247,7 @@ final class GrantTimers {
     }
 
     /**
-     * The lease has ended, and the grant already has the terms of a kept one.
+     * Removes the lease timer when a lease ends and its lock is kept for the user. The grant must already have the terms of a kept grant.
      *
      * @param holdMillisMax what was left of the maximum hold time
      */

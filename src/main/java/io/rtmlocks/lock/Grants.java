@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 /** The grants of one lock, the oldest first. There are several only if the lock is shared. */
 final class Grants {
 
-    /** How many of the grants clients see at most. */
+    /** The maximum number of grants that clients see. */
     static final int VISIBLE_MAX = 100;
 
     private @Nullable Grant first;
 
-    /** All but the first. Empty for a lock that is not shared, which is nearly every lock. */
+    /** All grants except the first. The set is empty unless the lock is shared, and few locks are. */
     private Set<Grant> others = Set.of();
 
     /** @return the oldest grant, null while the lock is free */
@@ -49,7 +49,11 @@ final class Grants {
         return grant != null || request.keep() ? grant : keptFor(session, false);
     }
 
-    /** @return the request of a user that waits for this lock alone, and has room as soon as an owner leaves; null for none */
+    /**
+     * Finds the waiter to whom an owner can hand the lock over.
+     *
+     * @return the user's first online request that waits for this lock alone, and has room once one owner has left; null for none
+     */
     @Nullable
     Waiter heir(String userId, Lock lock) {
         return lock.queue.firstThat(waiter -> !waiter.hasList
@@ -57,7 +61,7 @@ final class Grants {
                 && hasRoomBeside(size() - 1, waiter.terms.isShared(), lock.limits));
     }
 
-    /** @return the next session of the user for whom the lock is kept, if one waits */
+    /** @return the first waiter that can reclaim the lock now because it is kept for the waiter's user; null for none */
     @Nullable
     Waiter nextOfUser(WaitQueue queue, ApplyContext context) {
         Grant kept = first;
@@ -66,7 +70,11 @@ final class Grants {
                 : queue.firstThat(waiter -> kept.isKeptFor(waiter.session.userId) && waiter.canBegin(context));
     }
 
-    /** @param staying how many of the present grants stay */
+    /**
+     * Whether there is room for another grant in this mode.
+     *
+     * @param staying how many of the current grants would remain
+     */
     boolean hasRoomBeside(int staying, boolean isShared, LockLimits limits) {
         return first == null
                 || staying == 0

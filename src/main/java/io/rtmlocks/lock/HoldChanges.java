@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Hold}s that one command starts and ends. They are reported when the command is complete, because only then is it known whether
- * another session of the user goes on with a grant that has ended.
+ * The {@link Hold}s that one command starts and ends. They are reported only when the command is complete, because until then another
+ * session of the user might still continue a grant that has ended.
  */
 final class HoldChanges {
 
@@ -23,7 +23,7 @@ final class HoldChanges {
         this.context = context;
     }
 
-    /** @param former the grant of the user that this one goes on with, null for none */
+    /** @param former the user's earlier grant that this one continues, null for none */
     void onGranted(Grant grant, @Nullable Grant former) {
         if (former == null) {
             if (context.journal.covers(grant.lock.channelKey())) {
@@ -35,17 +35,17 @@ final class HoldChanges {
                     && hold.fencingToken() == former.fencingToken
                     && hold.channel().equals(former.lock.channelKey()));
         } else if (former.isKept()) {
-            // An earlier format has no room for the start of the hold, so each grant counts as one.
+            // An earlier format cannot store when the hold began, so each grant counts as a separate hold.
             onEnded(former, LockEvent.Cause.LOGOUT);
         }
     }
 
-    /** The grant has ended, and the lock is not kept. */
+    /** Called when a grant ends and the lock is not kept. */
     void onEnded(Grant grant, LockEvent.Cause cause) {
         changes.add(Views.hold(grant, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation)));
     }
 
-    /** The holds that these steps end are committed. */
+    /** Runs the steps, and marks the holds that they end as committed. */
     void commit(Runnable steps) {
         isCommit = true;
         steps.run();

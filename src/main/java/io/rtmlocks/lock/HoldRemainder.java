@@ -8,9 +8,10 @@ import org.jspecify.annotations.Nullable;
  * What is left of a maximum hold time after the grant has ended early. If the next grant goes to the same user, it gets only this time. A
  * grant to another user discards it.
  *
- * <p>A lock that is not renewable always records the remainder, so that neither a release nor a new session gains time. A renewable lock
- * records it only when the owner releases the lock {@code to} their own user, who could otherwise overtake the other waiters forever.
- * If the lock itself has no limit, the user may hold it forever anyway, and each grant gets the time that it asks for.
+ * <p>A lock that is not renewable always records the remainder, so that a user cannot gain time by releasing the lock or by opening a new
+ * session. A renewable lock records it only when the owner releases the lock {@code to} their own user, who could otherwise overtake the
+ * other waiters forever. A renewable lock without a maximum hold time of its own records nothing: the user may hold it forever anyway, so
+ * each grant gets the time that it asks for.
  */
 final class HoldRemainder {
 
@@ -40,7 +41,11 @@ final class HoldRemainder {
         }
     }
 
-    /** @return the most time that a new grant to this session may have, {@code Long.MAX_VALUE} for no such limit */
+    /**
+     * Removes the lock's remainder, if it has one.
+     *
+     * @return the maximum time that a new grant to this session may last, {@code Long.MAX_VALUE} if no remainder limits it
+     */
     static long take(Lock lock, Session session, ApplyContext context) {
         HoldRemainder remainder = lock.remainder;
         cancel(lock, context);

@@ -8,36 +8,36 @@ import io.rtmlocks.lock.model.LockEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time for which a lock stays taken after its session has left it: for the user ({@code keepSeconds}), whose next session goes on with
- * it, or for nobody ({@code minHoldSeconds}). The time counts from the grant.
+ * The <em>keep period</em>, during which a lock stays taken after its session has left it. With {@code keepSeconds}, the lock is kept for
+ * the user, whose next session can reclaim it. With {@code minHoldSeconds}, it is kept for nobody. The period starts at the grant.
  *
  * <pre>
  * the lock  | input                                  | next      | effects
  * ----------+----------------------------------------+-----------+-----------------------------------------------------
- * OWNED     | its time has passed                    | OWNED     | (the lock is like any other)
- * OWNED     | the session logs out                   | KEPT      | RELEASED (LOGOUT), which names the owner as before
- * OWNED     | the ttl passes, kept for the user      | KEPT      | LOCK_LOST, EXPIRED (OFFLINE), which names it as well
- * OWNED     | release, kept for nobody               | KEPT      | reply, RELEASED, which names it as well
- * KEPT      | a session of the user acquires it or   | OWNED     | reply, ACQUIRED; it is kept until the same time
+ * OWNED     | the period ends                        | OWNED     | (the grant becomes an ordinary one)
+ * OWNED     | the session logs out                   | KEPT      | RELEASED (LOGOUT), which still names the owner
+ * OWNED     | the ttl passes, kept for the user      | KEPT      | LOCK_LOST, EXPIRED (OFFLINE), which still names the owner
+ * OWNED     | release, kept for nobody               | KEPT      | reply, RELEASED, which still names the owner
+ * KEPT      | a session of the user acquires it or   | OWNED     | reply, ACQUIRED; the period keeps running
  *           |   waits for it, kept for the user      |           |
  * KEPT      | a session of the user releases it,     | FREE      | reply, RELEASED, grant next
  *           |   kept for the user                    |           |
- * KEPT      | its time has passed                    | FREE      | EXPIRED (OFFLINE), grant next
- * any       | revoke, remove, take over, or the time | as in     |
- *           |   to hold has passed                   |   Lock    |
+ * KEPT      | the period ends                        | FREE      | EXPIRED (OFFLINE), grant next
+ * any       | revoke, remove, take over, or the      | as in     |
+ *           |   maximum hold time ends               |   Lock    |
  * ----------+----------------------------------------+-----------+-----------------------------------------------------
  * </pre>
  *
- * Nobody keeps a lock that another user takes over, or that the owner releases to a waiting user.
+ * A lock is not kept while another user is taking it over, or when the owner hands it over to a waiter.
  */
 final class Keep {
 
     private final Grant grant;
 
-    /** Whether the next session of the user has the lock before all others; else nobody has it. */
+    /** If true, the user's next session gets the lock ahead of all waiters. If false, nobody gets it until the period ends. */
     final boolean isForUser;
 
-    /** Null when the time has passed. */
+    /** When the period ends; null once it has ended. */
     @Nullable
     Deadline end;
 
@@ -57,7 +57,7 @@ final class Keep {
         return keep;
     }
 
-    /** The same for the next session of the user, until the same time. */
+    /** Copies this period, with the same end, for the grant of the user's next session. */
     Keep passTo(Grant next, ApplyContext context) {
         Keep keep = new Keep(next, isForUser);
         keep.end = end == null ? null : context.deadlines.schedule(end.dueMillis(), keep.endAction());
@@ -73,7 +73,7 @@ final class Keep {
         });
     }
 
-    /** Whether the lock stays with the owner when its session loses it for this reason. */
+    /** Whether the lock is kept, instead of becoming free, if the session loses it for this reason. */
     boolean outlasts(LockEvent.Cause cause, ApplyContext context) {
         return end != null
                 && end.dueMillis() > context.moment.monotonicMillis()
@@ -82,7 +82,7 @@ final class Keep {
                         || cause == (isForUser ? LockEvent.Cause.OFFLINE : LockEvent.Cause.RELEASED));
     }
 
-    /** @return for how long from now, 0 when the time has passed; not beyond the longest time to hold */
+    /** @return the rest of the period, but no more than the rest of the maximum hold time; 0 once the period has ended */
     long leftMillis(long nowMillis) {
         return end == null ? 0 : Math.max(1, Math.min(end.dueMillis() - nowMillis, grant.holdLeftMillis(nowMillis)));
     }

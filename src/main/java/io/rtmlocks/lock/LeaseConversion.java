@@ -9,8 +9,9 @@ import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.version.FormatVersion;
 
 /**
- * Passes locks from a user's pages or leases to a lease, and from a lease back to the user. Both ways the lock is first {@linkplain Keep
- * kept} for the user, and the next holder claims it like any kept lock. So it is never free, and the user's {@link Hold} goes on.
+ * Passes locks from a user's pages or leases to a lease, and from a lease back to the user. In both directions, the lock is first
+ * {@linkplain Keep kept} for the user, and the next holder reclaims it like any kept lock. The lock is therefore never free, and the user's
+ * {@link Hold} continues.
  *
  * <pre>
  * the lock is                                | a lease with takeOver.own        | the end of its lease, with keepSeconds
@@ -25,7 +26,7 @@ import io.rtmlocks.version.FormatVersion;
  *
  * <p>RELEASED names the user as the owner while the lock is kept. The lease gets all locks of its list at once, or none, and never waits.
  *
- * <p>A lease that waited would take a lock from the user's page in the same step in which that page gets it.
+ * <p>Such a lease cannot be allowed to wait, because it would take a lock from the user's page in the very step in which that page got it.
  */
 final class LeaseConversion {
 
@@ -39,8 +40,8 @@ final class LeaseConversion {
     }
 
     /**
-     * Whether the user has the lock in a way that lets the lease of this session take it. The workers of one account take leases for
-     * themselves, and must exclude each other.
+     * Whether this session's lease may take the lock from another session or lease of the same user. A lease that a user takes for
+     * themselves cannot take a lock from another lease, because workers that share an account must exclude each other.
      */
     static boolean mayTake(Lock lock, Session session, Lease lease) {
         Grant grant = lock.firstGrant();
@@ -58,7 +59,7 @@ final class LeaseConversion {
         return !grant.terms.isShared() && (grant.lock.takeOver == null || grant.lock.takeOver.isOwn);
     }
 
-    /** Takes the lock from its owner. The caller grants it in the same command. */
+    /** Takes the lock from its owner. The caller must grant it to the lease in the same command. */
     static void toLease(Grant grant, String reason, ApplyContext context) {
         context.revocation = new Revocation(grant.session.userId, reason);
         grant.sendLoss(LockEvent.Cause.REVOKED, context);

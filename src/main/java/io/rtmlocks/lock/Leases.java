@@ -18,8 +18,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests for a {@link Lease} that exists. A lease begins like any other grant, in {@link Acquisition}, and loses a lock in the
- * same ways: to its deadline, a revocation, a take-over or a removal. Its other locks stay, because the backend may be working on them.
+ * Executes the requests for an existing {@link Lease}. A lease begins in {@link Acquisition}, like any other grant, and can lose a lock in
+ * the same ways: through its deadline, a revocation, a take-over or a removal. It then keeps its other locks, because the backend may still
+ * be working on them.
  *
  * <pre>
  * the lease has      | get      | extend             | commit             | end
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * none               | rejected: ended
  * </pre>
  *
- * <p>Each of its grants has {@link GrantTimers}. When it has lost its last lock, a {@link CallRecord} remembers how it has ended.
+ * <p>Each grant of a lease has its own {@link GrantTimers}. After a lease has lost its last lock, a {@link CallRecord} remembers how it
+ * ended.
  */
 final class Leases {
 
@@ -39,7 +41,7 @@ final class Leases {
         this.context = context;
     }
 
-    /** @param caller gets the reply */
+    /** @param caller the session that gets the reply */
     void execute(Request.OfLease request, Session caller) {
         Session holder = holderOf(request);
         List<Grant> grants = grantsOf(holder, request);
@@ -61,7 +63,7 @@ final class Leases {
     private void commit(List<Grant> grants, Commit commit, Session caller) {
         Session holder = grants.get(0).session;
         Commits.apply(commit, grants, caller, context);
-        // It had lost nothing before, and a lock that it has removed itself is not lost.
+        // The lease was intact, so any losses come from locks that this commit has removed. Those do not count as lost.
         holder.takePendingLosses();
         if (holder.ownedLocks.isEmpty() && context.keepsRecordOf(holder)) {
             context.callEnds().onCommitted(holder);
@@ -92,10 +94,11 @@ final class Leases {
     }
 
     /**
-     * A reply that promises a lease must not be repeated once the lease is gone.
+     * Answers a retry from the current state of the lease. The original reply must not be repeated once the lease has ended, because it
+     * would promise locks that the lease no longer has.
      *
-     * @param request has taken or extended a lease
-     * @param session that of the call, if the table has it
+     * @param request a request that has taken or extended a lease
+     * @param session the call's session, or null if the table no longer has it
      * @return the reply for a retry of the request
      */
     Reply repeat(Request request, @Nullable Session session) {
@@ -109,7 +112,7 @@ final class Leases {
         return session != null && session.isCall() ? session : null;
     }
 
-    /** @return the grants of the lease that the request names, or that it has begun */
+    /** @return the grants of the lease that the request names or has created */
     private static List<Grant> grantsOf(@Nullable Session holder, Request request) {
         List<Grant> grants = holder == null ? List.of() : holder.presentGrants();
         boolean isMeant = !grants.isEmpty()
@@ -144,9 +147,9 @@ final class Leases {
     }
 
     /**
-     * Says what the table remembers of the end.
+     * Builds the rejection for a lease that has ended or has lost a lock, with as much of the cause as the table still knows.
      *
-     * @param grants those that the lease still has
+     * @param grants the grants that the lease still has
      */
     private Rejection ended(Request request, @Nullable Session holder, List<Grant> grants) {
         CallOutcome.LeaseEnded recorded = request instanceof Request.OfLease named ? recordedEndOf(named) : null;

@@ -6,8 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays commands that were logged before {@link FormatVersion#EXPLICIT_GRANTS}, which must have the same outcome as they had then. Steps
- * 1 to 3 of {@link Settlement} happen in the middle of the command, and there is no step 4.
+ * Replays commands that were logged before {@link FormatVersion#EXPLICIT_GRANTS}, which must have the same outcome as when they were first
+ * applied. Steps 1 to 3 of {@link Settlement} happen in the middle of the command, and there is no step 4.
  */
 final class LegacySettlement extends Settlement {
 

@@ -31,41 +31,42 @@ import org.jspecify.annotations.Nullable;
  * OWNED     | release by the owner         | FREE                   | reply, RELEASED, grant next
  * OWNED     | release to a waiting user    | OWNED                  | reply, RELEASED, grant to that waiter
  * OWNED     | revoke                       | FREE                   | LOCK_LOST, reply, RELEASED, grant next
- * OWNED     | take over with a notice      | OWNED, one more waiter | LOCK_ENDING, queue changed
- * OWNED     | take over, notice has passed | FREE                   | LOCK_LOST, RELEASED, grant next
+ * OWNED     | take-over with a notice      | OWNED, one more waiter | LOCK_ENDING, queue changed
+ * OWNED     | the notice period ends       | FREE                   | LOCK_LOST, RELEASED, grant next
  * OWNED     | owner logs out               | FREE                   | RELEASED (LOGOUT), grant next
  * OWNED     | owner goes offline or        | EXPIRING               |
  *           |   unsubscribes               |                        |
  * EXPIRING  | owner comes back             | OWNED                  |
- * EXPIRING  | its time has passed          | FREE                   | LOCK_LOST, EXPIRED, grant next
- * OWNED     | time to hold ends soon       | OWNED                  | LOCK_ENDING
- * OWNED     | time to hold has passed      | FREE                   | LOCK_LOST, EXPIRED (MAX_HOLD), grant next
- * OWNED     | the same, not renewable      | FREE                   | the same (DEADLINE); waits of the user end
+ * EXPIRING  | the ttl has passed           | FREE                   | LOCK_LOST, EXPIRED, grant next
+ * OWNED     | maximum hold time ends soon  | OWNED                  | LOCK_ENDING
+ * OWNED     | maximum hold time ends       | FREE                   | LOCK_LOST, EXPIRED (MAX_HOLD), grant next
+ * OWNED     | the same, not renewable      | FREE                   | the same (DEADLINE); the user's waits end
  * any       | update                       | the same               | reply, SET
  * FREE      | waiter comes back online     |                        | grant next
  * FREE,     | retention time has passed    | removed                | REMOVED
  * temporary |   without a waiter           |                        |
  * any       | remove                       | removed                | LOCK_LOST, reply, waiters rejected, REMOVED
  * any       | a waiter asks for the lock   | the same               | reply, queue changed
- * any       | a wait is promoted to a take | see TakeOver           | reply, queue changed
- *           |   over, or demoted           |                        |
+ * any       | a wait is promoted to a      | see TakeOver           | reply, queue changed
+ *           |   take-over, or demoted      |                        |
  * any       | a wait ends                  | the same               | reply to the waiter, queue changed
  * ----------+------------------------------+------------------------+---------------------------------------------
- * grant next: the online waiter that has waited longest, if any, becomes the owner: reply, ACQUIRED, queue changed. Those behind it follow
- * as long as there is room: the lock is free, or shared by fewer owners than it may have. A wait that ends may make room as well.
+ * "grant next" means that the online waiter that has waited longest, if any, becomes the owner: reply, ACQUIRED, queue changed.
+ * The waiters behind it follow as long as the lock has room. A lock has room if it is free, or is shared by fewer owners than it allows.
+ * The end of a wait can also let the waiters behind it have the lock.
  * A temporary lock becomes permanent when a setLock without "temporary" names it, or an acquire that neither creates nor renews it.
  * EXPIRING behaves like OWNED in all rows that do not name it. It lasts for the ttl, or longer as {@link Sessions} says.
- * An acquire by the owner starts the time to hold anew, if it is renewable and nobody waits online: see {@link GrantTimers}.
- * A longer ttl holds at once, a shorter one from the next grant on.
+ * An acquire by the owner restarts the maximum hold time if the lock is renewable and no waiter is online: see {@link GrantTimers}.
+ * A longer ttl applies at once, and a shorter one from the next grant.
  * {@link Acquisition} has the checks of an acquire, and the rules for a list of locks.
- * The caller of a take over waits at the head of the queue: {@link TakeOver} has the rules.
+ * The caller of a take-over waits at the head of the queue: {@link TakeOver} has the rules.
  * A lock may stay with its owner after a release, a logout or an expiry: {@link Keep} says when.
  * {@link LeaseConversion} passes it between the sessions and the leases of its user.
  * </pre>
  *
- * A free lock never has an online waiter (protocol/locks.md#rules, rule 3): the next grant is the {@linkplain Settlement final step} of the
- * command that frees the lock. While the table {@linkplain LockTable#pauseGrantsUntil pauses grants}, a free lock behaves like an owned
- * one.
+ * A free lock never has an online waiter, unless that waiter also needs other locks (protocol/locks.md#rules, rule 3), because the next
+ * grant is the {@linkplain Settlement final step} of the command that frees the lock. While the table
+ * {@linkplain LockTable#pauseGrantsUntil pauses grants}, a free lock behaves like an owned one.
  */
 final class Lock implements Deadline.Subject {
 
@@ -75,7 +76,7 @@ final class Lock implements Deadline.Subject {
 
     LockLimits limits = LockLimits.NONE;
 
-    /** The user for whom the lock counts in the {@link StateLedger}. */
+    /** The user to whom the {@link StateLedger} charges the lock's memory. */
     String creator = StateLedger.NOBODY;
 
     /**
@@ -89,7 +90,7 @@ final class Lock implements Deadline.Subject {
 
     final Grants grants = new Grants();
 
-    /** The take over that is under way, null for none. */
+    /** The take-over that is in progress, null for none. */
     @Nullable
     TakeOver takeOver;
 
@@ -97,7 +98,7 @@ final class Lock implements Deadline.Subject {
     @Nullable
     Deadline removal;
 
-    /** No grant of the lock had a higher token; 0 if that is not known. */
+    /** An upper bound on the tokens of all grants that the lock has had; 0 if unknown. */
     long lastToken;
 
     @Nullable
@@ -153,7 +154,7 @@ final class Lock implements Deadline.Subject {
         return grants.grantOf(session);
     }
 
-    /** Whether the present owners share the lock. */
+    /** Whether the current owners hold the lock in shared mode. */
     boolean isShared() {
         Grant grant = firstGrant();
         return grant != null && grant.terms.isShared();
@@ -174,7 +175,7 @@ final class Lock implements Deadline.Subject {
         return isTemporary && isFree() && queue.size() == 0;
     }
 
-    /** Makes a temporary lock stay when it is free. */
+    /** Makes a temporary lock permanent. */
     void makeLasting(ApplyContext context) {
         isTemporary = false;
         cancelRemoval(context);
@@ -203,12 +204,12 @@ final class Lock implements Deadline.Subject {
         return !context.grantsPaused && context.rules.isAvailable(this, session, isShared);
     }
 
-    /** Whether a request can be granted beside the present owners. */
+    /** Whether a request in this mode can be granted in addition to the current grants. */
     boolean hasRoom(boolean isShared) {
         return grants.hasRoomBeside(grants.size(), isShared, limits);
     }
 
-    /** @param reply runs after the owners are told */
+    /** @param reply sends the reply; it runs after the owners have been told of their loss */
     void remove(Session session, Runnable reply, ApplyContext context) {
         Grant first = firstGrant();
         leaveChannel(context);
@@ -237,9 +238,9 @@ final class Lock implements Deadline.Subject {
     }
 
     /**
-     * The owner loses the lock. The grant ends and waiters may have room now, unless the lock is kept.
+     * Takes the lock from this owner. Unless the lock is kept, the grant ends, which may make room for waiters.
      *
-     * @param heir the waiter that comes before all others, null for none
+     * @param heir the waiter to whom the owner hands the lock over, null for none
      */
     void endOwnership(
             Grant grant, @Nullable Waiter heir, LockEvent.Cause cause, String publisher, ApplyContext context) {
@@ -268,7 +269,7 @@ final class Lock implements Deadline.Subject {
         removeWhenUnused(context);
     }
 
-    /** The owner loses the lock, but the grant stays for as long as its {@link Keep} says. */
+    /** Takes the lock from the owner's session, but leaves the grant in place until its {@link Keep} period ends. */
     void keepAfter(Grant grant, LockEvent.Cause cause, String publisher, ApplyContext context) {
         grant.leave(context);
         publish(typeOf(cause), grant, publisher, new FormerOwner(grant.session.userId, cause), context);
@@ -281,7 +282,7 @@ final class Lock implements Deadline.Subject {
         return cause.isExpiry() ? LockEvent.Type.EXPIRED : LockEvent.Type.RELEASED;
     }
 
-    /** Otherwise the user's next tab would get the lock with a new deadline. */
+    /** Rejects the user's waiting requests at the deadline. Otherwise the user's next tab would get the lock with a new deadline. */
     private void endWaitsOf(String userId, ApplyContext context) {
         for (Waiter waiter : queue.toList()) {
             if (waiter.session.userId.equals(userId)) {
@@ -306,7 +307,7 @@ final class Lock implements Deadline.Subject {
         removal = null;
     }
 
-    /** Removes the lock from its channel, which may be empty then. */
+    /** Removes the lock from its channel, which may leave the channel empty. */
     void removeUnused(ApplyContext context) {
         leaveChannel(context);
         publish(LockEvent.Type.REMOVED, null, "", FormerOwner.FREE, context);
@@ -416,7 +417,7 @@ final class Lock implements Deadline.Subject {
                 new Effect.LockEventPublished(Views.event(type, this, changed, publisher, former, context)));
     }
 
-    /** An owner went offline, came back or changed its note: subscribers of the queue see it. */
+    /** Tells the subscribers of the queue that an owner has gone offline, come back or changed its note. */
     void ownersChanged(ApplyContext context) {
         context.effects.add(new Effect.QueueChanged(channel.key, name, false));
     }

@@ -12,7 +12,7 @@ class LockRules {
 
     static final int TOKENS_PER_MILLI_BITS = 10;
 
-    /** Fencing tokens only grow, even after the loss of all replicas, as long as the time of day does not go back. */
+    /** Fencing tokens only grow, even after the loss of all replicas, as long as the wall clock does not go back. */
     long nextToken(long last, long utcMillis) {
         return Math.max(last + 1, utcMillis << TOKENS_PER_MILLI_BITS);
     }
@@ -29,8 +29,8 @@ class LockRules {
     }
 
     /**
-     * A request gets a lock that has room, unless an online waiter comes first; it passes a waiter that needs another lock of the same
-     * session. It also gets a lock that is kept for its user.
+     * A request gets a lock that has room, unless an online waiter is ahead of it. It may overtake a waiter that also needs another lock
+     * which the requesting session owns. A request also gets a lock that is kept for its user.
      */
     boolean isAvailable(Lock lock, Session session, boolean isShared) {
         if (!lock.hasRoom(isShared)) {

@@ -5,21 +5,24 @@ import io.rtmlocks.lock.model.TableLimits;
 import java.util.stream.Stream;
 
 /**
- * Keeps one user with many sessions from filling the queue of a lock, or all places of a shared one. The first half of the places is open
- * to anybody. The second half is for users who have fewer than {@link TableLimits#placesPerUserMax}.
+ * Prevents one user with many sessions from filling a lock's queue, or from taking all places among the owners of a shared lock. The first
+ * half of the places is open to anybody. The second half is only for users who have fewer than {@link TableLimits#placesPerUserMax} places.
  */
 final class Places {
 
     private Places() {}
 
-    /** Whether the user of the session may have no further place in the queue. */
+    /** Whether the session's user must be refused another place in the queue. */
     static boolean crowdsQueue(Lock lock, Session session, TableLimits limits) {
         return mayHaveTooMany(session, limits)
                 && 2L * lock.queue.size() >= limits.waitersPerLockMax()
                 && hasTooMany(waitingSessions(lock), session, limits);
     }
 
-    /** The same for the places of a shared lock. Waiters count, because they get their places without another check. */
+    /**
+     * Whether the session's user must be refused another place among the owners of a shared lock. Waiters count too, because they become
+     * owners without another check.
+     */
     static boolean crowdsHolders(Lock lock, Session session, TableLimits limits) {
         long maxHolders = lock.limits.maxHolders();
         return mayHaveTooMany(session, limits)
@@ -31,7 +34,7 @@ final class Places {
                         limits);
     }
 
-    /** Spares nearly all requests the counting. */
+    /** A cheap test that lets nearly all requests skip the counting. */
     private static boolean mayHaveTooMany(Session session, TableLimits limits) {
         return limits.placesPerUserMax() > 0
                 && session.usage.locks + session.usage.waiters >= limits.placesPerUserMax();

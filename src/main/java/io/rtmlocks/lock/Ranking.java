@@ -7,7 +7,7 @@ import java.util.Queue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Keeps the entries with the highest scores of all that it is offered. */
+/** Keeps the highest-scoring entries among those that are offered to it. */
 public final class Ranking<T> {
 
     private record Scored<T>(long score, T entry) {}
@@ -20,7 +20,7 @@ public final class Ranking<T> {
         this.sizeMax = sizeMax;
     }
 
-    /** @param entry called only if the score is high enough so far */
+    /** @param entry called only if the score is among the highest so far */
     public void offer(long score, Supplier<T> entry) {
         if (lowestFirst.size() == sizeMax && score > lowestFirst.element().score) {
             lowestFirst.remove();
@@ -30,7 +30,7 @@ public final class Ranking<T> {
         }
     }
 
-    /** The highest first. */
+    /** The entries, with the highest score first. */
     public Stream<T> stream() {
         return lowestFirst.stream().sorted(byScore.reversed()).map(Scored::entry);
     }

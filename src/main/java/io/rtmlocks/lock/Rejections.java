@@ -43,7 +43,7 @@ final class Rejections {
         return notAcquired(lock, Cause.BUSY, reason);
     }
 
-    /** @param lock one that the session does not own */
+    /** @param lock a lock of the request that the session does not own */
     static Rejection partlyOwned(Lock lock) {
         String reason =
                 "you own some of these locks, but not this one: release them first, or request only the ones you do not own";
@@ -53,7 +53,7 @@ final class Rejections {
     /**
      * An owner cannot change its mode: two readers that both asked for the exclusive mode would wait for each other forever.
      *
-     * @param grant that of the session
+     * @param grant the session's current grant
      */
     static Rejection otherMode(Grant grant) {
         String mode = grant.terms.isShared() ? "shared" : "exclusive";

@@ -41,7 +41,7 @@ final class Releases {
                 grant.lock, "you own the lock with token " + grant.fencingToken + ", not " + fencingToken);
     }
 
-    /** Commits all locks of the request, or none because the session does not own one of them. */
+    /** Commits all locks of the request, or none if the session does not own them all. */
     static void commit(Request.CommitLock request, Session session, ApplyContext context) {
         List<Grant> grants = new ArrayList<>();
         for (String name : request.hasList() ? request.lockNames() : List.of(request.lockName())) {
@@ -61,7 +61,7 @@ final class Releases {
         Commits.apply(request.commit(), grants, session, context);
     }
 
-    /** Takes the lock from all its owners, or from those with the user that the request names. */
+    /** Takes the lock from all its owners. If the request names a user, only that user's sessions lose it. */
     static void revoke(Lock lock, Session session, Request.RevokeLock request, ApplyContext context) {
         List<Grant> revoked = lock.grants.toList();
         revoked.removeIf(grant -> request.owner() != null && !request.owner().equals(grant.session.userId));
@@ -79,12 +79,15 @@ final class Releases {
         }
     }
 
-    /** Whether the owner has asked for the lock after the acquire that its release means. The ids of other sessions say nothing. */
+    /**
+     * Whether the release is outdated, because the sender has acquired the lock again since the request that {@code acquireId} names.
+     * Request ids of different sessions cannot be compared, so this applies only to the sender's own grant.
+     */
     static boolean isOutdated(Request.ReleaseLock request, Session sender, Grant grant) {
         return grant.session == sender && Request.isLater(grant.acquireId, request.acquireId());
     }
 
-    /** A release that leaves the lock to the user counts as a logout. */
+    /** A release with {@code keep} counts as a logout if the lock is then kept. */
     static LockEvent.Cause causeOf(Request.ReleaseLock request, Grant grant, ApplyContext context) {
         return request.keep() && request.to().isEmpty() && grant.outlasts(LockEvent.Cause.LOGOUT, context)
                 ? LockEvent.Cause.LOGOUT

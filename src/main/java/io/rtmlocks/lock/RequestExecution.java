@@ -130,7 +130,7 @@ final class RequestExecution {
         });
     }
 
-    /** @return the wait of the session for the lock, unless it is later than the one that the request means */
+    /** @return the session's wait for the lock; null if there is none, or if it comes from a later request than {@code acquireId} */
     private @Nullable Waiter waiterMeant(Lock lock, long acquireId) {
         Waiter waiter = session.waiterFor(lock);
         return waiter == null || Request.isLater(waiter.requestId, acquireId) ? null : waiter;
@@ -179,7 +179,7 @@ final class RequestExecution {
         }
     }
 
-    /** Releases all locks of a list, or none because the session does not own one of them. */
+    /** Releases all locks of a list, or none if the session does not own them all. */
     private void releaseAll(Request.ReleaseLock request) {
         List<Grant> grants = new ArrayList<>();
         for (String name : request.lockNames()) {
@@ -261,8 +261,8 @@ final class RequestExecution {
         Channel channel = channels.getOrNew(request.channel());
         subscriptionChanged(channel.key, true);
         context.reply(session, new Reply.Subscribed(channel.key, channel.seq));
-        // A subscription that missed events may not know that a queue is empty; a new one needs only the queues with
-        // waiters.
+        // A subscriber that has missed events may not know that a queue has become empty, so it gets all queues.
+        // A new subscriber needs only the queues that have waiters.
         context.effects.add(channel.snapshot(request, session, context.requestId(), context.requestId() == 0, context));
     }
 

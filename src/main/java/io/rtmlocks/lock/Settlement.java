@@ -15,14 +15,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The final step of a command, which alone grants locks to waiters. The command only notes which locks it has touched, so none of its steps
- * can meet an owner that an earlier step has replaced.
+ * The final step of a command, and the only place where waiters are granted locks. Until then, the command only records which locks it has
+ * touched. That way, no step of the command can come across an owner that an earlier step has already replaced.
  *
  * <pre>
- * 1. take-overs whose notice is over take the locks from their owners
+ * 1. take-overs whose notice period has ended take the locks from their owners
  * 2. the waiter to whom an owner has released a lock gets it
  * 3. each touched lock goes to its waiters, as far as it has room
- * 4. waits that only the order of the queues keeps in a cycle pass the waiters before them; if any did, step 3 follows again
+ * 4. if a cycle exists only because of the order of a queue, a waiter on it overtakes those ahead of it, and step 3 is repeated
  * 5. sessions in the remaining cycles get DEADLOCK
  * </pre>
  */
@@ -36,22 +36,23 @@ sealed class Settlement permits LegacySettlement {
     private final Map<Lock, Lock.FormerOwner> formerOwners = new HashMap<>();
     private final Map<Lock, Grant> movedGrants = new HashMap<>();
 
-    // Where a new cycle of waits may be
+    // The locks and sessions from which the search for new cycles of waits starts
     private final Set<Lock> changedLocks = new LinkedHashSet<>();
     final Set<Session> changedSessions = new HashSet<>();
 
+    /** The recipient of a hand-over. One field is enough, because a command that hands a lock over ends no other grant. */
     private @Nullable Waiter heir;
 
     Settlement(ApplyContext context) {
         this.context = context;
     }
 
-    /** The lock may have room for waiters, or its take-over may be due. */
+    /** Records that the lock may have room for waiters, or that its take-over may be due. */
     void touch(Lock lock) {
         grantLater(lock);
     }
 
-    /** As {@link #touch}, for the places where {@link LegacySettlement} also waits for the end of the command. */
+    /** Like {@link #touch}, except that even {@link LegacySettlement} defers the grants until the end of the command. */
     final void grantLater(Lock lock) {
         if (locksToGrant.peekLast() != lock) {
             context.openScans.beforeChange(lock);
@@ -60,9 +61,9 @@ sealed class Settlement permits LegacySettlement {
     }
 
     /**
-     * An owner has left the lock.
+     * Called when a grant of the lock has ended.
      *
-     * @param newHeir the waiter that comes before all others, null for none
+     * @param newHeir the waiter to whom the owner hands the lock over, null for none
      */
     void onOwnerGone(Lock lock, Lock.FormerOwner former, @Nullable Waiter newHeir) {
         formerOwners.put(lock, former);
@@ -74,7 +75,7 @@ sealed class Settlement permits LegacySettlement {
         heir = waiter;
     }
 
-    /** The grant has ended, and the lock moves to another session of its user, which waits at the head of the queue. */
+    /** Called when a grant has ended and the lock moves to another session of the same user, which is waiting at the head of the queue. */
     void onGrantMoved(Grant grant) {
         movedGrants.put(grant.lock, grant);
     }
@@ -85,22 +86,22 @@ sealed class Settlement permits LegacySettlement {
         return moved != null && moved.session.userId.equals(session.userId) && !lock.isShared() ? moved : null;
     }
 
-    /** The notice of the take-over is over, or its caller is back. */
+    /** Called when the notice period of a take-over has ended, or when its caller has come back online. */
     void onTakeOverDue(TakeOver takeOver) {
         touch(takeOver.caller.lock);
     }
 
-    /** @return the owner that has left the lock in this command */
+    /** @return the owner whose grant of the lock has ended during this command */
     Lock.FormerOwner formerOwnerOf(Lock lock) {
         return formerOwners.getOrDefault(lock, Lock.FormerOwner.NONE);
     }
 
-    /** The lock has other owners than before, or another waiter is the first. */
+    /** Called when the lock's owners or its first waiter have changed. */
     void scheduleCycleCheck(Lock lock) {
         changedLocks.add(lock);
     }
 
-    /** The session owns or waits for more than before. */
+    /** Called when the session has gained a grant or a wait. */
     void scheduleCycleCheck(Session session) {
         if (!session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
             context.openScans.beforeChangeOfWaits(session);

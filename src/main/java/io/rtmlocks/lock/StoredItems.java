@@ -25,7 +25,7 @@ final class StoredItems {
 
     private static final int ITEM_OUTPUT_BYTES = 400;
 
-    /** A value goes to several gateways, and is copied several times on each way: to encode it, to send it, and to make it a frame. */
+    /** A value is sent to several gateways, and is copied several times for each: when it is encoded, sent, and put into a frame. */
     private static final int OUTPUT_COPIES = 16;
 
     private long majorRevision;
@@ -95,7 +95,7 @@ final class StoredItems {
         return null;
     }
 
-    /** A storage that is over a limit, because the limit was lowered, accepts every write that does not make it larger. */
+    /** The storage can exceed a limit that has been lowered. It then still accepts every write that does not make it larger. */
     private @Nullable Rejection checkSize(Map<String, Item> newItems, int bytesMax) {
         if (newItems.size() > Metadata.KEYS_MAX && newItems.size() > items.size()) {
             return Metadata.tooManyKeys(newItems.size());
@@ -104,7 +104,7 @@ final class StoredItems {
         return bytes > bytesMax && bytes > bytes(items) ? Metadata.tooLarge(bytes, bytesMax) : null;
     }
 
-    /** Roughly the heap that all items take on their way to clients. */
+    /** Estimates how much heap is needed to send all items to clients. */
     long outputBytes() {
         return items.values().stream()
                 .mapToLong(item ->

@@ -10,26 +10,28 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A take over of a lock: its caller waits at the head of the queue, and at the end of the notice the owners lose the lock to it.
+ * A take-over of a lock. The session that asks for it, the <em>caller</em>, waits at the head of the queue. When the notice period ends,
+ * the owners lose the lock and the caller gets it.
  *
  * <pre>
- * input                                | the take over | the owners         | the caller
+ * input                                | the take-over | the owners         | the caller
  * -------------------------------------+---------------+--------------------+-----------------------------
  * notice ends                          | done          | lose the lock      | owns the lock
- * notice ends while the caller is away | goes on       | keep the lock      |
+ * notice ends while the caller is away | continues     | keep the lock      |
  *   the caller comes back              | done          | lose the lock      | owns the lock
  * lock becomes free                    | done          |                    | owns the lock
- *   while the caller is away           | goes on       | LOCK_ENDING to the |
+ *   while the caller is away           | continues     | LOCK_ENDING to the |
  *   or is released to somebody else    |               |   new owner        |
- * wait of the caller ends              | over          | LOCK_KEPT          |
- * the caller demotes its wait          | over          | LOCK_KEPT          | has its former place
- * the caller promotes its wait again   | never later   | LOCK_ENDING again  |
- * another take over                    | over          | LOCK_ENDING again  | waits behind the other one
- * an owner acquires the lock again     | goes on       | reply, same token  |
+ * the caller's wait ends               | cancelled     | LOCK_KEPT          |
+ * the caller demotes its wait          | cancelled     | LOCK_KEPT          | returns to its former place
+ * the caller promotes its wait again   | ends no later | LOCK_ENDING again  |
+ * another take-over begins             | replaced      | LOCK_ENDING again  | waits behind the new caller
+ * an owner acquires the lock again     | continues     | reply, same token  |
  * </pre>
  *
- * A <em>move</em> is a take over from another session of the same user. It needs no right, so it must cost the other users nothing: the
- * caller goes on with the times of the grant, and has its former place again as soon as the grant does not pass straight to it.
+ * A <em>move</em> is a take-over from another session of the same user. It needs no special right, so it must not disadvantage other users.
+ * The caller therefore inherits the remaining times of the grant, and returns to its former place in the queue as soon as it is clear that
+ * the grant will not pass directly to it.
  *
  * <p>The notice applies to the lock, not to the owner that was notified. Otherwise that owner could hand the lock over to somebody else,
  * and the caller would have to start over.
@@ -42,7 +44,10 @@ final class TakeOver {
     /** Whether this is a move. */
     final boolean isOwn;
 
-    /** When the owners lose the lock; null when that time has passed, and the caller is offline. */
+    /**
+     * When the owners lose the lock. Null once the notice period has ended; the take-over then waits only for its caller to come back
+     * online.
+     */
     @Nullable
     Deadline noticeEnd;
 
@@ -63,7 +68,10 @@ final class TakeOver {
         }
     }
 
-    /** A move needs a lock that the user owns alone and not by a lease, and it never replaces a take over that has used a right. */
+    /**
+     * Whether a take-over with these terms may begin. A move requires that a session of the same user owns the lock exclusively; a lease
+     * does not count. A move never replaces an ordinary take-over, whose caller needed the right to revoke.
+     */
     static boolean isAllowed(Lock lock, Session session, Request.@Nullable TakeOverTerms terms) {
         if (terms == null || !terms.isOwn()) {
             return true;
@@ -76,7 +84,7 @@ final class TakeOver {
                 && (lock.takeOver == null || lock.takeOver.isOwn);
     }
 
-    /** Whether the caller goes on with the grant that ends in this way. */
+    /** Whether this is a move, and its caller continues a grant that ends in this way. */
     boolean movesGrant(@Nullable Waiter heir, LockEvent.Cause cause, String publisher) {
         boolean isGivenUp = cause == LockEvent.Cause.REVOKED
                 ? publisher.equals(caller.session.userId)
@@ -84,14 +92,14 @@ final class TakeOver {
         return isOwn && isGivenUp && caller.session.online && (heir == null || heir == caller);
     }
 
-    /** Makes the move of the lock, if any, an ordinary wait. */
+    /** If a move of the lock is in progress, demotes it to an ordinary wait. */
     static void endMove(Lock lock, ApplyContext context) {
         if (lock.takeOver != null && lock.takeOver.isOwn) {
             lock.takeOver.caller.demote(context);
         }
     }
 
-    /** Replaces the present take over of the lock, if any. The caller is the first in the queue. */
+    /** Begins a take-over, which replaces any that is in progress. The caller must already be at the head of the queue. */
     static void begin(Waiter caller, Request.TakeOverTerms terms, ApplyContext context) {
         Lock lock = caller.lock;
         long noticeMillis = SECONDS.toMillis(terms.noticeSeconds());
@@ -125,7 +133,7 @@ final class TakeOver {
     /**
      * Takes the lock from its owners. Only {@link Settlement} calls this.
      *
-     * @return false while the notice runs, or the caller is offline
+     * @return false if the notice period is still running, or the caller is offline
      */
     boolean complete(ApplyContext context) {
         if (noticeEnd != null || !caller.session.online) {
@@ -141,7 +149,7 @@ final class TakeOver {
         return true;
     }
 
-    /** The caller does not take the lock over any more: owners that are left keep the lock. */
+    /** Ends the take-over. Any remaining owners keep the lock. */
     void end(ApplyContext context) {
         context.deadlines.cancel(noticeEnd);
         set(caller.lock, null);
@@ -152,7 +160,7 @@ final class TakeOver {
         return new Revocation(caller.session.userId, reason);
     }
 
-    /** @return how long the owners keep the lock, 0 when the caller only has to come back */
+    /** @return the rest of the notice period; 0 if it has ended, and the take-over waits only for its caller to come back online */
     long leftMillis(long nowMillis) {
         return noticeEnd == null ? 0 : noticeEnd.dueMillis() - nowMillis;
     }

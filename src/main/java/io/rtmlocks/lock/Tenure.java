@@ -17,7 +17,7 @@ import io.rtmlocks.lock.model.Lease;
  * <p>A grant never leaves KEPT: whoever reclaims the lock gets a new grant. See {@link Keep} and {@link LeaseConversion}.
  */
 enum Tenure {
-    /** A session that has logged in. It loses the lock after it has been away for the ttl. */
+    /** The grant belongs to a session that has logged in. It expires when the session has been offline for the ttl. */
     CONNECTED,
 
     /** No session has the lock any more, but it stays taken. */

@@ -91,7 +91,7 @@ final class Views {
     }
 
     /**
-     * The event for a lock that is in its new state already, under the present event number of its channel.
+     * Builds the event for a lock that is already in its new state. The event gets the channel's current sequence number.
      *
      * @param changed the grant that began or ended, null for none
      */

@@ -21,16 +21,16 @@ import java.util.stream.Stream;
  * <pre>
  * node   | needs
  * -------+---------------------------------------------------------------------------------------------
- * Wait   | the Room of each of its locks that has none for it; the first online Wait in each queue
- * Room   | the Waits of each owner; for a seat of a shared lock, enough of them
- * Waits  | each Wait of its session in the channel: a session is taken to release nothing while it waits
+ * Wait   | the Room of each of its locks that has no room for it, and the first online Wait in each queue
+ * Room   | the Waits of every owner; for a place in a shared lock, only of enough owners to free one place
+ * Waits  | each Wait of its session in the channel: a session is assumed to release nothing while it waits
  * </pre>
  *
- * <p>A cycle with an edge between two waits exists only because of the order of a queue, and a wait that {@linkplain #mayPass passes}
- * resolves it. A cycle of owners alone is a {@linkplain #deadlocks deadlock}. An owner that is offline is in no cycle, because its locks
- * expire.
+ * <p>A cycle that contains an edge between two waits exists only because of the order of a queue. It is resolved by letting a wait
+ * {@linkplain #mayPass overtake} the others. A cycle that leads only through owners is a {@linkplain #deadlocks deadlock}. An offline owner
+ * is never part of a cycle, because its locks expire.
  *
- * <p>The graph has only what can be reached from the given sessions and locks, so its cost depends on the sessions involved.
+ * <p>The graph contains only the nodes that can be reached from the given sessions and locks, so its cost depends on the sessions involved.
  */
 final class WaitGraph {
 
@@ -44,7 +44,7 @@ final class WaitGraph {
 
     private record Wait(Waiter waiter) implements Node {}
 
-    /** @param isSeat whether a place beside the other owners is enough */
+    /** @param isSeat whether the waiter can share the lock with its current owners, and so needs only one free place */
     private record Room(Lock lock, boolean isSeat) implements Node {
 
         static Room of(Lock lock, Waiter waiter) {
@@ -56,7 +56,10 @@ final class WaitGraph {
 
     private final Collection<Node> starts;
 
-    /** Earlier releases see exclusive owners only, and report only cycles through the starts. */
+    /**
+     * False when replaying commands of earlier releases, which considered only exclusive owners, and reported only cycles through
+     * {@link #starts}.
+     */
     private final boolean isComplete;
 
     private final Dependencies<Node> graph;
@@ -69,7 +72,7 @@ final class WaitGraph {
         this.isOnSameCycle = graph.cycles();
     }
 
-    /** @return a graph with every cycle that a change of these sessions and locks may have closed, or in which it may have made room */
+    /** @return a graph with every cycle that a change to these sessions and locks may have created, or may have made resolvable */
     static WaitGraph around(Collection<Session> sessions, Collection<Lock> locks, boolean isComplete) {
         Set<Node> starts = new HashSet<>();
         for (Session session : sessions) {
@@ -94,7 +97,7 @@ final class WaitGraph {
         return starts.isEmpty() ? EMPTY : new WaitGraph(starts, isComplete);
     }
 
-    /** @return tells whether a wait of the channel is in a deadlock, or behind one */
+    /** @return a test of whether a wait in the channel is part of a deadlock, or is blocked by one */
     static Predicate<Waiter> stuckIn(Channel channel) {
         if (channel.locks.values().stream()
                 .allMatch(lock -> lock.queue.isEmpty() || lock.waitingGrants().isEmpty())) {
@@ -158,7 +161,7 @@ final class WaitGraph {
         return graph.nodes().stream().filter(Wait.class::isInstance).map(node -> ((Wait) node).waiter);
     }
 
-    /** @return the waits that others wait for through their sessions, in the order of their arrival */
+    /** @return the waits that are on a cycle through their own session, in the order of their arrival */
     List<Waiter> waitersOnCycles() {
         return graph.nodes().isEmpty()
                 ? List.of()
@@ -172,7 +175,10 @@ final class WaitGraph {
         return isOnSameCycle.test(new Wait(other), new Waits(waiter.session, waiter.lock.channel()));
     }
 
-    /** Whether all locks have room for the wait, and the first waiter of each cannot begin before the session of the wait goes on. */
+    /**
+     * Whether the wait may overtake the waiters ahead of it. Each of its locks must either be kept for its user, or have room for it and a
+     * first waiter that is itself blocked by the wait's session, directly or indirectly.
+     */
     boolean mayPass(Waiter waiter) {
         return waiter.locks.stream()
                 .allMatch(lock -> waiter.isKeptFor(lock)
@@ -180,7 +186,7 @@ final class WaitGraph {
                                 && isOnCycleWith(Objects.requireNonNull(lock.queue.firstOnline()), waiter)));
     }
 
-    /** @return the waits in cycles of owners that cannot open by themselves, each with the first grant that it waits for there */
+    /** @return each wait on a cycle of owners that cannot resolve itself, with the first grant that blocks the wait on that cycle */
     Map<Waiter, Grant> deadlocks() {
         if (graph.nodes().isEmpty()) {
             return Map.of();

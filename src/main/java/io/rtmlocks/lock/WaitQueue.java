@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The waiters of one lock in the order of their requests, but the latest take over first. An offline waiter keeps its place. */
+/** The waiters of one lock, in the order of their requests, except that take-overs go to the head. An offline waiter keeps its place. */
 final class WaitQueue implements Iterable<Waiter> {
 
     /** Takes no memory while nobody waits, which is the case for nearly every lock. */
@@ -25,7 +25,7 @@ final class WaitQueue implements Iterable<Waiter> {
         waiters.add(waiter);
     }
 
-    /** Adds the waiter, or moves it, before the first other one that meets the condition; else to the end. */
+    /** Inserts or moves the waiter in front of the first other waiter that meets the condition, or to the end if none does. */
     void putBefore(Waiter waiter, Predicate<Waiter> isLater) {
         waiters.remove(waiter);
         List<Waiter> later = waiters.stream().dropWhile(isLater.negate()).toList();
@@ -69,7 +69,7 @@ final class WaitQueue implements Iterable<Waiter> {
                 .orElse(null);
     }
 
-    /** @return 1 for the first */
+    /** @return the waiter's position, counting from 1 */
     int positionOf(Waiter waiter) {
         int position = 1;
         for (Waiter candidate : waiters) {
@@ -91,8 +91,8 @@ final class WaitQueue implements Iterable<Waiter> {
     }
 
     /**
-     * @param lock the one that they wait for
-     * @return the positions of the online waiters that asked for them
+     * @param lock the lock that this queue belongs to
+     * @return the position of each online waiter that has asked for position updates
      */
     List<QueueView.WaiterPosition> requestedPositions(Lock lock) {
         List<QueueView.WaiterPosition> positions = new ArrayList<>();

@@ -13,9 +13,7 @@ import io.rtmlocks.lock.model.Request;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request that waits for its lock. One that names a list of locks waits in the queues of all of them at once, and gets them in one step.
- */
+/** A request that is waiting for its lock. A request for a list of locks waits in all their queues at once, and gets them in one step. */
 final class Waiter {
 
     final Session session;
@@ -26,24 +24,24 @@ final class Waiter {
     /** All locks, in the order of the request. */
     final List<Lock> locks;
 
-    /** Whether the request names a list, which may be one lock long. */
+    /** Whether the request names a list of locks, even a list of one. */
     final boolean hasList;
 
     final long requestId;
     final GrantTerms terms;
 
-    /** The message of the session to the owner, or an empty text. */
+    /** The waiter's message to the owner, or an empty string. */
     String message = "";
 
-    /** When the wait began; the monotonic time is one of the table, see {@link TableClock}. */
+    /** When the wait began. The monotonic time is on the table's clock, see {@link TableClock}. */
     private final Moment since;
 
     boolean withPosition;
 
-    /** Null for a wait that an earlier release has begun. */
+    /** Null for a wait that began under an earlier release. */
     Snapshot.@Nullable WaitOrigin origin;
 
-    /** Whether a take-over has put it ahead of earlier waiters. It stays there when another take-over replaces that one. */
+    /** Whether a take-over has put this waiter ahead of earlier ones. It stays ahead of them if another take-over replaces its own. */
     boolean isPromoted;
 
     /** Whether the session got {@code DEADLOCK} for this wait, see {@link WaitGraph}. */
@@ -67,7 +65,7 @@ final class Waiter {
         this.terms = terms;
     }
 
-    /** Begins the wait of a request: behind all others, or before them when it takes the lock over. */
+    /** Queues a request: at the end, or at the head if it takes the lock over. */
     static void begin(Session session, List<Lock> locks, Request.AcquireLock request, ApplyContext context) {
         Waiter waiter =
                 new Waiter(session, locks, request.hasList(), context.requestId(), context.moment, request.terms());
@@ -91,7 +89,7 @@ final class Waiter {
         }
     }
 
-    /** When the wait began; the monotonic time is on the clock of the present leader. */
+    /** When the wait began. The monotonic time is on the current leader's clock. */
     Moment since() {
         return new Moment(since.utcMillis(), session.clock.toLeader(since.monotonicMillis()));
     }
@@ -102,12 +100,12 @@ final class Waiter {
         session.charge(StateBytes.of(this) - bytesBefore);
     }
 
-    /** Orders the waits of a table; those of an earlier release come first. */
+    /** A number that orders the waits of a table by arrival. Waits that began under an earlier release come first. */
     long arrival() {
         return origin == null ? 0 : origin.arrival();
     }
 
-    /** Two waits of an earlier release have only their times to tell them apart. */
+    /** Waits that began under an earlier release have no arrival number, so two of them are compared by their start times. */
     private boolean arrivedAfter(Waiter other) {
         return (origin == null && other.origin == null)
                 ? since.monotonicMillis() > other.since.monotonicMillis()
@@ -134,7 +132,9 @@ final class Waiter {
         }
     }
 
-    /** An earlier release has noted only the present take-over. */
+    /**
+     * Whether a take-over has put this waiter ahead. Earlier releases did not set {@link #isPromoted}, so the current take-over counts too.
+     */
     private boolean isAhead() {
         return isPromoted || takeOver() != null;
     }
@@ -149,7 +149,7 @@ final class Waiter {
     /**
      * Ends the wait with a grant of all its locks.
      *
-     * @param granting the lock whose other waiters the caller serves next, null for none
+     * @param granting the lock whose remaining waiters the calling method serves next, null for none
      */
     void grantLocks(@Nullable Lock granting, ApplyContext context) {
         leaveQueues(context);
@@ -175,12 +175,12 @@ final class Waiter {
         return true;
     }
 
-    /** Whether the lock is kept for the user of this wait, who then has it before all others. */
+    /** Whether the lock is kept for this waiter's user, in which case the waiter gets it ahead of all others. */
     boolean isKeptFor(Lock each) {
         return each.grants.keptFor(session, terms.isShared()) != null;
     }
 
-    /** Whether this session owns a lock of the list, so that the request cannot begin before it. */
+    /** Whether the given session owns one of the listed locks, so that this request cannot be granted until that session releases it. */
     boolean isBlockedBy(Session owner) {
         if (hasList && !owner.ownedLocks.isEmpty()) {
             for (Lock each : locks) {
@@ -205,7 +205,7 @@ final class Waiter {
         return hasList ? locks.stream().map(Lock::name).toList() : List.of();
     }
 
-    /** Handles a retry of the request: it keeps its place and gets its position again. */
+    /** Handles a retry of the request. The waiter keeps its place, and its position is reported again. */
     void resume(Request.AcquireLock request, ApplyContext context) {
         withPosition |= request.waiting().withPosition();
         for (Lock each : locks) {
@@ -213,7 +213,10 @@ final class Waiter {
         }
     }
 
-    /** The session went offline or came back. An offline waiter keeps its place as long as it would keep the lock with the shortest ttl. */
+    /**
+     * Called when the session goes offline or comes back. An offline waiter keeps its place for as long as an offline owner would keep a
+     * lock. For a list of locks, the shortest ttl applies.
+     */
     void presenceChanged(ApplyContext context) {
         context.deadlines.cancel(offlineTimeout);
         offlineTimeout = session.online
@@ -226,19 +229,19 @@ final class Waiter {
         }
     }
 
-    /** Those behind this wait may have room now. */
+    /** Reports that the queues have changed, and lets the waiters behind this one have the locks if they now can. */
     private void queuesChanged(ApplyContext context) {
         locks.forEach(each -> each.queueChanged(context));
         locks.forEach(context::touch);
     }
 
-    /** @return the present take over of the lock, if it is that of this waiter */
+    /** @return the lock's current take-over if this waiter is its caller, otherwise null */
     @Nullable
     TakeOver takeOver() {
         return lock.takeOver != null && lock.takeOver.caller == this ? lock.takeOver : null;
     }
 
-    /** The session has more time to come back. */
+    /** Postpones the offline timeout after the session has been given more time to reconnect. */
     void extendAbsence(ApplyContext context) {
         offlineTimeout = context.extend(offlineTimeout, session.absenceMillis(0, context));
     }
@@ -255,7 +258,7 @@ final class Waiter {
         queuesChanged(context);
     }
 
-    /** The session has lost a right that the wait needs. */
+    /** Rejects or demotes the wait, because the session has lost a right that the wait needs. */
     void forbid(Command.WaitForbidden verdict, ApplyContext context) {
         if (verdict.isPromotionOnly()) {
             demote(context);
@@ -266,7 +269,7 @@ final class Waiter {
         }
     }
 
-    /** Ends the wait because a session removed one of its locks. The others may have room for those behind it. */
+    /** Ends the wait because a session has removed one of its locks. Its other locks may now go to the waiters behind it. */
     void rejectForRemoval(Lock removed, Session remover, ApplyContext context) {
         leaveQueues(context);
         context.reply(this, rejected(removed, Rejections.removedBy(remover)));
@@ -282,7 +285,7 @@ final class Waiter {
         return new Reply.Rejected(Operation.ACQUIRE_LOCK, lock.channelKey(), inTheWay.name(), rejection);
     }
 
-    /** @return the first of its locks that has an owner, else the first */
+    /** @return the first of the waiter's locks that has an owner, or its first lock if all are free */
     private Lock busyLock() {
         return locks.stream().filter(each -> !each.isFree()).findFirst().orElse(lock);
     }
