@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import hashlib
 import time
+from copy import copy
 from datetime import datetime, timezone
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
@@ -23,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator
 
     from django.core.files import File
-    from django.forms import ModelForm
+    from django.forms import BaseModelFormSet, ModelForm
     from django.http import HttpRequest
 
 RESTLESS_VALUES_PER_MINUTE = 3
@@ -36,7 +37,7 @@ class Entry(NamedTuple):
     digest: str
 
 
-def stable_values(build: Callable[[], Iterable[ModelForm]], ignored: Collection[str] = ()) -> list[object]:
+def stable_values(build: Callable[[], Iterable[ModelForm]], ignored: Collection[str] = ()) -> list[Entry]:
     """Builds the forms twice, and leaves out what differs, such as a random default. The result is the same in every process.
 
     A value that somebody saves between the two builds is left out too. That changes the version, so nothing is overwritten.
@@ -48,7 +49,7 @@ def stable_values(build: Callable[[], Iterable[ModelForm]], ignored: Collection[
     for entry in stable:
         if entry.is_initial:
             _report_if_restless(entry, second[entry])
-    return [*stable]
+    return stable
 
 
 def _report_if_restless(entry: Entry, record: Model) -> None:
@@ -71,6 +72,15 @@ def _report_if_restless(entry: Entry, record: Model) -> None:
 @lru_cache(maxsize=1000)
 def _values_seen(field: str, row: str, minute: int) -> set[str]:
     return set()
+
+
+def unbound_copy(formset: BaseModelFormSet) -> BaseModelFormSet:
+    """The formset is copied instead of constructed, to keep the arguments that the view gave it. Both share the same records."""
+    unbound = copy(formset)
+    for cached in ("forms", "management_form", "_object_dict"):
+        vars(unbound).pop(cached, None)
+    unbound.is_bound, unbound.data, unbound.files = False, {}, {}
+    return unbound
 
 
 def extra_fields(form: ModelForm) -> set[str]:

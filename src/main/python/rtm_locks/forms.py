@@ -18,7 +18,7 @@ from django.utils.html import format_html
 from django.utils.translation import gettext
 
 from .checks import VERSION_FIELD, Refused, check_not_locked, logger
-from .form_values import extra_fields, missing_fields, stable_values
+from .form_values import extra_fields, missing_fields, stable_values, unbound_copy
 from .records import channel_of, deleted_with, lock_name_of, lock_rows, refreshed, values_of
 from .service import is_enabled, login_token
 from .texts import FORM_TEXTS, text_attributes
@@ -218,11 +218,9 @@ def _unbound_form(form: ModelForm, record: Model, build: Callable[[Model], Model
 
 
 def _unbound_rows(formset: BaseModelFormSet) -> list[ModelForm]:
-    """Unbound forms for the stored rows. The formset is copied instead of constructed, to keep the arguments that the view gave it."""
-    unbound = copy(formset)
-    for cached in ("forms", "management_form", "_queryset", "_object_dict"):
-        vars(unbound).pop(cached, None)
-    unbound.is_bound, unbound.data, unbound.files = False, {}, {}
+    """Unbound forms for the stored rows, which are read again."""
+    unbound = unbound_copy(formset)
+    vars(unbound).pop("_queryset", None)
     rows = formset.get_queryset().all()
     unbound.queryset = rows.using(rows.select_for_update().db) if formset.is_bound else rows
     return list(unbound.initial_forms)

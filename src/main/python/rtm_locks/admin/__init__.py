@@ -16,7 +16,8 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
 
     - The change form, if somebody else is editing the record or an inline row that it changes, or if the form is stale. "Save as new" is
       never refused. After a refusal, the user has to choose a file again, because browsers never refill that field.
-    - `list_editable`, if a row that the user has changed is locked or stale. Other rows are left alone.
+    - `list_editable`, if a row that the user has changed is locked or stale. Other rows are left alone. The exception is a field that
+      `get_changelist_form` adds: if somebody else has changed it in any row, the list is stale.
     - An action, if somebody else is editing a selected record. An action is exempt if its `permissions` are only "view" or "export", or if
       `lock_read_only_actions` names it.
     - A deletion, if somebody else is editing the record, or one that would be deleted with it.

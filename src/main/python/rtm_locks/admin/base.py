@@ -24,7 +24,7 @@ from ..service import is_enabled
 from .system_checks import check_admin
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Collection, Iterable
 
     from django.core.checks import CheckMessage
     from django.db.models import Model
@@ -43,6 +43,8 @@ class Guard(admin.ModelAdmin):
     lock_warn_only = False
     # While the service is down, everybody can save, unless their form is stale.
     lock_fail_open = False
+    # The names of fields that the version leaves out, such as one whose initial value changes by itself.
+    lock_ignored_fields: Collection[str] = ()
 
     def has_take_over_permission(self, request: HttpRequest, obj: Model) -> bool:
         """Whoever may delete a record may also take it from its editor."""

@@ -28,7 +28,7 @@ from .change_list import VersionedFormSet
 from .saves import note_save, remember_save, take_save
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Iterator
+    from collections.abc import Iterable, Iterator
 
     from django.contrib.admin.helpers import AdminForm
     from django.contrib.admin.options import InlineModelAdmin
@@ -100,9 +100,6 @@ class Edit:
 
 
 class ChangeFormGuard(Guard):
-    # The names of fields that the version leaves out, such as one whose initial value changes by itself.
-    lock_ignored_fields: Collection[str] = ()
-
     def get_lock_values(self, request: HttpRequest, obj: Model) -> list[object]:
         """All that the form and its inlines can overwrite. The form is stale once this has changed.
 
@@ -122,7 +119,7 @@ class ChangeFormGuard(Guard):
             return forms
 
         # The first build finds the rows and locks them, so the second build reads values that can no longer change.
-        return stable_values(build, self.lock_ignored_fields)
+        return [*stable_values(build, self.lock_ignored_fields)]
 
     def _lock_unbound_forms(self, page: HttpRequest, record: Model, *, for_write: bool) -> list[ModelForm]:
         """Bound forms would not do: they have only the submitted rows, and some set no initial values."""

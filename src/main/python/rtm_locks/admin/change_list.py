@@ -18,6 +18,7 @@ from django.utils.html import format_html_join
 from django.utils.translation import gettext
 
 from ..checks import VERSION_FIELD, Refused, check_version
+from ..form_values import Entry, stable_values, submits_only, unbound_copy
 from ..records import channel_of, lock_name_of, lock_rows, values_of, version_of
 from ..service import is_enabled
 from ..texts import OWNER_TEXTS, text_attributes
@@ -110,6 +111,11 @@ class VersionedFormSet(BaseModelFormSet):
             self.queryset = self.queryset.using(self.queryset.select_for_update().db)
             lock_rows(self.queryset.all())
         self._stored = {record.pk: copy(record) for record in self.get_queryset()}
+        self._custom_forms = {form.instance.pk: form for form in self._build_custom_forms()}
+        self._custom_values: dict[str, list[Entry]] = {}
+        if self._custom_forms:
+            for entry in stable_values(self._build_custom_forms, self.lock_admin.lock_ignored_fields):
+                self._custom_values.setdefault(entry.pk, []).append(entry)
         self._versions = {lock_name_of(pk): self._version_of(record) for pk, record in self._stored.items()}
 
     @staticmethod
@@ -137,8 +143,16 @@ class VersionedFormSet(BaseModelFormSet):
         except Refused as refused:
             raise ValidationError(str(refused)) from refused
 
+    def _build_custom_forms(self) -> list[ModelForm]:
+        """Unbound forms of the rows, reduced to the fields that `get_changelist_form` adds to the editable columns."""
+        columns = {field.name for field in self.model._meta.concrete_fields}.intersection(self.form._meta.fields or ())
+        forms = unbound_copy(self).initial_forms
+        for form in forms:
+            form.fields = {name: field for name, field in form.fields.items() if name not in columns and name != self.model._meta.pk.name}
+        return [form for form in forms if form.fields]
+
     def _version_of(self, record: Model) -> str:
-        return version_of(values_of(record, self.form.base_fields))
+        return version_of([*values_of(record, self.form.base_fields), *self._custom_values.get(str(record.pk), ())])
 
     def _check_version(self, form: ModelForm, shown: str | None) -> None:
         form._rtm_locks_checked = True
@@ -146,9 +160,11 @@ class VersionedFormSet(BaseModelFormSet):
             check_version(self.lock_request, shown, self._versions[lock_name_of(form.instance.pk)])
         except Refused as refused:
             has_upload = any(form.add_prefix(name) in form.files for name in form.fields)
+            custom = self._custom_forms.get(form.instance.pk)
+            has_custom_change = custom is not None and not submits_only(self.lock_request, custom, form.prefix)
             # Django detects changes by comparing with the stored values. If a colleague has saved a row that this user has not touched,
             # the row therefore looks changed, and saving it would undo the colleague's work. Skip such a row.
-            if not form.errors and not has_upload and shown == self._version_of(form.instance):
+            if not form.errors and not has_upload and not has_custom_change and shown == self._version_of(form.instance):
                 form.changed_data = []
             else:
                 form.add_error(None, str(refused))

@@ -15,7 +15,7 @@ from rtm_locks.admin import LockMixin
 from ..admin import VariantInline
 from ..forms import ColourForm
 from ..models import Document, Maker, Product, Variant
-from .support import REPEAT, STALE, ShopTest, edited_by, fields_in
+from .support import LIST, REPEAT, STALE, ShopTest, edited_by, fields_in
 
 
 def paint():
@@ -126,6 +126,46 @@ class AdminVersionTest(ShopTest):
             Document.objects.using(database).create(key="minutes", title=title)
         url = "/admin/shop/document/minutes/change/"
         self.assertContains(self.client.post(url, fields_in(self.client.get(url))), STALE)
+
+
+class ListVersionTest(ShopTest):
+    """The list has an editable field that is no column."""
+
+    def open_list(self, **options):
+        class RowForm(ColourForm):
+            def __init__(self, *args, **kwargs):
+                super().__init__(*args, **kwargs)
+                self.initial["colour"] = self.instance.details.get("colour")
+
+        columns = {"list_display": ["id", "name", "colour"], "list_editable": ["name"], "colour": lambda *_: ""}
+        self.serve(get_changelist_form=lambda *_: RowForm, **columns, **options)
+        return {**fields_in(self.client.get(LIST)), "_save": "1"}
+
+    def assert_colours(self, *colours):
+        self.assertEqual([product.details.get("colour") for product in Product.objects.all()], list(colours))
+
+    def test_stale_list_does_not_overwrite_the_field(self):
+        form = self.open_list()
+        self.client.post(LIST, {**form, "form-0-colour": "red"})
+        for edits in ({"form-0-colour": "blue"}, {"form-1-name": "Table"}):
+            with self.subTest(edits):
+                response = self.client.post(LIST, {**form, **edits})
+                self.assert_colours("red", None)
+                self.assertContains(response, STALE)
+
+    def test_stale_row_is_skipped_only_if_the_user_has_not_changed_the_field(self):
+        form = self.open_list()
+        Product.objects.filter(pk=self.lamp.pk).update(name="Light")
+        self.assertContains(self.client.post(LIST, {**form, "form-0-colour": "blue"}), STALE)
+        self.client.post(LIST, {**form, "form-1-colour": "blue"})
+        self.assert_names("Light", "Desk")
+        self.assert_colours(None, "blue")
+
+    def test_ignored_field_does_not_count(self):
+        form = self.open_list(lock_ignored_fields=["colour"])
+        paint()
+        self.client.post(LIST, {**form, "form-0-name": "Light"})
+        self.assert_names("Light", "Desk")
 
 
 class FormWithUser(ColourForm):
