@@ -6,6 +6,7 @@ import re
 import socket
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from threading import Thread
 from unittest.mock import patch
 from urllib.request import urlopen
@@ -13,7 +14,9 @@ from urllib.request import urlopen
 import rtm_locks
 from django.conf import settings
 from django.contrib import admin
+from django.contrib.staticfiles.storage import ManifestStaticFilesStorage
 from django.core.checks import run_checks
+from django.core.files.storage import FileSystemStorage
 from django.db import models
 from django.forms import CharField, ModelForm, modelform_factory
 from django.test import override_settings
@@ -79,6 +82,15 @@ class SettingsTest(ShopTest):
     def test_internal_url_may_come_from_an_unset_variable(self):
         self.client.post(self.url, self.open_form())
         self.assert_names("By Alice", "Desk")
+
+    def test_storage_that_rewrites_imports_accepts_the_static_files(self):
+        class Storage(ManifestStaticFilesStorage):
+            support_js_module_import_aggregation = True
+
+        package = FileSystemStorage(Path(rtm_locks.__file__).parent / "static")
+        files = {f"rtm_locks/{name}": (package, f"rtm_locks/{name}") for name in package.listdir("rtm_locks")[1]}
+        with TemporaryDirectory() as folder:
+            self.assertEqual({result for _, _, result in Storage(location=folder).post_process(files)}, {True})
 
 
 class ReportTest(ShopTest):

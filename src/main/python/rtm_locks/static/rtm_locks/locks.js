@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+/** @import { Widget } from "../../../../js/elements.js" */
 /** Loads the elements from the lock service without holding up the page, and tells them about the widgets of the Django admin. */
 {
   /** @typedef {{ value: string, text: string }} Choice */
@@ -6,7 +7,7 @@
   /**
    * The adapter for `filter_horizontal` and `filter_vertical`, whose value is the content of the second list.
    * @param {Element} box
-   * @returns {import("../../../../js/elements.js").Widget<string[]> | undefined}
+   * @returns {Widget<string[]> | undefined}
    */
   const twoLists = (box) => {
     const { SelectBox, SelectFilter } = /** @type {any} */ (window);
