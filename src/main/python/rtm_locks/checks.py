@@ -10,7 +10,7 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.utils.translation import gettext
 
-from .records import channel_of, keys_of, lock_name_of
+from .records import channel_of, keys_named, lock_name_of
 from .service import ServiceError, is_enabled, other_owners
 
 if TYPE_CHECKING:
@@ -91,8 +91,8 @@ def _taken_among(request: HttpRequest, records: Iterable[Model], timeout_seconds
 
 
 def _taken_in_queryset(request: HttpRequest, records: QuerySet, timeout_seconds: float) -> list[tuple[Model, str]]:
-    """After "select all", the queryset can be a whole table. So this scans only its keys, and only if another user holds a lock."""
+    """The queryset can be a whole table, so this loads only the records that other users have locked."""
     owners = other_owners(request.user, channel_of(records.model), None, timeout_seconds)
-    pks = [pk for pk in keys_of(records) if lock_name_of(pk) in owners] if owners else []
+    pks = keys_named(records, owners) if owners else []
     stored = records.model._base_manager.using(records.db).filter(pk__in=pks)
     return [(record, owners[lock_name_of(record.pk)]) for record in stored] if pks else []

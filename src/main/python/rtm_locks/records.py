@@ -6,11 +6,12 @@ from __future__ import annotations
 import hashlib
 import json
 import re
+from contextlib import suppress
 from datetime import datetime, timezone
 from typing import TYPE_CHECKING
 
 from django.contrib.admin.utils import NestedObjects
-from django.core.exceptions import ObjectDoesNotExist
+from django.core.exceptions import ObjectDoesNotExist, ValidationError
 from django.db import connections, router
 from django.db.models import QuerySet
 from django.utils.crypto import salted_hmac
@@ -46,6 +47,21 @@ def lock_name_of(pk: object) -> str:
 def keys_of(records: QuerySet) -> Iterator[object]:
     """The primary keys, read in chunks. Django 5 and later need an explicit chunk size if the queryset has `prefetch_related`."""
     yield from records.values_list("pk", flat=True).iterator(chunk_size=2000)
+
+
+def keys_named(records: QuerySet, names: Collection[str]) -> list[object]:
+    """The primary keys of the records that have these lock names.
+
+    All keys are scanned only if a name is a hash, or if the queryset cannot be filtered without changing its meaning.
+    """
+    query = records.query
+    if not (any(map(HASHED_NAME.fullmatch, names)) or query.is_sliced or query.combinator or query.distinct_fields):
+        candidates = []
+        for name in names:
+            with suppress(ValidationError):
+                candidates.append(records.model._meta.pk.to_python(name))
+        records = records.filter(pk__in=candidates)
+    return [pk for pk in keys_of(records) if lock_name_of(pk) in names]
 
 
 def values_of(record: Model, names: Collection[str]) -> list[object]:

@@ -4,6 +4,7 @@
 from django.contrib import admin
 from django.db import connection, transaction
 from django.http import HttpResponse
+from django.test.utils import CaptureQueriesContext
 from django.urls import include, path
 
 from ..models import Product, Tag
@@ -74,6 +75,12 @@ class OtherViewsTest(ShopTest):
             for name in WRITES:
                 self.assertContains(self.run_tool(name, "name=Desk"), "Done")
         self.assert_names("Lamp")
+
+    def test_only_the_locked_rows_are_read(self):
+        with edited_by("bob", self.lamp), edited_by("bob", Product(pk="no-number")), CaptureQueriesContext(connection) as queries:
+            self.assertContains(self.run_tool("read", "name=Desk"), "Done")
+        reads = [query["sql"] for query in queries if 'FROM "shop_product"' in query["sql"]]
+        self.assertEqual([sql for sql in reads if "WHERE" not in sql], [])
 
     @service_is_down
     def test_outage_stops_only_writes(self):
