@@ -10,6 +10,7 @@ from datetime import datetime, timezone
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
+from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
 from django.db.models import Model, QuerySet
 from django.db.models.fields.files import FieldFile
@@ -18,7 +19,7 @@ from django.forms.formsets import DELETION_FIELD_NAME, ORDERING_FIELD_NAME
 from django.forms.models import InlineForeignKeyField
 
 from .checks import logger
-from .records import values_of, version_of
+from .records import database_of, root_of, values_of, version_of
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterable, Iterator
@@ -93,6 +94,18 @@ def missing_fields(form: ModelForm, rebuilt: ModelForm) -> set[str]:
     """The editable fields that show stored data in the form, but not in its rebuilt copy."""
     of_model = {field.name for field in form.instance._meta.get_fields()}.intersection(_editable(form))
     return (extra_fields(form) - extra_fields(rebuilt)) | of_model.difference(_editable(rebuilt))
+
+
+def overwritten_by(form: ModelForm, record: Model) -> list[Model]:
+    """If the submitted form gives the record the primary key of another record, returns that one, because Django would overwrite it."""
+    name = record._meta.pk.name
+    if name not in _editable(form):
+        return []
+    others = QuerySet(root_of(record._meta.model), using=database_of(record)).exclude(pk=record.pk)
+    try:
+        return list(others.filter(pk=form.fields[name].clean(form[name].data)))
+    except (ValidationError, ValueError):
+        return []
 
 
 def submits_only(request: HttpRequest, unbound: ModelForm, prefix: str | None, *, new_row: ModelForm | None = None) -> bool:

@@ -18,7 +18,7 @@ from django.utils.html import format_html
 from django.utils.translation import gettext
 
 from .checks import VERSION_FIELD, Refused, check_not_locked, logger
-from .form_values import extra_fields, missing_fields, stable_values, unbound_copy
+from .form_values import extra_fields, missing_fields, overwritten_by, stable_values, unbound_copy
 from .records import channel_of, deleted_with, lock_name_of, lock_rows, refreshed, values_of
 from .service import is_enabled, login_token
 from .texts import FORM_TEXTS, text_attributes
@@ -153,7 +153,7 @@ def lock_form(
             rows = [row for formset in formsets for row in formset.forms if not row.instance._state.adding]
             changed = [row.instance for row in rows if row.has_changed()]
             deleted = deleted_with(row.instance for row in rows if is_deleted(row))
-            check_not_locked(request, [form.instance, *changed, *deleted], fail_open=fail_open)
+            check_not_locked(request, [form.instance, *overwritten_by(form, form.instance), *changed, *deleted], fail_open=fail_open)
         submission.check_not_stale()
     except (AlreadySaved, Refused) as refused:
         lock.is_repeat = isinstance(refused, AlreadySaved)

@@ -30,8 +30,10 @@ def _tables_of(model: type[Model]) -> list[type[Model]]:
 
 
 def root_of(model: type[Model]) -> type[Model]:
-    """A proxy or a child model shares the rows of its parent, and therefore its locks."""
-    return _tables_of(model)[0]
+    """A proxy or a child model shares the locks of the parent from which it has its primary key, because that key names the lock."""
+    root: type[Model] = model._meta.concrete_model
+    link = root._meta.pk.remote_field
+    return root_of(link.model) if link and link.parent_link else root
 
 
 def channel_of(model: type[Model]) -> str:

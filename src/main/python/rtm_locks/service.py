@@ -20,6 +20,8 @@ if TYPE_CHECKING:
     from django.contrib.auth.base_user import AbstractBaseUser
 
 TOKEN_SECONDS = 600
+# The service refuses an empty user ID. Django's default rules for user names allow no parentheses.
+ANONYMOUS_ID = "(anonymous)"
 
 
 class ServiceError(Exception):
@@ -43,10 +45,10 @@ def _encode(data: bytes) -> str:
     return base64.urlsafe_b64encode(data).rstrip(b"=").decode()
 
 
-def login_token(user: AbstractBaseUser, allow: list[str]) -> str:
+def login_token(user: AbstractBaseUser, allow: list[str], *, default_id: str = "") -> str:
     now = int(time.time())
     name = getattr(user, "get_full_name", user.get_username)()
-    claims = {"sub": str(user.get_username()), "name": name, "iat": now, "exp": now + TOKEN_SECONDS, "allow": allow}
+    claims = {"sub": str(user.get_username()) or default_id, "name": name, "iat": now, "exp": now + TOKEN_SECONDS, "allow": allow}
     content = ".".join(_encode(json.dumps(part, default=str).encode()) for part in ({"alg": "HS256", "typ": "JWT"}, claims))
     return f"{content}.{_encode(hmac.digest(secret(), content.encode(), 'sha256'))}"
 
@@ -55,7 +57,8 @@ def other_owners(user: AbstractBaseUser, channel: str, only: str | None, timeout
     """Returns, by lock name, the display names of the other users who hold a lock of the channel exclusively."""
     base = (getattr(settings, "RTM_LOCKS_INTERNAL_URL", None) or settings.RTM_LOCKS_URL).rstrip("/")
     url = f"{base}/v1/channels/{quote(channel, safe='')}/locks" + (f"?{urlencode({'name': only})}" if only else "")
-    request = Request(url, headers={"Authorization": f"Bearer {login_token(user, [f'{channel}=get'])}"})
+    token = login_token(user, [f"{channel}=get"], default_id=ANONYMOUS_ID)
+    request = Request(url, headers={"Authorization": f"Bearer {token}"})
     try:
         with urlopen(request, timeout=timeout_seconds) as response:
             locks = json.load(response)["locks"]

@@ -85,7 +85,7 @@ class Guard(admin.ModelAdmin):
             if self.has_change_permission(request, record) or self.has_delete_permission(request, record):
                 return token_response(request, self.model, record.pk, take_over=self.has_take_over_permission(request, record))
         # For a form that recovers a deleted record.
-        elif self.has_change_permission(request) and _is_unused_key(self.model, unquote(object_id)):
+        elif self.has_change_permission(request) and _is_unused_key(self.model, self._lock_database(request), unquote(object_id)):
             return token_response(request, self.model, unquote(object_id))
         raise PermissionDenied
 
@@ -155,8 +155,8 @@ def as_get(request: HttpRequest) -> HttpRequest:
     return page
 
 
-def _is_unused_key(model: type[Model], pk: str) -> bool:
-    rows = QuerySet(root_of(model))
+def _is_unused_key(model: type[Model], database: str, pk: str) -> bool:
+    rows = QuerySet(root_of(model), using=database)
     try:
         if rows.filter(pk=pk).exists():
             return False

@@ -19,7 +19,7 @@ from django.db import transaction
 from django.forms import CharField, HiddenInput
 
 from ..checks import VERSION_FIELD, Refused, logger
-from ..form_values import Entry, stable_values
+from ..form_values import Entry, overwritten_by, stable_values
 from ..records import database_of, lock_rows, refreshed
 from ..service import is_enabled
 from ..versions import AlreadySaved, Submission, Version, is_deleted
@@ -57,7 +57,7 @@ class Edit:
             self.transactions.enter_context(transaction.atomic(using=database))
         lock_rows(records)
 
-    def check(self) -> None:
+    def check(self, form: ModelForm | None = None) -> None:
         """Raises `Refused` or `AlreadySaved` if the submission must not be saved."""
         if self.is_accepted:
             return
@@ -66,7 +66,7 @@ class Edit:
         formsets = self.formsets or self._build_formsets()
         submission = Submission(request, prefix, list(_with_nested(formsets)), self.version, self.stored_forms)
         submission.check_not_repeated()
-        self.admin._lock_check(request, [self.lock.record])
+        self.admin._lock_check(request, [self.lock.record, *(() if form is None else overwritten_by(form, self.lock.record))])
         submission.check_not_stale()
         self.is_accepted = True
         report_if_unlocked(request)
@@ -185,7 +185,7 @@ class ChangeFormGuard(Guard):
     def save_form(self, request: HttpRequest, form: ModelForm, change: bool, *args: Any, **kwargs: Any) -> Model:
         """Checks the submission now, in case an override has prevented the check during the form's validation."""
         if edit := self._lock_edit(request):
-            edit.check()
+            edit.check(form)
         elif change and is_enabled() and not VersionedFormSet.has_checked(form):
             self._lock_check(request, [form.instance])
             logger.warning(
@@ -238,7 +238,7 @@ def _checking(form: type[ModelForm], edit: Edit) -> type[ModelForm]:
         form.full_clean(self)
         try:
             if self.is_bound:
-                edit.check()
+                edit.check(self)
         except Refused as refused:
             self.add_error(None, str(refused))
 

@@ -7,15 +7,18 @@ from datetime import timedelta
 from unittest.mock import patch
 
 from django.contrib.admin.utils import quote
-from django.contrib.auth.models import User
+from django.contrib.auth.models import AnonymousUser, User
 from django.contrib.sessions.models import Session
 from django.core.checks import run_checks
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import models
 from django.forms import modelform_factory
-from django.test import override_settings
+from django.test import RequestFactory, override_settings
+from django.test.utils import isolate_apps
 from django.utils import timezone
+from rtm_locks import Refused, check_not_locked, lock_form
 from rtm_locks.admin import LockMixin
-from rtm_locks.records import lock_name_of, values_of
+from rtm_locks.records import channel_of, lock_name_of, values_of
 
 from ..admin import ProductAdmin, VariantInline
 from ..models import Document, Maker, Product, Tag, Variant
@@ -152,6 +155,40 @@ class ChangeFormTest(ShopTest):
         with edited_by("bob", self.lamp):
             self.assertContains(self.client.post(url, {**versions_in(self.client.get(url)), "name": "New"}), TAKEN)
 
+    @isolate_apps("shop")
+    def test_child_model_shares_the_locks_of_the_parent_whose_key_it_has(self):
+        class Book(models.Model):
+            book_id = models.AutoField(primary_key=True)
+
+        class Article(models.Model):
+            article_id = models.AutoField(primary_key=True)
+
+        class Review(Book, Article):
+            pass
+
+        class ShortReview(Review):
+            pass
+
+        class Reprint(Book):
+            code = models.IntegerField(primary_key=True)
+
+        self.assertEqual([channel_of(model) for model in (Review, ShortReview, Reprint)], ["shop.book", "shop.book", "shop.reprint"])
+
+    def test_new_key_cannot_be_that_of_a_record_that_somebody_edits(self):
+        _, minutes = (Document.objects.create(key=key, title=key) for key in ("draft", "minutes"))
+        url = "/admin/shop/document/draft/change/"
+        form = fields_in(self.client.get(url))
+        request = RequestFactory().post("/", {**form, "key": "minutes"})
+        request.user = self.alice
+        plain = modelform_factory(Document, fields=["key"])(request.POST, instance=Document.objects.get(key="draft"))
+        with edited_by("bob", minutes):
+            self.assertContains(self.client.post(url, request.POST.dict()), "bob is editing")
+            lock_form(request, plain)
+            self.assertIn("bob is editing", str(plain.non_field_errors()))
+            self.assertContains(self.client.post(url, {**form, "key": ""}), "This field is required")
+            self.assertEqual(self.client.post(url, {**form, "key": "copy"}).status_code, 302)
+        self.assertEqual(Document.objects.get(key="minutes").title, "minutes")
+
     def test_any_key_can_be_locked(self):
         for key in ("..", "_admin", 'a/*=revoke,"<b>', "ü" * 300):
             with self.subTest(key), edited_by("bob", document := Document.objects.create(key=key, title="Old")):
@@ -200,6 +237,8 @@ class ModeTest(ShopTest):
 
 
 class RightsTest(ShopTest):
+    databases = {"default", "other"}
+
     def rights_from(self, url):
         payload = self.client.get(url).content.split(b".")[1]
         return json.loads(base64.urlsafe_b64decode(payload + b"=="))["allow"]
@@ -248,6 +287,12 @@ class RightsTest(ShopTest):
         hidden = Document.objects.create(key="board minutes")
         for key, status in ((hidden.pk, 403), ("deleted minutes", 200)):
             self.assertEqual(self.client.get(f"/admin/shop/document/{lock_name_of(key)}/lock-token/").status_code, status)
+
+    @patch.object(LockMixin, "get_queryset", lambda *_: Document.objects.using("other").exclude(key="hidden"))
+    def test_key_of_a_hidden_record_in_another_database_is_not_unused(self):
+        Document.objects.using("other").create(key="hidden")
+        for key, status in (("hidden", 403), ("deleted", 200)):
+            self.assertEqual(self.client.get(f"/admin/shop/document/{key}/lock-token/").status_code, status)
 
 
 class OtherWritesTest(ShopTest):
@@ -349,3 +394,19 @@ class PlainViewTest(ShopTest):
         self.assertEqual(self.client.post("/documents/minutes", form).status_code, 302)
         self.assertContains(self.client.post("/documents/minutes", {**form, "title": "Stale"}), STALE)
         self.assertEqual(Document.objects.get().title, "New")
+
+    def test_anonymous_request_is_refused_only_for_a_record_that_somebody_edits(self):
+        request = RequestFactory().post("/")
+        request.user = AnonymousUser()
+        with edited_by("bob", self.lamp):
+            check_not_locked(request, [self.desk])
+            self.assertRaisesMessage(Refused, TAKEN, check_not_locked, request, [self.lamp])
+
+    def test_queryset_may_be_sliced_or_combined(self):
+        request = RequestFactory().post("/")
+        request.user = self.alice
+        lamps, desks = (Product.objects.filter(name=name).order_by() for name in ("Lamp", "Desk"))
+        with edited_by("bob", self.lamp):
+            check_not_locked(request, Product.objects.all()[1:])
+            for records in (Product.objects.all()[:1], desks.union(lamps)):
+                self.assertRaisesMessage(Refused, TAKEN, check_not_locked, request, records)
