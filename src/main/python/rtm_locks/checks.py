@@ -60,7 +60,7 @@ def refuse_if_any(taken: list[tuple[Model, str]]) -> None:
 
 
 def find_taken(request: HttpRequest, records: Iterable[Model], *, fail_open: bool) -> list[tuple[Model, str]]:
-    """The records that other users are editing, with their names. A request waits only once for a service that is down."""
+    """The records that other users are editing, each with its editor's name. If the service is down, a request waits for it only once."""
     if not has_met_outage(request):
         find = _taken_in_queryset if isinstance(records, QuerySet) else _taken_among
         try:

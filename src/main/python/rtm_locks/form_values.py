@@ -76,7 +76,7 @@ def _values_seen(field: str, row: str, minute: int) -> set[str]:
 
 
 def unbound_copy(formset: BaseModelFormSet) -> BaseModelFormSet:
-    """The formset is copied instead of constructed, to keep the arguments that the view gave it. Both share the same records."""
+    """An unbound formset for the same record objects. It is a copy, so that it keeps the arguments that the view gave the original."""
     unbound = copy(formset)
     for cached in ("forms", "management_form", "_object_dict"):
         vars(unbound).pop(cached, None)

@@ -37,11 +37,11 @@ if TYPE_CHECKING:
 class Guard(admin.ModelAdmin):
     """The base of all guards. Private names begin with `_lock`, so that they do not clash with those of other packages' mixins."""
 
-    # Opening a record blocks nobody. The form takes the lock at the first change.
+    # If true, opening a record blocks nobody, because the form takes the lock only at the first change.
     lock_on_edit = False
-    # Nobody is blocked. The bar shows who else is editing, and the first save wins.
+    # If true, nobody is blocked. The status bar shows who else is editing, and the first save wins.
     lock_warn_only = False
-    # While the service is down, everybody can save, unless their form is stale.
+    # If true, everybody can save while the service is down, unless their form is stale.
     lock_fail_open = False
     # The names of fields that the version leaves out, such as one whose initial value changes by itself.
     lock_ignored_fields: Collection[str] = ()
@@ -84,7 +84,7 @@ class Guard(admin.ModelAdmin):
         elif (record := self._lock_find(request, object_id)) is not None:
             if self.has_change_permission(request, record) or self.has_delete_permission(request, record):
                 return token_response(request, self.model, record.pk, take_over=self.has_take_over_permission(request, record))
-        # For a form that recovers a deleted record.
+        # A form that recovers a deleted record, as in django-reversion, needs the lock of a key that no record has.
         elif self.has_change_permission(request) and _is_unused_key(self.model, self._lock_database(request), unquote(object_id)):
             return token_response(request, self.model, unquote(object_id))
         raise PermissionDenied

@@ -87,7 +87,7 @@ class Edit:
         def clean() -> None:
             own_clean()
             rows = [form for form, _, _ in _rows([formset], [inline], self.lock.record)]
-            # For a user who may only delete rows, Django says that none has changed.
+            # Check deletions separately. If the user may delete rows but not change them, `has_changed` is false for every row.
             deleted = [row.instance for row in rows if is_deleted(row)]
             try:
                 if changed := [row.instance for row in rows if row.has_changed()]:

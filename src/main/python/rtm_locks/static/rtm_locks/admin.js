@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Puts the form of an admin page into `<rtm-lock>`, whichever template has rendered it. The fragment of this script's URL has the lock. */
+/**
+ * Puts the form of an admin page into `<rtm-lock>`, whichever template has rendered it. The element's attributes come from the fragment of
+ * this script's URL.
+ */
 {
   /** Selectors for a control inside the form to lock, from the most reliable to the least. */
   const SIGNS = [
