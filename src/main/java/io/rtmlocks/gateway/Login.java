@@ -14,6 +14,7 @@ import io.rtmlocks.gateway.session.PendingLogin;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.SessionRegistry.Claims;
+import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.GrantTerms;
@@ -155,9 +156,10 @@ final class Login implements PendingLogin {
     /** The {@link LoginQueue} admits this login. */
     void begin() {
         try {
-            findSession();
+            connection.socket().runOrClose(this::findSession);
         } finally {
-            if (resumedSession == null) {
+            // A pending login keeps its place until onEnded is called.
+            if (resumedSession == null || resumedSession.pendingLogin() != this) {
                 gateway.logins().onFinished(this);
             }
         }
@@ -252,9 +254,12 @@ final class Login implements PendingLogin {
         session.setOptions(options);
         session.requests().onEarlierIds(requestId);
         connection.logIn(session);
+        ClientSocket socket = connection.socket();
+        // The timer starts first, so that no failure can leave a login pending without a timeout.
+        long timeoutMillis = gateway.settings().deliveryTimeoutMs();
+        gateway.timers().after(timeoutMillis, () -> socket.runOrClose(() -> onTimeout(session)));
         session.setPendingLogin(this);
-        gateway.timers().after(gateway.settings().deliveryTimeoutMs(), () -> onTimeout(session));
-        gateway.presence().resume(session, connection.socket());
+        gateway.presence().resume(session, socket);
         GatewayLoad.Work reports = gateway.admission().beginResume(session);
         session.delivery().holdBack();
         gateway.locator()
@@ -263,10 +268,10 @@ final class Login implements PendingLogin {
                 .awaitReports(
                         shard -> gateway.shardSender()
                                 .isDownAlone(shard, gateway.timers().millis()),
-                        () -> {
+                        () -> socket.runOrClose(() -> {
                             reports.finish();
                             onShardsReplied(session);
-                        });
+                        }));
     }
 
     /** A shard that the login waits for may be down by now. */

@@ -83,6 +83,44 @@ class AdmissionTest {
     }
 
     @Test
+    void loginFailsAfterWaitingForItsTurn_itsConnectionEnds() {
+        List<TestClient> ofBob = Stream.of("bob", "bob").map(this::userOfShard).toList();
+        resume(ofBob.get(0), true);
+        Command.SessionOnline first = awaitResumes(1).get(0);
+        TestClient second = resume(ofBob.get(1), true);
+        Awaitility.await().until(() -> gateway.counts().queuedLogins() == 1);
+        gateway.failOnceIn("gateway.Login.findSession");
+
+        confirm(first);
+
+        assertThat(second.closeCode()).isEqualTo(1013);
+    }
+
+    @Test
+    void loginFailsWhileItGetsItsSession_givesUpItsPlace() {
+        TestClient moving = userOfShard("bob");
+        gateway.close();
+        gateway = new GatewayWithFakeShards(60_000, 60_000, Map.of("node.name", "other"));
+        TestClient local = userOfShard("bob");
+        gateway.failOnceIn("gateway.ClientConnection.logIn");
+        assertThat(resume(moving, true).closeCode()).isEqualTo(1013);
+
+        resume(local, true);
+
+        assertThat(awaitResumes(1)).extracting(Command.SessionOnline::sessionId).containsExactly(local.sessionId);
+    }
+
+    @Test
+    void timeoutOfLoginFails_itsConnectionEnds() {
+        gateway.close();
+        gateway = new GatewayWithFakeShards(500, 60_000);
+        TestClient bob = userOfShard("bob");
+        gateway.failOnceIn("gateway.Login.refuse");
+
+        assertThat(resume(bob, true).closeCode()).isEqualTo(1013);
+    }
+
+    @Test
     @Tag(Tags.SLOW)
     void loginThatWaitsTooLong_isRefusedAndCostsTheShardsNothing() {
         List<TestClient> users =

@@ -23,6 +23,8 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlock;
+import io.rtmlocks.sim.runtime.FailurePoints;
+import io.rtmlocks.sim.runtime.InjectedFailure;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.time.NodeClocks;
@@ -79,6 +81,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
     private final AtomicLong skippedNanos = new AtomicLong();
     private final GatewayVerticle gateway;
     private boolean hasLeaders;
+    private volatile String failingMethod = "";
 
     /**
      * @param deliveryTimeoutMs see {@link GatewaySettings}
@@ -112,15 +115,26 @@ public final class GatewayWithFakeShards implements AutoCloseable {
                         Access.withoutToken(user, token == null ? Rights.ALL : Rights.of(List.of(token)), null)),
                 TicketSigner.ofSecret("", ""),
                 bus,
-                new NodeClocks(
-                        NodeClocks.SYSTEM.utcMillis(),
-                        () -> NodeClocks.SYSTEM.nanos().getAsLong() + skippedNanos.get(),
-                        NodeClocks.SYSTEM.random()),
+                new NodeClocks(NodeClocks.SYSTEM.utcMillis(), this::readClock, NodeClocks.SYSTEM.random()),
                 Meters.unexported());
         vertx.eventBus().<byte[]>consumer(LEADER, message -> receive(message.body()));
         RunningNode.await(vertx.deployVerticle(gateway));
         bus.send(bus.address(), new BlockList(SHARD, List.of(), true));
         RunningNode.await(gateway.listen(0, () -> ServiceState.READY));
+    }
+
+    private long readClock() {
+        String method = failingMethod;
+        if (!method.isEmpty() && FailurePoints.isIn(method)) {
+            failingMethod = "";
+            throw new InjectedFailure();
+        }
+        return NodeClocks.SYSTEM.nanos().getAsLong() + skippedNanos.get();
+    }
+
+    /** Makes the clock throw the next time that it is read during this method, see {@link FailurePoints#isIn}. */
+    void failOnceIn(String method) {
+        failingMethod = method;
     }
 
     /** All shards have a leader, which announces itself once. */

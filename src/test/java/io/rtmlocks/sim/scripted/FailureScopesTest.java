@@ -143,6 +143,19 @@ class FailureScopesTest {
         assertClosedAfterFailure(carol, points);
     }
 
+    /** This reply is caused by a message from the session's former gateway, and not by a frame or an effect of the session. */
+    @Test
+    void replyToLoginOfMovingSessionFails_itsConnectionEnds() {
+        String resumeToken = cluster.login((leader + 1) % 3, "carol").resumeToken;
+        TestClient carol = cluster.connect(leader);
+        FailurePoints points = cluster.process(leader).failurePoints();
+        points.arm(Site.RECEIVED_MESSAGE, () -> FailurePoints.isIn("gateway.Login.reply"));
+
+        carol.send(JsonObject.of("id", 100, "op", "login", "userId", "carol", "resumeToken", resumeToken));
+
+        assertClosedAfterFailure(carol, points);
+    }
+
     private void assertClosedAfterFailure(TestClient client, FailurePoints points) {
         assertThat(cluster.runUntil(() -> !points.isArmed(), 1, 10_000)).isTrue();
         cluster.runFor(100);
