@@ -49,8 +49,7 @@ public final class GatewayUsers {
     public Future<Integer> disconnect(BiPredicate<String, String> filter) {
         return onContext(() -> {
             List<ClientSession> matching = sessions.all().stream()
-                    .filter(session ->
-                            session.pendingLogin() != null || !session.shards().isAwaiting())
+                    .filter(session -> !session.shards().isAwaitingLogout())
                     .filter(session -> filter.test(session.userId(), session.id()))
                     .toList();
             for (ClientSession session : matching) {

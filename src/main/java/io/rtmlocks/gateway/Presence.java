@@ -98,7 +98,7 @@ final class Presence {
             if (socket != null) {
                 socket.close(CloseCode.OVERLOADED);
             }
-        } else if (session.shards().isAwaiting()) {
+        } else if (session.shards().isAwaitingLogout()) {
             return;
         }
         end(session, revocation, CloseCode.DONE, () -> {});

@@ -156,6 +156,23 @@ class SessionEndTest {
     }
 
     @Test
+    void disconnect_afterALoginHasTimedOut_evictsTheSession() {
+        try (GatewayWithFakeShards impatient = new GatewayWithFakeShards(500, TIMEOUT_MS)) {
+            TestClient alice = impatient.login("alice");
+            acquire(alice);
+            TestClient resumed = impatient.connect();
+            resumed.send("login", "userId", "alice", "resumeToken", alice.resumeToken);
+            assertThat(resumed.closeCode()).isEqualTo(1013);
+
+            assertThat(impatient.disconnectAll()).isEqualTo(1);
+            impatient.announceLeader(2);
+
+            awaitCommands(impatient, Command.SessionLogout.class, 1);
+            assertEvicts(impatient.received(Command.SessionLogout.class).get(0), new Revocation("", ""));
+        }
+    }
+
+    @Test
     void disconnect_beforeTheShardsOfAMovingSessionAreKnown_evictsIt() {
         String resumeToken = gateway.login("alice").resumeToken;
         try (GatewayWithFakeShards other =

@@ -48,6 +48,7 @@ public final class SessionShards {
     private final BitSet awaitedShards = new BitSet();
     private IntPredicate isDispensable = shard -> false;
     private @Nullable Runnable onAllReplied;
+    private boolean isWaitForLogout;
     private boolean hasLostState;
 
     /** Until this time, a former gateway that has not confirmed the move may still register the session with any shard. */
@@ -210,6 +211,7 @@ public final class SessionShards {
     public void awaitReports(IntPredicate isDown, Runnable action) {
         unreportedShards.clear();
         absentShards.clear();
+        isWaitForLogout = false;
         await(uncertainShards, isDown, () -> {
             unreportedShards.or(awaitedShards);
             absentShards.or(awaitedShards);
@@ -220,6 +222,7 @@ public final class SessionShards {
 
     /** Waits until the registered shards have applied the logout. */
     public void awaitLogout(Runnable action) {
+        isWaitForLogout = true;
         await(new BitSet(), shard -> false, action);
     }
 
@@ -233,8 +236,13 @@ public final class SessionShards {
         finishIfComplete();
     }
 
+    /** Whether the session waits for a logout, or for the reports of a login. The reports stay awaited after the login has timed out. */
     public boolean isAwaiting() {
         return onAllReplied != null;
+    }
+
+    public boolean isAwaitingLogout() {
+        return isAwaiting() && isWaitForLogout;
     }
 
     public boolean isAwaited(int shard) {
