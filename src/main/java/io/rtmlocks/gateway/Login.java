@@ -78,7 +78,7 @@ final class Login implements PendingLogin {
     private final List<QueuedRequest> waiting = new ArrayList<>();
     private final Set<Integer> askedAgainShards = new HashSet<>();
 
-    /** As the client claims it, and then as the token says. */
+    /** At first the id that the client claims. Once the token has been accepted, the id that the token gives the user. */
     private String userId;
 
     private Access access;

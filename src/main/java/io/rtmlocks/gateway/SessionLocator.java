@@ -46,7 +46,7 @@ final class SessionLocator {
     private final ShardSender shardSender;
     private final Presence presence;
     private final TimerWheel timers;
-    /** With the node of the former gateway. */
+    /** The sessions whose former gateway has not confirmed the transfer yet, each with the node of that gateway. */
     private final Map<ClientSession, String> awaitingConfirmation = new LinkedHashMap<>();
 
     private final Set<ClientSession> dueForSearch = new LinkedHashSet<>();

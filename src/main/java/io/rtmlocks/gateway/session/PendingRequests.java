@@ -213,7 +213,7 @@ public final class PendingRequests {
         private boolean isPossiblyApplied;
         private long messageNumber;
 
-        /** Those of the stream in which the request was last sent; null if it was never sent. */
+        /** The refused messages of the stream in which the request was last sent; null if it was never sent. */
         private @Nullable RefusedMessages refusedMessages;
 
         /**

@@ -22,7 +22,7 @@ public final class SessionBytes {
     /** An element of a map or a set, or a string without its characters. */
     static final int ENTRY_BYTES = 64;
 
-    /** With its timer and its resume tokens. */
+    /** The fixed size of a closed session, including its timer and its resume tokens. */
     private static final int CLOSED_SESSION_BYTES = 3 << 10;
 
     /** The user id is also in both resume tokens, in base64. */

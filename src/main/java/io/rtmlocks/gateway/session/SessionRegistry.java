@@ -56,7 +56,7 @@ public final class SessionRegistry {
         return leftovers;
     }
 
-    /** Call this when the session has lost or got its connection, or when what it keeps beyond that has grown. */
+    /** Recounts the session's {@link Leftovers}. Call this when the session connects or disconnects, and when its leftovers grow. */
     public void countLeftovers(ClientSession session) {
         if (byId.get(session.id()) == session) {
             leftovers.count(session);
@@ -191,7 +191,7 @@ public final class SessionRegistry {
                 session.id(), session.logins().resumeToken(), session.logins().previousResumeToken(), elsewhere);
     }
 
-    /** A session that has returned from another gateway meanwhile has the same id, and stays. */
+    /** If the session has meanwhile returned from another gateway, a new object has its id. That object stays in the registry. */
     public void remove(ClientSession session) {
         byId.remove(session.id(), session);
         leftovers.remove(session);

@@ -234,7 +234,7 @@ public final class ShardStream {
         refused.forEach(onNotSent);
     }
 
-    /** The former lists belong to the message that was sent. */
+    /** Creates new lists instead of clearing them, because the message that was just sent still refers to the old ones. */
     private void startBatch() {
         pendingRequests.forEach(request -> request.setQueued(false));
         commands = new ArrayList<>();

@@ -151,7 +151,7 @@ public final class StaticFiles {
                 .onFailure(e -> routing.fail(HttpURLConnection.HTTP_UNAVAILABLE, e));
     }
 
-    /** A lock file may name the package of a release that this node does not have. npm shows the field {@code error}. */
+    /** A project's package-lock.json may name the package of a release that this node does not have. npm shows the field {@code error}. */
     private void sendNotFound(RoutingContext routing, String name) {
         StaticFile latest = files.get(SdkPackage.LATEST);
         if (latest == null || !name.matches("/sdk/.*[.]tgz")) {
