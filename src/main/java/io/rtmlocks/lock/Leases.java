@@ -43,7 +43,7 @@ final class Leases {
 
     /** @param caller the session that gets the reply */
     void execute(Request.OfLease request, Session caller) {
-        Session holder = holderOf(request);
+        Session holder = holderOf(request, context.sessions);
         List<Grant> grants = grantsOf(holder, request);
         boolean needsAll = request instanceof Lease.Extend || request instanceof Lease.Finish;
         if (grants.isEmpty() || (needsAll && !isIntact(grants))) {
@@ -102,13 +102,18 @@ final class Leases {
      * @return the reply for a retry of the request
      */
     Reply repeat(Request request, @Nullable Session session) {
-        Session holder = request instanceof Request.OfLease ofLease ? holderOf(ofLease) : session;
+        Session holder = request instanceof Request.OfLease ofLease ? holderOf(ofLease, context.sessions) : session;
         List<Grant> grants = grantsOf(holder, request);
         return isIntact(grants) ? view(grants) : Reply.Rejected.of(request, ended(request, holder, grants));
     }
 
-    private @Nullable Session holderOf(Request.OfLease request) {
-        Session session = context.sessions.get(Lease.sessionIdOf(request.leaseId()));
+    /** Whether the lease that the request names still has a lock. */
+    static boolean exists(Request.OfLease request, Sessions sessions) {
+        return !grantsOf(holderOf(request, sessions), request).isEmpty();
+    }
+
+    private static @Nullable Session holderOf(Request.OfLease request, Sessions sessions) {
+        Session session = sessions.get(Lease.sessionIdOf(request.leaseId()));
         return session != null && session.isCall() ? session : null;
     }
 

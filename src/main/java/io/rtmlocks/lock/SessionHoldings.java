@@ -3,7 +3,6 @@ package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Demand;
-import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,6 @@ record SessionHoldings(@Nullable Session session, Channels channels, Sessions se
 
     @Override
     public boolean hasLease(Request.OfLease request) {
-        Session holder = sessions.get(Lease.sessionIdOf(request.leaseId()));
-        return holder != null && !holder.ownedLocks.isEmpty();
+        return Leases.exists(request, sessions);
     }
 }
