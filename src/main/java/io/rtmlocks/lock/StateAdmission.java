@@ -7,6 +7,8 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.TextBytes;
+import io.rtmlocks.version.FormatVersion;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,7 @@ final class StateAdmission {
         String userId =
                 request instanceof Request.WriteMetadata write ? write.authorFor(session.userId) : session.userId;
         boolean isFull = context.ledger.isFull();
-        if (!(isFull || context.ledger.isAtShare(userId)) || !adds(request, session, context.channels)) {
+        if (!(isFull || context.ledger.isAtShare(userId)) || !adds(request, session, context)) {
             return null;
         }
         return isFull ? Rejection.stateFull() : Rejection.shareFull();
@@ -46,7 +48,8 @@ final class StateAdmission {
         return Math.max(SESSIONS_AT_SHARE_MAX, quota.shardShareBytes() / SESSIONS_DIVISOR / StateBytes.SESSION);
     }
 
-    private static boolean adds(Request request, Session session, Channels channels) {
+    private static boolean adds(Request request, Session session, ApplyContext context) {
+        Channels channels = context.channels;
         Commit commit = request.commit();
         if (commit != null || request instanceof Request.OfLease) {
             return commit != null && addsStorage(commit.toWrite(request.channel()), session, channels);
@@ -56,7 +59,7 @@ final class StateAdmission {
         return switch (request.operation()) {
             case SET_LOCK -> lock == null;
             case ACQUIRE_LOCK ->
-                lock == null || (waiter == null && addsGrant((Request.AcquireLock) request, lock, session));
+                lock == null || (waiter == null && addsGrant((Request.AcquireLock) request, lock, session, context));
             case ASK_FOR_LOCK -> waiter != null && isLonger(((Request.AskForLock) request).message(), waiter.message);
             case CHANGE_WAIT -> waiter != null && hasReason(request.takeOver());
             case SET_METADATA, UPDATE_METADATA -> addsStorage((Request.WriteMetadata) request, session, channels);
@@ -64,19 +67,39 @@ final class StateAdmission {
         };
     }
 
-    /** A user may renew a grant, or go on with it in another session, as long as its note does not grow. */
-    private static boolean addsGrant(Request.AcquireLock request, Lock lock, Session session) {
-        Grant present = lock.grantOf(session);
-        if (present == null && !request.hasList()) {
-            Request.TakeOverTerms takeOver = request.takeOver();
-            boolean isMove = takeOver != null && takeOver.isOwn() && lock.takeOver == null && !hasReason(takeOver);
-            present = isMove
-                    ? lock.firstGrant()
-                    : lock.grants.keptFor(session, request.terms().isShared());
+    /**
+     * Renewing a grant, or continuing it in another session or a lease of its user, adds nothing unless the note grows. If the session owns
+     * only some locks of a list, the request adds nothing either, because it is rejected anyway.
+     *
+     * @param first the first lock that the request names
+     */
+    private static boolean addsGrant(Request.AcquireLock request, Lock first, Session session, ApplyContext context) {
+        String note = Objects.requireNonNullElse(request.terms().note(), "");
+        boolean isRenewal = first.grantOf(session) != null;
+        if (request.hasList() && !context.knows(FormatVersion.LISTS_WITHOUT_ROOM)) {
+            return !isRenewal || !note.isEmpty();
         }
-        String note = request.terms().note();
-        return present == null
-                || (note != null && (request.hasList() ? !note.isEmpty() : isLonger(note, present.note())));
+        for (String name : request.allLockNames()) {
+            Lock lock = first.channel().locks.get(name);
+            Grant present = lock == null ? null : grantContinuedBy(request, lock, session);
+            if (present == null ? !isRenewal : isLonger(note, present.note())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** @return the grant that the request would renew, move or reclaim; null for none */
+    private static @Nullable Grant grantContinuedBy(Request.AcquireLock request, Lock lock, Session session) {
+        Grant own = lock.grantOf(session);
+        if (own != null) {
+            return own;
+        }
+        Request.TakeOverTerms takeOver = request.takeOver();
+        boolean isMove = takeOver != null && takeOver.isOwn() && lock.takeOver == null && !hasReason(takeOver);
+        return isMove
+                ? lock.firstGrant()
+                : lock.grants.keptFor(session, request.terms().isShared());
     }
 
     private static boolean hasReason(Request.@Nullable TakeOverTerms takeOver) {

@@ -72,6 +72,9 @@ public final class FormatVersion {
     /** The version since which a release to the owner's own user does not restart the maximum hold time. */
     public static final int RELEASE_TO_OWN_USER = 18;
 
+    /** The version since which a full table lets a user renew, reclaim or lease a list of their own locks, as it does a single lock. */
+    public static final int LISTS_WITHOUT_ROOM = 18;
+
     /** The version since which a user at {@code limits.locksPerUser} can move a lock, and reclaim a list of kept locks. */
     public static final int OWN_LOCKS_COUNT_ONCE = 18;
 

@@ -9,7 +9,10 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StampedReply;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The checks that every request passes before its own rule: the session, duplicates, and the state budget. */
 final class RequestRules {
@@ -124,20 +127,32 @@ final class RequestRules {
         } else if (request instanceof Request.AskForLock ask) {
             return waiter != null && ask.message().length() > waiter.message().length();
         } else if (request instanceof Request.AcquireLock acquire && lock != null) {
-            ModelHolder present = model.findHolder(lock, session);
-            if (present == null && !acquire.hasList()) {
-                boolean isMove =
-                        acquire.takeOver() != null && acquire.takeOver().isOwn() && !hasReason && lock.takeOver == null;
-                present = isMove
-                        ? model.owner(lock)
-                        : oracle.grants.keptFor(lock, session, acquire.terms().isShared());
-            }
+            List<ModelHolder> continued = acquire.allLockNames().stream()
+                    .flatMap(name -> Stream.ofNullable(model.findLock(acquire.channel(), name)))
+                    .flatMap(each -> Stream.ofNullable(holderContinuedBy(acquire, each, session)))
+                    .toList();
+            boolean needsNewGrant = model.findHolder(lock, session) == null
+                    && continued.size() < acquire.allLockNames().size();
             int noteLength =
                     Objects.requireNonNullElse(acquire.terms().note(), "").length();
-            return waiter == null && (present == null || noteLength > (acquire.hasList() ? 0 : present.note.length()));
+            return waiter == null
+                    && (needsNewGrant || continued.stream().anyMatch(each -> noteLength > each.note.length()));
         }
         return request instanceof Request.ChangeWait
                 ? waiter != null && hasReason
                 : lock == null && (request instanceof Request.SetLock || request instanceof Request.AcquireLock);
+    }
+
+    private @Nullable ModelHolder holderContinuedBy(Request.AcquireLock acquire, ModelLock lock, ModelSession session) {
+        ModelHolder own = model.findHolder(lock, session);
+        if (own != null) {
+            return own;
+        }
+        Request.TakeOverTerms takeOver = acquire.takeOver();
+        boolean isMove =
+                takeOver != null && takeOver.isOwn() && takeOver.reason().isEmpty() && lock.takeOver == null;
+        return isMove
+                ? model.owner(lock)
+                : oracle.grants.keptFor(lock, session, acquire.terms().isShared());
     }
 }
