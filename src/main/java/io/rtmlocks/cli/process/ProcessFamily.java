@@ -33,6 +33,12 @@ public class ProcessFamily {
     /** How long to wait for SIGKILL to take effect. A process survives it if it runs as another user, or is blocked on a broken disk. */
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(2);
 
+    /**
+     * How many searches in a row must find nothing before the command counts as ended. A search is not atomic: if a process starts a child
+     * and exits in the meantime, the search finds neither of them. A daemon does that twice when it starts.
+     */
+    private static final int EMPTY_SEARCHES = 3;
+
     private static final ProcessHandle SELF = ProcessHandle.current();
 
     private final List<byte[]> environmentMarks;
@@ -73,6 +79,15 @@ public class ProcessFamily {
      * first would go on with its next line.
      */
     public synchronized Set<ProcessHandle> running() {
+        search();
+        for (int searches = 1; searches < EMPTY_SEARCHES && started.isEmpty(); searches++) {
+            search();
+        }
+        return new LinkedHashSet<>(started);
+    }
+
+    /** Adds the command's new processes to {@link #started}, and removes those that have ended. */
+    private void search() {
         // Each call of ProcessHandle.descendants reads the whole process table, which takes seconds for a large family.
         List<ProcessHandle> all = ProcessHandle.allProcesses().toList();
         Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
@@ -90,7 +105,6 @@ public class ProcessFamily {
         // A zombie stays until its parent reaps it, which never happens in a container without an init process.
         started.removeIf(each -> !each.isAlive()
                 || ProcessStatus.of(each.pid()).map(ProcessStatus::hasEnded).orElse(false));
-        return new LinkedHashSet<>(started);
     }
 
     /** @param children by parent. The entries that this call has followed are removed */

@@ -84,6 +84,26 @@ class ProcessFamilyTest {
         }
     }
 
+    /** The script must start its child and exit while a search is under way, so the test is repeated. */
+    @Test
+    void processThatStartsAnotherAndExits_isNeverTakenForTheEndOfTheCommand() throws Exception {
+        for (int round = 0; round < 10; round++) {
+            ProcessBuilder builder = new ProcessBuilder("sh", "-c", "sleep 0.05; (sleep 600; :) &");
+            String mark = UUID.randomUUID().toString();
+            builder.environment().put("MARK", mark);
+            ProcessFamily family = new ProcessFamily(List.of(("MARK=" + mark).getBytes(UTF_8)));
+            Process script = builder.start();
+            family.onStarted(script.pid());
+            try {
+                while (script.isAlive()) {
+                    assertThat(family.running()).isNotEmpty();
+                }
+            } finally {
+                family.terminate(Duration.ZERO);
+            }
+        }
+    }
+
     /** As with {@code sh -c 'sudo daemon &'}. The shell often exits before its start time can be read, so the test is repeated. */
     @Test
     @Tag(Tags.ROOT)
