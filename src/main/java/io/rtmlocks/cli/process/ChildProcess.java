@@ -57,6 +57,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         builder.environment().putAll(lastingVariable(marks));
         long startTicks = ProcessStatus.currentTicks();
         watchdog.expect(marks, grace);
+        watchdog.recordStartTime(startTicks);
         Process process = builder.start();
         watchdog.watch(process.pid());
         ChildProcess child = new ChildProcess(process, marks, watchdog);

@@ -66,12 +66,11 @@ public class ProcessFamily {
     /** Until this call, the processes of the command are recognized only by their environment. */
     final synchronized void onStarted(long processId) {
         ProcessHandle.of(processId).ifPresent(started::add);
-        ProcessStatus.of(processId).map(ProcessStatus::startTicks).ifPresent(this::recordStartTime);
     }
 
-    /** Records when the command was started. {@link #onStarted} cannot find that out if the command has already exited. */
+    /** Records when the command was started. The time is taken just before the start, because the command may exit at once. */
     final synchronized void recordStartTime(long ticks) {
-        startTicks = Math.min(startTicks, ticks);
+        startTicks = ticks;
     }
 
     /**

@@ -163,6 +163,11 @@ public final class Watchdog {
         }
     }
 
+    /** Passes the value on to {@link ProcessFamily#recordStartTime}. Call this after {@link #expect}. */
+    void recordStartTime(long ticks) {
+        send(WatchdogProcess.START_TIME + ticks);
+    }
+
     void watch(long processId) {
         send(WatchdogProcess.PROCESS + processId);
     }

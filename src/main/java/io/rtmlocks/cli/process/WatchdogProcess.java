@@ -24,11 +24,12 @@ import java.util.stream.Stream;
  * suspended.
  *
  * <p>It prints {@link #READY}, and then reads one order per line from standard input. The first is the {@link #announcement} of the
- * command. Each later line is either a new deadline of the lock, in milliseconds since the epoch, or {@link #PROCESS} followed by the
- * command's process id. The end of the input means that {@code exec} has died.
+ * command. Each later line is a new deadline of the lock in milliseconds since the epoch, {@link #START_TIME} followed by the command's
+ * start time in ticks, or {@link #PROCESS} followed by its process id. The end of the input means that {@code exec} has died.
  */
 public final class WatchdogProcess {
     static final String READY = "watchdog ready";
+    static final String START_TIME = "start ";
     static final String PROCESS = "process ";
 
     /**
@@ -131,6 +132,8 @@ public final class WatchdogProcess {
                     orders.poll(Math.max(READ_MILLIS, Math.min(leftMillis, CHECK_MILLIS)), TimeUnit.MILLISECONDS);
             if (END_OF_ORDERS.equals(order)) {
                 return Duration.ofMillis(Math.max(0, deadlineMillis - BootClock.systemMillis()));
+            } else if (order != null && order.startsWith(START_TIME)) {
+                command.recordStartTime(Long.parseLong(order.substring(START_TIME.length())));
             } else if (order != null && order.startsWith(PROCESS)) {
                 command.onStarted(Long.parseLong(order.substring(PROCESS.length())));
                 isStarted = true;
