@@ -69,6 +69,17 @@ class FlockContractTest {
                             echo after >&8; cat out""")).isEqualTo("pipe file fifo text copy before during after");
         }
 
+        /** A shell cannot open a file that way, but {@code fopen} with "a+" does. */
+        @Test
+        void fileThatIsOpenForReadingAndAppending_isNotOverwritten() throws Exception {
+            assertThat(run("""
+                            echo before > log; export -f locked
+                            /usr/bin/python3 -c 'import os, sys
+                            os.dup2(os.open("log", os.O_RDWR | os.O_APPEND), 8)
+                            os.execvp("bash", sys.argv[1:])' bash -c 'locked c/l sh -c "echo during >&8"'
+                            cat log""")).isEqualTo("before during");
+        }
+
         @Test
         void ignoredSignal_staysIgnored() throws Exception {
             assertThat(run("trap '' USR1 HUP; locked c/l sh -c 'kill -USR1 $$; kill -HUP $$; echo alive'"))

@@ -95,8 +95,11 @@ public final class InheritedDescriptors {
             boolean isFile = Files.isRegularFile(path());
             boolean mayWait =
                     !isFile && !Files.isDirectory(path()) && Files.isReadable(path()) && Files.isWritable(path());
-            String operator = mode() == READ_ONLY ? "<" : mode() == WRITE_ONLY ? ">>" : "<>";
-            boolean needsSeek = isFile && position > 0 && mode() != WRITE_ONLY;
+            // A shell cannot open a file for both reading and appending. Reading is given up, so that nothing is
+            // overwritten.
+            boolean appends = mode() == WRITE_ONLY || (mode() != READ_ONLY && isFile && (flags & APPEND) != 0);
+            String operator = appends ? ">>" : mode() == READ_ONLY ? "<" : "<>";
+            boolean needsSeek = isFile && position > 0 && !appends;
             return "exec " + (mayWait ? number + "<>" + path() + " " : "") + number + operator + path() + ";"
                     + (needsSeek ? "dd bs=1 count=0 skip=" + position + " <&" + number + " 2>/dev/null;" : "");
         }
