@@ -163,6 +163,11 @@ final class AdminApiOptions extends ConsoleCommand {
             }
             return body;
         } catch (DecodeException e) {
+            if (requestBody != null && response.status() >= 500) {
+                // Probably the error page of a proxy, which may have passed the request on.
+                throw new FailedException("The answer from " + url + " has the HTTP status " + response.status() + ". "
+                        + ManagementClient.OUTCOME_UNKNOWN);
+            }
             throw new FailedException(
                     "The answer from " + url + " is not JSON. Check that --url is the management port of a node.");
         }

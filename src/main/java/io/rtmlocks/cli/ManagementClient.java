@@ -5,14 +5,20 @@ import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.outbound.HttpUrl;
 import io.rtmlocks.outbound.OutboundClient;
 import io.rtmlocks.outbound.OutboundSettings;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests of a command to the management port of a node, and waits for the responses. */
 final class ManagementClient {
+    static final String OUTCOME_UNKNOWN = "The action may have taken effect: check that before you repeat it.";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final OutboundClient client;
@@ -28,8 +34,22 @@ final class ManagementClient {
         try {
             return client.send(pathAndQuery, headers, body, Integer.MAX_VALUE).get();
         } catch (ExecutionException e) {
-            throw new ConsoleCommand.FailedException("No answer from " + OutboundClient.messageOf(e)
-                    + ". Check that --url is the management port of a running node.");
+            String advice = body != null && mayHaveBeenSent(e)
+                    ? OUTCOME_UNKNOWN
+                    : "Check that --url is the management port of a running node.";
+            throw new ConsoleCommand.FailedException("No answer from " + OutboundClient.messageOf(e) + ". " + advice);
         }
+    }
+
+    private static boolean mayHaveBeenSent(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnknownHostException
+                    || cause instanceof ConnectException
+                    || cause instanceof SSLHandshakeException
+                    || cause instanceof CertificateException) {
+                return false;
+            }
+        }
+        return true;
     }
 }

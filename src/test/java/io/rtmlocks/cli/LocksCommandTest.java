@@ -143,6 +143,32 @@ class LocksCommandTest {
         assertThat(err.toString().lines()).singleElement().asString().contains("no answer from node b");
     }
 
+    /** @param status that of a proxy's error page, or 0 if the connection is closed without a response */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 504})
+    void actionWithoutAnAnswer_mayHaveTakenEffect_unlessItWasNotSent(int status) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            if (status != 0) {
+                exchange.sendResponseHeaders(status, -1);
+            }
+            exchange.close();
+        });
+        server.start();
+        String url = "http://127.0.0.1:" + server.getAddress().getPort();
+        try {
+            assertThat(run("locks", "revoke", "--url", url, "c/held")).isEqualTo(ExitStatus.FAILED);
+            assertThat(run("locks", "list", "--url", url)).isEqualTo(ExitStatus.FAILED);
+        } finally {
+            server.stop(0);
+        }
+        assertThat(run("locks", "revoke", "--url", url, "c/held")).isEqualTo(ExitStatus.FAILED);
+
+        assertThat(err.toString().lines().map(line -> line.contains("may have taken effect")))
+                .containsExactly(true, false, false);
+    }
+
     /** @param replies to the requests in turn: JSON with single quotes */
     private int runAgainst(List<String> replies, String command) throws IOException {
         Iterator<String> remaining = replies.iterator();
