@@ -98,7 +98,8 @@ final class SessionLocks {
         }
         CompletableFuture<Frame> ended = new CompletableFuture<>();
         named.forEach(lock -> turnsOf(lock).onCommitting(ended));
-        boolean isOwner = named.stream().anyMatch(lock -> turnsOf(lock).validity().isPresent());
+        boolean isOwner =
+                named.stream().anyMatch(lock -> turnsOf(lock).validity().isPresent());
         return requests.start(isOwner ? Requests.Purpose.FREES_LOCK : Requests.Purpose.WORK, "commitLock", fields)
                 .whenComplete((reply, failure) -> Scheduler.complete(ended, reply, failure));
     }

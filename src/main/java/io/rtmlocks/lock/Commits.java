@@ -23,8 +23,10 @@ final class Commits {
     static void apply(Commit commit, List<Grant> grants, Session caller, ApplyContext context) {
         Session author = grants.get(0).session;
         Channel channel = grants.get(0).lock.channel();
-        Grant shared =
-                grants.stream().filter(grant -> grant.terms.isShared()).findFirst().orElse(null);
+        Grant shared = grants.stream()
+                .filter(grant -> grant.terms.isShared())
+                .findFirst()
+                .orElse(null);
         Rejection illegalKey = Metadata.checkKeys(commit.items());
         if (shared != null) {
             context.reply(

@@ -267,7 +267,8 @@ final class GrantTimers {
     /** A lease from an earlier format has only the hold timer. */
     private void addMissingLeaseEnd(ApplyContext context) {
         if (leaseEnd == null) {
-            leaseEnd = context.deadlines.schedule(Objects.requireNonNull(holdEnd).dueMillis(), dueAction());
+            leaseEnd =
+                    context.deadlines.schedule(Objects.requireNonNull(holdEnd).dueMillis(), dueAction());
         }
     }
 

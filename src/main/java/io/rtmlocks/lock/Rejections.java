@@ -129,8 +129,7 @@ final class Rejections {
 
     /** @param userId the user who should lose the lock, null for any */
     static Rejection nothingToRevoke(Lock lock, @Nullable String userId) {
-        return notOwner(
-                lock, lock.isFree() ? "nobody owns the lock" : ownerText(lock) + ", not by '" + userId + "'");
+        return notOwner(lock, lock.isFree() ? "nobody owns the lock" : ownerText(lock) + ", not by '" + userId + "'");
     }
 
     static Rejection notOwner(Lock lock, String reason) {

@@ -297,8 +297,8 @@ public final class RequestFields {
     public static final Field AFTER = message("after").means("The cursor of the previous page.");
     public static final Field LIMIT =
             Field.of("limit", new PageSize(new Range(1, 1_000))).byDefault(100L).means("The maximum page size.");
-    public static final Field BAN_SECONDS = integer("banSeconds", 0, Integer.MAX_VALUE)
-            .means("The user's new tokens are also refused for this long.");
+    public static final Field BAN_SECONDS =
+            integer("banSeconds", 0, Integer.MAX_VALUE).means("The user's new tokens are also refused for this long.");
 
     // What each operation takes
 

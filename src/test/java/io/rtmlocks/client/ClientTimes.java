@@ -52,7 +52,8 @@ public record ClientTimes(
                 NodeRuntime.run(List.of("src/test/js/programs/client-times.mjs", service.encode()));
         assertThat(outcome.exitCode()).as(outcome.output()).isZero();
         // The SDK's warning about the refused connections comes first.
-        JsonObject times = new JsonObject(outcome.output().substring(outcome.output().lastIndexOf('{')));
+        JsonObject times =
+                new JsonObject(outcome.output().substring(outcome.output().lastIndexOf('{')));
         return new ClientTimes(
                 times.getLong("trustMillis"),
                 times.getLong("ownerPatienceMillis"),

@@ -40,15 +40,16 @@ final class AcquireRules {
             } else if ((lock == null || !oracle.lifecycle.continuesHold(lock, session, command))
                     && oracle.userLimits.countLocksOfUser(session.userId) >= model.limits.locksPerUserMax()) {
                 oracle.replies.reject(session, command, Rejection.Kind.FAILED, Rejection.Cause.TOO_MANY_HELD, null);
-            } else if (lock != null && model.findHolder(lock, session) == null
+            } else if (lock != null
+                    && model.findHolder(lock, session) == null
                     && oracle.userLimits.crowdsHolders(lock, session, command)) {
                 oracle.replies.reject(session, command, Rejection.Kind.FAILED, Rejection.Cause.TOO_MANY_PLACES, null);
             } else if (model.findHolder(lock, session) == null && oracle.userLimits.isOverLocksMax(session, command)) {
                 oracle.replies.reject(
                         session, command, Rejection.Kind.FAILED, Rejection.Cause.TOO_MANY_IN_CHANNEL, null);
             } else if (lock == null) {
-                ModelLock created =
-                        oracle.lifecycle.createLock(session, command, command.newLock().ttlSeconds());
+                ModelLock created = oracle.lifecycle.createLock(
+                        session, command, command.newLock().ttlSeconds());
                 if (created != null) {
                     created.isTemporary = true;
                     created.maxHolders = command.newLock().maxHolders();
@@ -65,31 +66,52 @@ final class AcquireRules {
     private void acquire(ModelSession session, ModelLock lock, Request.AcquireLock command) {
         ModelHolder own = model.findHolder(lock, session);
         if (own != null && own.isShared != command.terms().isShared()) {
-            oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.OTHER_MODE,
+            oracle.replies.reject(
+                    session,
+                    command,
+                    Rejection.Kind.NOT_ACQUIRED,
+                    Rejection.Cause.OTHER_MODE,
                     oracle.replies.currentOwner(lock));
         } else if (own != null) {
             acquireAgain(session, lock, own, command);
         } else if (isAvailable(lock, session, command.terms().isShared())
                 || oracle.leases.isConverted(lock, session, command)) {
             oracle.leases.convertAll(List.of(lock), session, command);
-            ModelHolder holder = oracle.grants.grant(lock, session, command.terms(), model.caller().requestId());
+            ModelHolder holder = oracle.grants.grant(
+                    lock, session, command.terms(), model.caller().requestId());
             oracle.replies.reply(
                     session, command, oracle.replies.granted(List.of(holder), false, model.moment.monotonicMillis()));
             oracle.events.publish(LockEvent.Type.ACQUIRED, lock, holder, session.userId, null, null);
             oracle.events.warn(holder);
         } else if (oracle.takeOvers.isRefusedMove(lock, session, command.takeOver())) {
-            oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY,
+            oracle.replies.reject(
+                    session,
+                    command,
+                    Rejection.Kind.NOT_ACQUIRED,
+                    Rejection.Cause.BUSY,
                     oracle.replies.currentOwner(lock));
         } else if (command.takeOver() != null && command.takeOver().noticeSeconds() == 0) {
             oracle.waiting.beginWait(session, List.of(lock), command);
         } else if (!command.waiting().retry()) {
-            oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY,
+            oracle.replies.reject(
+                    session,
+                    command,
+                    Rejection.Kind.NOT_ACQUIRED,
+                    Rejection.Cause.BUSY,
                     oracle.replies.currentOwner(lock));
         } else if (model.queue(lock).size() >= model.limits.waitersPerLockMax()) {
-            oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.QUEUE_FULL,
+            oracle.replies.reject(
+                    session,
+                    command,
+                    Rejection.Kind.NOT_ACQUIRED,
+                    Rejection.Cause.QUEUE_FULL,
                     oracle.replies.currentOwner(lock));
         } else if (oracle.userLimits.countWaitersOfUser(session.userId) >= model.limits.waitersPerUserMax()) {
-            oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.TOO_MANY_WAITS,
+            oracle.replies.reject(
+                    session,
+                    command,
+                    Rejection.Kind.NOT_ACQUIRED,
+                    Rejection.Cause.TOO_MANY_WAITS,
                     oracle.replies.currentOwner(lock));
         } else if (oracle.userLimits.crowdsQueue(lock, session)) {
             oracle.replies.rejectFor(
@@ -147,7 +169,9 @@ final class AcquireRules {
         for (String name : command.lockNames()) {
             ModelLock known = model.findLock(command.channel(), name);
             ModelLock added = new ModelLock(
-                    command.channel(), name, oracle.lifecycle.ttlSeconds(command.newLock().ttlSeconds()));
+                    command.channel(),
+                    name,
+                    oracle.lifecycle.ttlSeconds(command.newLock().ttlSeconds()));
             added.isTemporary = true;
             added.lastToken = model.removedTokens.getOrDefault(command.channel(), 0L);
             added.maxHolders = command.newLock().maxHolders();
@@ -155,7 +179,8 @@ final class AcquireRules {
         }
         ModelLock awaited = Model.first(wanted, lock -> model.findWaiter(session, lock) != null);
         ModelLock missing = Model.first(
-                wanted, lock -> !model.locks.contains(lock) && !command.newLock().create());
+                wanted,
+                lock -> !model.locks.contains(lock) && !command.newLock().create());
         List<ModelHolder> owned = wanted.stream()
                 .map(lock -> model.findHolder(lock, session))
                 .filter(Objects::nonNull)
@@ -224,8 +249,9 @@ final class AcquireRules {
             oracle.replies.rejectFor(busy, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY);
         } else if (busy != null && full != null) {
             oracle.replies.rejectFor(full, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.QUEUE_FULL);
-        } else if (busy != null && oracle.userLimits.countWaitersOfUser(
-                session.userId) + wanted.size() > model.limits.waitersPerUserMax()) {
+        } else if (busy != null
+                && oracle.userLimits.countWaitersOfUser(session.userId) + wanted.size()
+                        > model.limits.waitersPerUserMax()) {
             oracle.replies.rejectFor(
                     busy, session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.TOO_MANY_WAITS);
         } else if (busy != null && Model.first(wanted, lock -> oracle.userLimits.crowdsQueue(lock, session)) != null) {
@@ -239,7 +265,8 @@ final class AcquireRules {
             if (busy == null) {
                 oracle.leases.convertAll(wanted, session, command);
                 List<ModelHolder> granted = wanted.stream()
-                        .map(lock -> oracle.grants.grant(lock, session, command.terms(), model.caller().requestId()))
+                        .map(lock -> oracle.grants.grant(
+                                lock, session, command.terms(), model.caller().requestId()))
                         .toList();
                 oracle.replies.reply(
                         session, command, oracle.replies.granted(granted, true, model.moment.monotonicMillis()));

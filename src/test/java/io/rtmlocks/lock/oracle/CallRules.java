@@ -36,7 +36,8 @@ final class CallRules {
         long id = model.caller().requestId();
         Request request = client.request();
         Rejection.Cause noRoom = oracle.requests.adds(request, here)
-                ? model.budget.refusalOf(RequestRules.authorOf(request, here)) : null;
+                ? model.budget.refusalOf(RequestRules.authorOf(request, here))
+                : null;
         if (client.isReadOnly()) {
             action.run(here);
         } else if (finished != null ? finished.requestId() != id : known != null && known.callRequestId != id) {
@@ -78,7 +79,8 @@ final class CallRules {
     private void beginAttempt(ModelSession session, Call call) {
         boolean wasAway = !session.online;
         if (!wasAway && session.epoch != model.caller().epoch()) {
-            session.otherAttempts.removeIf(other -> other.epoch() == model.caller().epoch());
+            session.otherAttempts.removeIf(
+                    other -> other.epoch() == model.caller().epoch());
             session.otherAttempts.add(new Call.Attempt(session.gateway, session.epoch));
         }
         session.online = true;
@@ -140,8 +142,13 @@ final class CallRules {
     private void remember(ModelSession session, long requestId, long millis, @Nullable Reply reply) {
         model.finishedCalls.removeIf(call -> call.id().equals(session.id));
         model.finishedCalls.add(new ModelCall(
-                session.id, requestId, model.moment.monotonicMillis(), millis, reply, session.lease,
-                        session == model.committed));
+                session.id,
+                requestId,
+                model.moment.monotonicMillis(),
+                millis,
+                reply,
+                session.lease,
+                session == model.committed));
     }
 
     private @Nullable ModelCall findCall(String id) {

@@ -15,7 +15,8 @@ final class ChannelRules {
 
     long counter(ChannelKey channel, String name) {
         return model.counters.stream()
-                .filter(counter -> counter.channel().equals(channel) && counter.name().equals(name))
+                .filter(counter ->
+                        counter.channel().equals(channel) && counter.name().equals(name))
                 .mapToLong(Counter::value)
                 .max()
                 .orElse(name.equals("token") ? model.highestEvictedToken : model.highestEvictedSeq);
@@ -23,7 +24,8 @@ final class ChannelRules {
 
     long increment(ChannelKey channel, String name, long atLeast) {
         long next = Math.max(counter(channel, name) + 1, atLeast);
-        model.counters.removeIf(counter -> counter.channel().equals(channel) && counter.name().equals(name));
+        model.counters.removeIf(
+                counter -> counter.channel().equals(channel) && counter.name().equals(name));
         model.counters.add(new Counter(channel, name, next));
         return next;
     }

@@ -18,8 +18,9 @@ final class DeadlineRules {
     }
 
     void tick(Command.Tick command) {
-        for (int i = 0; i < model.limits.deadlinesPerTickMax()
-                && model.nextTimerMillis() <= model.moment.monotonicMillis(); i++) {
+        for (int i = 0;
+                i < model.limits.deadlinesPerTickMax() && model.nextTimerMillis() <= model.moment.monotonicMillis();
+                i++) {
             model.timers.stream()
                     .min(Comparator.comparingLong(Timer::dueMillis).thenComparingLong(Timer::serial))
                     .ifPresent(this::fire);
@@ -69,8 +70,8 @@ final class DeadlineRules {
         long shiftMillis = model.moment.monotonicMillis() - model.previousMoment.monotonicMillis();
         model.timers.replaceAll(
                 each -> new Timer(rescheduledMillis(each, shiftMillis), each.serial(), each.kind(), each.subject()));
-        model.waiters.replaceAll(each ->
-                each.with(each.withPosition(), each.sinceMonotonicMillis() + shiftMillis, each.message()));
+        model.waiters.replaceAll(
+                each -> each.with(each.withPosition(), each.sinceMonotonicMillis() + shiftMillis, each.message()));
         model.sessions.stream()
                 .filter(each -> each.keptUntilMillis != null)
                 .forEach(each -> each.keptUntilMillis += shiftMillis);
@@ -85,7 +86,7 @@ final class DeadlineRules {
             case "lapse" ->
                 afterAnnouncement(timer, shiftMillis, model.findWaiter(timer).ttlSeconds());
             case "forget", "replies" ->
-                    Math.max(timer.dueMillis() + shiftMillis, model.moment.monotonicMillis() + 5_000);
+                Math.max(timer.dueMillis() + shiftMillis, model.moment.monotonicMillis() + 5_000);
             default -> Math.max(timer.dueMillis() + shiftMillis, model.moment.monotonicMillis());
         };
     }

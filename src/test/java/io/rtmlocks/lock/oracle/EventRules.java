@@ -58,8 +58,8 @@ final class EventRules {
 
     private Revocation revocation(ModelLock lock) {
         if (model.eviction != null) {
-            return new Revocation(model.eviction.by().isEmpty() ? "_admin"
-                    : model.eviction.by(), model.eviction.reason());
+            return new Revocation(
+                    model.eviction.by().isEmpty() ? "_admin" : model.eviction.by(), model.eviction.reason());
         }
         if (model.conversion != null) {
             return model.conversion;

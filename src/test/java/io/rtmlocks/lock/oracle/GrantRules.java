@@ -62,9 +62,8 @@ final class GrantRules {
         } else {
             holder.isForUser = former.isForUser;
             holder.maxHoldSeconds = former.maxHoldSeconds;
-            formerTimers.forEach(
-                    timer -> model.timers.add(
-                            new Timer(timer.dueMillis(), ++model.lastTimerSerial, timer.kind(), holder)));
+            formerTimers.forEach(timer ->
+                    model.timers.add(new Timer(timer.dueMillis(), ++model.lastTimerSerial, timer.kind(), holder)));
         }
         model.waitersOf(session).forEach(waiter -> model.locksToGrant.addAll(waiter.locks()));
         return holder;
@@ -72,8 +71,9 @@ final class GrantRules {
 
     private long holdLeftForLease(ModelLock lock, ModelHolder former, List<Timer> formerTimers) {
         return formerTimers.stream()
-                .filter(timer ->
-                        lock.maxHoldSeconds > 0 && !timer.kind().equals("keep") && !timer.kind().equals("lease"))
+                .filter(timer -> lock.maxHoldSeconds > 0
+                        && !timer.kind().equals("keep")
+                        && !timer.kind().equals("lease"))
                 .mapToLong(timer -> timer.dueMillis()
                         - model.moment.monotonicMillis()
                         + (timer.kind().equals("warn") ? GrantTimeRules.warningMillis(former) : 0))
@@ -126,7 +126,8 @@ final class GrantRules {
             leave(holder, type, cause, publisher);
             return;
         }
-        boolean staysWithUser = model.heir != null && model.heir.session().userId.equals(holder.session.userId);
+        boolean staysWithUser =
+                model.heir != null && model.heir.session().userId.equals(holder.session.userId);
         boolean keepsTime = lock.isFixed || (staysWithUser && lock.maxHoldSeconds > 0);
         boolean hasTimeLeft = keepsTime && oracle.grantTimes.holdLeftMillis(holder) > 0;
         long leftMillis = model.hasTimer("warn", holder)

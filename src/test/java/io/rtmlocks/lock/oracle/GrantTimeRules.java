@@ -102,13 +102,15 @@ final class GrantTimeRules {
     }
 
     long leaseMillis(long millis) {
-        return model.limits.keepSecondsMax() == 0 ? millis
+        return model.limits.keepSecondsMax() == 0
+                ? millis
                 : Math.min(millis, model.limits.keepSecondsMax() * Model.MILLIS_PER_SECOND);
     }
 
     long leaseLeftMillis(ModelHolder own) {
-        return Math.min(model.leftMillis("lease", own), model.hasTimer("end", own) ? model.leftMillis("end", own)
-                : Long.MAX_VALUE);
+        return Math.min(
+                model.leftMillis("lease", own),
+                model.hasTimer("end", own) ? model.leftMillis("end", own) : Long.MAX_VALUE);
     }
 
     void restartKeep(ModelHolder holder, GrantTerms terms) {

@@ -54,17 +54,21 @@ final class LeaseRules {
                         .toList(),
                 lock -> !oracle.grantTimes.isRenewable(lock));
         if (limited != null) {
-            oracle.replies.reject(session, extend, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.DEADLINE,
+            oracle.replies.reject(
+                    session,
+                    extend,
+                    Rejection.Kind.NOT_ACQUIRED,
+                    Rejection.Cause.DEADLINE,
                     oracle.replies.currentOwner(limited));
             return;
         }
         for (ModelHolder own : tooShort) {
-            long endMillis = model.moment.monotonicMillis() + oracle.grantTimes.leaseMillis(
-                    extend.seconds() * Model.MILLIS_PER_SECOND);
-            model.timers.replaceAll(timer -> timer.subject() == own && timer.kind().equals("lease")
-                    && timer.dueMillis() < endMillis
-                    ? new Timer(endMillis, timer.serial(), timer.kind(), own)
-                    : timer);
+            long endMillis = model.moment.monotonicMillis()
+                    + oracle.grantTimes.leaseMillis(extend.seconds() * Model.MILLIS_PER_SECOND);
+            model.timers.replaceAll(
+                    timer -> timer.subject() == own && timer.kind().equals("lease") && timer.dueMillis() < endMillis
+                            ? new Timer(endMillis, timer.serial(), timer.kind(), own)
+                            : timer);
             if (oracle.grantTimes.isRenewable(own.lock)) {
                 oracle.grantTimes.startHold(
                         own, Math.max(GrantTimeRules.holdMillis(own), model.leftMillis("end", own)));
@@ -101,7 +105,10 @@ final class LeaseRules {
                 first.session.userId,
                 first.lease,
                 model.moment.utcMillis()
-                        + grants.stream().mapToLong(oracle.grantTimes::endsInMillis).min().orElseThrow(),
+                        + grants.stream()
+                                .mapToLong(oracle.grantTimes::endsInMillis)
+                                .min()
+                                .orElseThrow(),
                 grants.stream()
                         .map(each -> new Lease.Member(each.lock.name, each.fencingToken))
                         .toList());
@@ -144,7 +151,8 @@ final class LeaseRules {
         for (ModelLock lock : wanted) {
             if (isConverted(lock, session, request)) {
                 ModelHolder owner = model.owner(lock);
-                model.conversion = new Revocation(session.userId, request.takeOver().reason());
+                model.conversion =
+                        new Revocation(session.userId, request.takeOver().reason());
                 oracle.events.sendLoss(owner, LockEvent.Cause.REVOKED);
                 model.cancelTimer("keep", owner);
                 owner.isForUser = true;

@@ -168,12 +168,18 @@ final class LockLifecycleRules {
         oracle.requests.withLock(command, (session, lock) -> {
             ModelHolder owner = model.owner(lock);
             if (owner != null && command.onlyIfFree()) {
-                oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.BUSY,
+                oracle.replies.reject(
+                        session,
+                        command,
+                        Rejection.Kind.NOT_ACQUIRED,
+                        Rejection.Cause.BUSY,
                         oracle.replies.currentOwner(lock));
                 return;
             }
-            removeWithGrants(lock, session.userId, () ->
-                    oracle.replies.reply(session, command, new Reply.Removed(lock.channel, lock.name)));
+            removeWithGrants(
+                    lock,
+                    session.userId,
+                    () -> oracle.replies.reply(session, command, new Reply.Removed(lock.channel, lock.name)));
         });
     }
 
@@ -217,7 +223,9 @@ final class LockLifecycleRules {
     }
 
     boolean isUnused(ModelLock lock) {
-        return lock.isTemporary && model.owner(lock) == null && model.queue(lock).isEmpty();
+        return lock.isTemporary
+                && model.owner(lock) == null
+                && model.queue(lock).isEmpty();
     }
 
     void removeUnused(ModelLock lock) {

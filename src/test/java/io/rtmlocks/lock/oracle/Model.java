@@ -180,7 +180,8 @@ final class Model {
     }
 
     boolean hasTimer(String kind, Object subject) {
-        return timers.stream().anyMatch(timer -> timer.kind().equals(kind) && timer.subject().equals(subject));
+        return timers.stream()
+                .anyMatch(timer -> timer.kind().equals(kind) && timer.subject().equals(subject));
     }
 
     /** @return 0 without such a timer */

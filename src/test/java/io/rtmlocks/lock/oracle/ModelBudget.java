@@ -45,8 +45,7 @@ final class ModelBudget {
     }
 
     boolean hasTooMany(List<ChannelKey> emptyChannels) {
-        return quota != null
-                && emptyChannels.stream().mapToLong(sizes::channel).sum() > quota.shardShareBytes() / 16;
+        return quota != null && emptyChannels.stream().mapToLong(sizes::channel).sum() > quota.shardShareBytes() / 16;
     }
 
     /** Whether the items of a write take more room than those that they replace. */

@@ -101,8 +101,8 @@ public final class Oracle implements Command.Visitor {
             return;
         }
         switch (request.operation()) {
-            case COMMIT_LOCK -> requests.executeOnce(request, session ->
-                    releasing.commitLock(session, (Request.CommitLock) request));
+            case COMMIT_LOCK ->
+                requests.executeOnce(request, session -> releasing.commitLock(session, (Request.CommitLock) request));
             case SET_LOCK -> lifecycle.setLock((Request.SetLock) request);
             case ACQUIRE_LOCK -> acquiring.acquireLock((Request.AcquireLock) request);
             case ASK_FOR_LOCK -> waiting.askForLock((Request.AskForLock) request);
@@ -113,7 +113,7 @@ public final class Oracle implements Command.Visitor {
             case REMOVE_LOCK -> lifecycle.removeLock((Request.RemoveLock) request);
             case GET_LOCK, GET_TICKET -> views.getLock((Request.GetLock) request);
             case SET_METADATA, UPDATE_METADATA, REMOVE_METADATA ->
-                    storage.writeMetadata((Request.WriteMetadata) request);
+                storage.writeMetadata((Request.WriteMetadata) request);
             case GET_METADATA -> storage.getMetadata((Request.GetMetadata) request);
             case SUBSCRIBE -> sessions.subscribe((Request.Subscribe) request);
             case UNSUBSCRIBE -> sessions.unsubscribe((Request.Unsubscribe) request);

@@ -49,13 +49,18 @@ final class ReleaseRules {
         int place = model.holders.indexOf(own);
         model.holders.remove(own);
         model.heir = model.queue(lock).stream()
-                .filter(waiter -> waiter.session().online && waiter.session().userId.equals(command.to()))
+                .filter(waiter ->
+                        waiter.session().online && waiter.session().userId.equals(command.to()))
                 .filter(waiter -> waiter.list().isEmpty() && oracle.acquiring.hasRoom(lock, waiter.isShared()))
                 .findFirst()
                 .orElse(null);
         model.holders.add(place, own);
         if (model.heir == null) {
-            oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.NOT_WAITING,
+            oracle.replies.reject(
+                    session,
+                    command,
+                    Rejection.Kind.NOT_ACQUIRED,
+                    Rejection.Cause.NOT_WAITING,
                     oracle.replies.currentOwner(lock));
             return;
         }
@@ -141,8 +146,10 @@ final class ReleaseRules {
             model.effects.add(new Effect.StorageEventPublished(
                     model.storage.event(channel, false, author, model.moment.utcMillis())));
         }
-        grants.forEach(request.commit().removes() ? own -> oracle.lifecycle.removeWithGrants(own.lock, author, () -> {})
-                : this::release);
+        grants.forEach(
+                request.commit().removes()
+                        ? own -> oracle.lifecycle.removeWithGrants(own.lock, author, () -> {})
+                        : this::release);
     }
 
     void revokeLock(Request.RevokeLock command) {
@@ -159,9 +166,8 @@ final class ReleaseRules {
             String firstOwner = revoked.get(0).session.userId;
             oracle.replies.reply(
                     session, command, new Reply.Revoked(lock.channel, lock.name, firstOwner, revoked.size()));
-            revoked.forEach(
-                    holder -> oracle.grants.endOwnership(
-                            holder, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, session.userId));
+            revoked.forEach(holder -> oracle.grants.endOwnership(
+                    holder, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, session.userId));
         });
     }
 }

@@ -27,13 +27,11 @@ final class ReplyCacheRules {
     }
 
     /** The oldest go when a new one comes and they are too old, or too many. */
-    void cacheReply(
-            ModelSession session, long id, Operation operation, String lock, StampedReply stampedReply) {
+    void cacheReply(ModelSession session, long id, Operation operation, String lock, StampedReply stampedReply) {
         Reply reply = stampedReply.reply();
         String name = reply.lockName().isEmpty() ? lock : reply.lockName();
-        model.cachedReplies.add(
-                new CachedReply(
-                        session, id, operation, reply.channel(), name, model.moment.monotonicMillis(), stampedReply));
+        model.cachedReplies.add(new CachedReply(
+                session, id, operation, reply.channel(), name, model.moment.monotonicMillis(), stampedReply));
         while (cachedRepliesOf(session).size() > 1
                 && shouldEvict(session, cachedRepliesOf(session).get(0))) {
             model.cachedReplies.remove(cachedRepliesOf(session).get(0));
@@ -94,8 +92,8 @@ final class ReplyCacheRules {
         List<CachedReply> known = cachedRepliesOf(session);
         return !known.isEmpty()
                 && isMarker(known.get(0).stampedReply())
-                && model.moment.monotonicMillis() - known.get(0)
-                        .repliedAtMillis() <= model.limits.replyRetentionMillis()
+                && model.moment.monotonicMillis() - known.get(0).repliedAtMillis()
+                        <= model.limits.replyRetentionMillis()
                 && id <= known.get(0).requestId()
                 && known.stream().skip(1).noneMatch(each -> each.requestId() == id);
     }
@@ -116,8 +114,9 @@ final class ReplyCacheRules {
     StampedReply replyAfterDrop(Request request, ModelSession session) {
         ModelHolder own = model.findHolder(model.findLock(request.channel(), request.lockName()), session);
         CachedReply dropped = own == null || !(request instanceof Request.AcquireLock) ? null : own.droppedReply;
-        return dropped != null && dropped.requestId() == own.acquireId
-                && dropped.requestId() == model.caller().requestId()
+        return dropped != null
+                        && dropped.requestId() == own.acquireId
+                        && dropped.requestId() == model.caller().requestId()
                 ? dropped.stampedReply()
                 : unknownOutcome(request.operation(), request.channel(), request.lockName());
     }

@@ -44,8 +44,12 @@ final class ReplyRules {
         }
         StampedReply stampedReply = new StampedReply(model.moment.utcMillis(), reply);
         if (waiter.session().online) {
-            oracle.replyCache.cacheReply(waiter.session(), waiter.requestId(), Operation.ACQUIRE_LOCK,
-                    waiter.firstLock().name, stampedReply);
+            oracle.replyCache.cacheReply(
+                    waiter.session(),
+                    waiter.requestId(),
+                    Operation.ACQUIRE_LOCK,
+                    waiter.firstLock().name,
+                    stampedReply);
         }
         sendReply(waiter.session(), waiter.requestId(), stampedReply);
     }

@@ -39,16 +39,18 @@ final class RequestRules {
             return;
         }
         ModelSession session = model.findSession(model.caller().sessionId());
-        if (session == null || !session.online || session.epoch != model.caller().epoch()) {
+        if (session == null
+                || !session.online
+                || session.epoch != model.caller().epoch()) {
             model.effects.add(new Effect.SessionNotOnline(
                     model.caller(), session == null ? 0 : session.epoch, session == null ? "" : session.gateway));
             return;
         }
         long id = model.caller().requestId();
         CachedReply cachedReply = oracle.replyCache.cachedRepliesOf(session).stream()
-                .filter(candidate ->
-                        candidate.requestId() == id && !ReplyCacheRules.isMarker(candidate.stampedReply())
-                                && ReplyCacheRules.isDeduplicated(request.operation()))
+                .filter(candidate -> candidate.requestId() == id
+                        && !ReplyCacheRules.isMarker(candidate.stampedReply())
+                        && ReplyCacheRules.isDeduplicated(request.operation()))
                 .findFirst()
                 .orElse(null);
         ModelWaiter pending = model.findWaiter(session, id);

@@ -64,8 +64,8 @@ final class SessionRules {
         session.epoch = command.epoch();
         session.gateway = command.gateway();
         List.of("forget", "replies").forEach(kind -> model.cancelTimer(kind, present));
-        model.cachedReplies.replaceAll(each -> each.session() == present
-                ? each.repliedAt(model.moment.monotonicMillis()) : each);
+        model.cachedReplies.replaceAll(
+                each -> each.session() == present ? each.repliedAt(model.moment.monotonicMillis()) : each);
         sendKeptEffects(session);
         command.verdicts().forEach(verdict -> oracle.waiting.forbid(present, verdict));
         reportResumed(session, wasKnown);
@@ -234,8 +234,9 @@ final class SessionRules {
         model.waitersOf(session).forEach(waiter -> oracle.waiting.rejectWaiter(waiter, Rejection.Cause.LOGOUT));
         if (command.eviction() != null) {
             model.eviction = command.eviction();
-            List<ModelHolder> all =
-                    model.holders.stream().filter(holder -> holder.session == session).toList();
+            List<ModelHolder> all = model.holders.stream()
+                    .filter(holder -> holder.session == session)
+                    .toList();
             all.forEach(holder -> oracle.events.sendLoss(holder, LockEvent.Cause.REVOKED));
             all.forEach(holder ->
                     oracle.grants.endOwnership(holder, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, "_admin"));
@@ -246,9 +247,8 @@ final class SessionRules {
             model.setTimer(model.limits.replyRetentionMillis(), "replies", session);
         }
         model.holdersOf(session)
-                .forEach(holder ->
-                        oracle.grants.endOwnership(
-                                holder, LockEvent.Type.RELEASED, LockEvent.Cause.LOGOUT, session.userId));
+                .forEach(holder -> oracle.grants.endOwnership(
+                        holder, LockEvent.Type.RELEASED, LockEvent.Cause.LOGOUT, session.userId));
         model.effects.add(new Effect.SessionLoggedOut(session.gateway, session.id, session.epoch));
     }
 
@@ -259,8 +259,8 @@ final class SessionRules {
                         || (other.userId().equals(block.userId()) && !block.replaces(other)))) {
             return;
         }
-        model.blocks.removeIf(other -> other.userId().equals(block.userId())
-                || other.endMillis() < block.stampMillis());
+        model.blocks.removeIf(
+                other -> other.userId().equals(block.userId()) || other.endMillis() < block.stampMillis());
         model.blocks.add(block);
         List<ModelSession> evicted = Stream.concat(
                         model.sessions.stream().filter(session -> session.userId.equals(block.userId())),
@@ -270,9 +270,8 @@ final class SessionRules {
                                 .sorted(Comparator.comparing(session -> session.id)))
                 .toList();
         for (ModelSession session : evicted) {
-            boolean hasAnything =
-                    !model.waitersOf(session).isEmpty()
-                            || model.holders.stream().anyMatch(holder -> holder.session == session);
+            boolean hasAnything = !model.waitersOf(session).isEmpty()
+                    || model.holders.stream().anyMatch(holder -> holder.session == session);
             if (block.tokens() != null && (session.online || hasAnything)) {
                 sessionLogout(new Command.SessionLogout(session.id, session.epoch, block.revocation()));
             }
@@ -282,7 +281,8 @@ final class SessionRules {
     private boolean isTakenBy(String userId, ModelSession session) {
         return Stream.concat(
                         model.holdersOf(session).stream().map(holder -> holder.lease),
-                        model.waitersOf(session).stream().map(waiter -> waiter.terms().lease()))
+                        model.waitersOf(session).stream()
+                                .map(waiter -> waiter.terms().lease()))
                 .anyMatch(lease -> lease != null && lease.takenBy().equals(userId));
     }
 
@@ -317,7 +317,9 @@ final class SessionRules {
                     seq,
                     command.withLock() ? oracle.views.lockViews(channel, false) : null,
                     command.withStorage() ? model.storage.event(channel, true, "", model.moment.utcMillis()) : null,
-                    command.withQueue() ? oracle.views.queues(channel, model.caller().requestId() == 0) : null,
+                    command.withQueue()
+                            ? oracle.views.queues(channel, model.caller().requestId() == 0)
+                            : null,
                     model.moment.utcMillis()));
         });
     }

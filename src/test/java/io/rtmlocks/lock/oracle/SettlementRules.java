@@ -27,8 +27,9 @@ final class SettlementRules {
 
     /** The end of each command. */
     void settle() {
-        List.copyOf(model.locksToGrant).stream().filter(lock ->
-                lock.takeOver != null).forEach(oracle.takeOvers::takeFromOwners);
+        List.copyOf(model.locksToGrant).stream()
+                .filter(lock -> lock.takeOver != null)
+                .forEach(oracle.takeOvers::takeFromOwners);
         if (model.heir != null) {
             grantTo(model.heir, model.heir.firstLock());
         }
@@ -56,8 +57,8 @@ final class SettlementRules {
 
     private boolean canBegin(ModelWaiter waiter) {
         return waiter.session().online
-                && waiter.locks().stream().allMatch(each ->
-                        oracle.acquiring.isAvailable(each, waiter.session(), waiter.isShared()));
+                && waiter.locks().stream()
+                        .allMatch(each -> oracle.acquiring.isAvailable(each, waiter.session(), waiter.isShared()));
     }
 
     /** @param lock the one whose other waiters come next, null for none */
@@ -134,8 +135,8 @@ final class SettlementRules {
 
     private Cycles.Obstacle<ModelWaiter> obstacle(ModelWaiter waiter, ModelLock lock) {
         List<Cycles.Blocker<ModelWaiter>> blockers = model.holdersOf(lock).stream()
-                .filter(holder -> !oracle.acquiring.hasRoom(lock, waiter.isShared()) && holder.session.online
-                        && !holder.isLeft)
+                .filter(holder ->
+                        !oracle.acquiring.hasRoom(lock, waiter.isShared()) && holder.session.online && !holder.isLeft)
                 .map(holder -> new Cycles.Blocker<>(
                         holder.session.userId,
                         model.waitersOf(holder.session).stream()

@@ -45,12 +45,11 @@ final class StorageRules {
     }
 
     void getMetadata(Request.GetMetadata command) {
-        oracle.requests.executeOnce(command, session ->
-                oracle.replies.reply(session, command, model.storage.read(command.channel())));
+        oracle.requests.executeOnce(
+                command, session -> oracle.replies.reply(session, command, model.storage.read(command.channel())));
     }
 
-    boolean ownsGuard(
-            ModelSession session, ChannelKey channel, String lockName, long fencingToken, boolean isShared) {
+    boolean ownsGuard(ModelSession session, ChannelKey channel, String lockName, long fencingToken, boolean isShared) {
         ModelHolder own = model.findHolder(model.findLock(channel, lockName), session);
         return own != null && (isShared || !own.isShared) && (fencingToken == 0 || fencingToken == own.fencingToken);
     }

@@ -46,9 +46,8 @@ final class TakeOverRules {
         if (caller.online && !model.hasTimer("notice", lock)) {
             List<ModelHolder> owners = model.holdersOf(lock);
             owners.forEach(owner -> oracle.events.sendLoss(owner, LockEvent.Cause.REVOKED));
-            owners.forEach(
-                    owner -> oracle.grants.endOwnership(
-                            owner, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, caller.userId));
+            owners.forEach(owner ->
+                    oracle.grants.endOwnership(owner, LockEvent.Type.RELEASED, LockEvent.Cause.REVOKED, caller.userId));
         }
     }
 
@@ -83,7 +82,8 @@ final class TakeOverRules {
     /** The wait that takes the lock over from another session of its own user. */
     @Nullable
     ModelWaiter mover(ModelLock lock) {
-        return lock.takeOver == null || !lock.takeOver.isOwn() ? null
+        return lock.takeOver == null || !lock.takeOver.isOwn()
+                ? null
                 : model.findWaiter(lock.takeOver.caller().session(), lock);
     }
 

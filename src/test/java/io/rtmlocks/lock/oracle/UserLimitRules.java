@@ -48,8 +48,10 @@ final class UserLimitRules {
     }
 
     boolean crowdsQueue(ModelLock lock, ModelSession session) {
-        return crowds(model.queue(
-                lock).stream().map(ModelWaiter::session).toList(), model.limits.waitersPerLockMax(), session);
+        return crowds(
+                model.queue(lock).stream().map(ModelWaiter::session).toList(),
+                model.limits.waitersPerLockMax(),
+                session);
     }
 
     boolean crowdsHolders(ModelLock lock, ModelSession session, Request.AcquireLock command) {
@@ -66,7 +68,8 @@ final class UserLimitRules {
         long own = places.stream()
                 .filter(each -> each.userId.equals(session.userId))
                 .count();
-        return model.limits.placesPerUserMax() > 0 && own >= model.limits.placesPerUserMax()
+        return model.limits.placesPerUserMax() > 0
+                && own >= model.limits.placesPerUserMax()
                 && 2L * places.size() >= placesMax;
     }
 }

@@ -67,7 +67,9 @@ final class ViewRules {
 
     List<LockView> lockViews(ChannelKey channel, boolean withQueue) {
         Set<ModelWaiter> stuck = withQueue ? oracle.settlement.cycles().stuck() : null;
-        return model.locksIn(channel).stream().map(lock -> lockView(lock, stuck)).toList();
+        return model.locksIn(channel).stream()
+                .map(lock -> lockView(lock, stuck))
+                .toList();
     }
 
     /** @param stuck null to leave out the queue */

@@ -47,8 +47,9 @@ final class WaitRules {
 
     void resumeWait(ModelWaiter waiter, Request.AcquireLock command) {
         ModelWaiter resumed = waiter.with(
-                waiter.withPosition()
-                        || command.waiting().withPosition(), waiter.sinceMonotonicMillis(), waiter.message());
+                waiter.withPosition() || command.waiting().withPosition(),
+                waiter.sinceMonotonicMillis(),
+                waiter.message());
         model.waiters.set(model.waiters.indexOf(waiter), resumed);
         oracle.events.reportPositions(resumed);
     }
@@ -57,7 +58,11 @@ final class WaitRules {
         oracle.requests.withLock(command, (session, lock) -> {
             ModelWaiter waiter = model.findWaiter(session, lock);
             if (waiter == null) {
-                oracle.replies.reject(session, command, Rejection.Kind.NOT_ACQUIRED, Rejection.Cause.NOT_WAITING,
+                oracle.replies.reject(
+                        session,
+                        command,
+                        Rejection.Kind.NOT_ACQUIRED,
+                        Rejection.Cause.NOT_WAITING,
                         oracle.replies.currentOwner(lock));
                 return;
             }
@@ -114,8 +119,11 @@ final class WaitRules {
         }
         if (!forbid(session, command) && session.online && !command.isPromotionOnly()) {
             if (oracle.replyCache.isForgotten(session, id)) {
-                oracle.replies.sendReply(session, id, oracle.replyCache.unknownOutcome(
-                        Operation.ACQUIRE_LOCK, command.channel(), command.lockName()));
+                oracle.replies.sendReply(
+                        session,
+                        id,
+                        oracle.replyCache.unknownOutcome(
+                                Operation.ACQUIRE_LOCK, command.channel(), command.lockName()));
                 return;
             }
             StampedReply refusal =
@@ -124,8 +132,8 @@ final class WaitRules {
                     session,
                     id,
                     oracle.replyCache.cachedRepliesOf(session).stream()
-                            .filter(cached -> cached.requestId() == id
-                                    && !ReplyCacheRules.isMarker(cached.stampedReply()))
+                            .filter(cached ->
+                                    cached.requestId() == id && !ReplyCacheRules.isMarker(cached.stampedReply()))
                             .map(CachedReply::stampedReply)
                             .findFirst()
                             .orElse(refusal));
