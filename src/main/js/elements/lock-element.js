@@ -188,17 +188,25 @@ export class RtmLockElement extends BaseElement {
       const handle = this.editable && !signal.aborted ? this.#lock?.handle : undefined;
       if (handle?.status !== "idle" || (!handle.state.error && this.#form?.ledger.hasEdits())) handle?.touch();
     };
+    // Only the first answer of a script to the user's input counts as activity, because a script may go on changing a
+    // field on a timer. With `lock-on-edit`, any answer still asks for the lock.
+    let awaitsAnswer = true;
     return watchUserActions(this, {
       parts: () => this.#form?.edits.parts() ?? [],
       isEditable: () => this.editable,
       hasEdits: () => !!this.#form?.ledger.hasEdits(),
       onTyping: (part) => this.#form?.ledger.noteTyping(part),
-      onActivity,
+      onActivity: () => {
+        awaitsAnswer = true;
+        onActivity();
+      },
       read: (...what) => {
         const causes = this.#form?.edits.read(...what) ?? [];
         if (causes.some((cause) => cause !== "script")) {
           onEdit();
-          queueMicrotask(onActivity);
+          const isAnswer = causes.includes("answer");
+          if (!isAnswer || awaitsAnswer || this.#lock?.handle.status === "idle") queueMicrotask(onActivity);
+          if (isAnswer) awaitsAnswer = false;
         }
         if (causes.length && !this.#isRendering) this.#showBar();
       },

@@ -137,7 +137,8 @@ export function watchUserActions(host, form, signal) {
       begin(part, { hasChanged: true });
       form.onTyping(part);
     } else if (!timer || !reaches(latest?.part, part)) form.read([part], () => causeOf(part, true), latest?.part);
-    if (form.isEditable()) form.onActivity();
+    // Outside an action, the announcement may come from a script's timer, so it does not show that the user is there.
+    if (timer && form.isEditable()) form.onActivity();
   };
 
   /** @param {Event} event */

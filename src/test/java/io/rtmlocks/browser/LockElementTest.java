@@ -10,6 +10,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.rtmlocks.Tags;
 import io.rtmlocks.browser.lifecycle.AppSite;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -329,6 +330,35 @@ class LockElementTest extends FormTests {
         assertThat(alice.evaluate("warnings.join()")).asString().contains("You have been inactive");
         part(alice, "resume").click();
         expectState(alice, "waiting");
+    }
+
+    @Test
+    void scriptThatKeepsChangingAField_countsAsActivityOnlyOnceAfterTheUsersInput() {
+        site.lockAttributes = "idle-seconds='60'";
+        Page alice = newPage("alice");
+        // The warning begins after 30 s. A jump of the clock does not run the timers that wait for the service.
+        alice.addInitScript("{ const { now } = Date; window.aheadMs = 0; Date.now = () => now() + aheadMs; }");
+        alice.navigate(site.url("/edit"));
+        expectState(alice, "editing");
+        open("bob", "waiting");
+        assertThat(part(alice, "note")).hasText("bob is waiting.");
+        alice.press("[name=title]", "x");
+        List<Object> warnings = new ArrayList<>();
+
+        for (int i = 0; i < 2; i++) {
+            alice.evaluate("aheadMs += 31_000");
+            assertThat(part(alice, "warning")).containsText("You have been inactive");
+            warnings.add(alice.evaluate("""
+                    async () => {
+                      await new Promise((resolve) => setTimeout(resolve));
+                      form.number.value++;
+                      form.number.dispatchEvent(new Event("change", { bubbles: true }));
+                      await new Promise((resolve) => setTimeout(resolve));
+                      return document.querySelector("rtm-lock").shadowRoot.querySelectorAll("[part=warning]").length;
+                    }"""));
+        }
+
+        assertThat(warnings).containsExactly(0, 1);
     }
 
     @ParameterizedTest
