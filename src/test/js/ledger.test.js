@@ -220,6 +220,15 @@ test("secrets_areToldFromOrdinaryData", () => {
   assert.deepEqual([...texts, ...ordinary].filter(looksLikePaymentData), texts);
 });
 
+test("paymentData_isFoundNextToAWordOrNumberThatLooksLikeAPartOfIt", () => {
+  const texts = [
+    "BE68 5390 0754 7034 BIC", "BE68539007547034 BANK EUR", "To DE89370400440532013000 EUR", "RE25 BE68 5390 0754 7034",
+    "Paid in 2027 4111 1111 1111 1111",
+  ];
+  const ordinary = ["BE68 5390 0754 7035 BIC", "Paid in 2027 4111 1111 1111 1112"];
+  assert.deepEqual([...texts, ...ordinary].filter(looksLikePaymentData), texts);
+});
+
 for (const [name, type, trail, expected] of [
   ["backToTheSameData", "back_forward", { basis: 2 }, false],
   ["backToOtherData", "back_forward", { basis: 1 }, true],

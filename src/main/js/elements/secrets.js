@@ -3,8 +3,10 @@
 
 const CREDENTIAL = /pass ?(word|phrase|code)|\b(passwd|pwd|otp|one time code|secret|api key)\b/;
 const PAYMENT = /\b(cvv|cvc|csc|iban|security code|credit ?card|(card|cc|account|routing) ?(number|num|no|exp\w*))\b/;
-const CARD_NUMBER = /\b[2-6](?:\d{13,18}|\d{3}(?:[ -]\d{4}){3}|\d{3}[ -]\d{6}[ -]\d{4,5})\b/g;
-const IBAN = /\b[A-Z]{2}\d{2}(?: ?[A-Z\d]{4}){2,7}(?: ?[A-Z\d]{1,3})?\b/g;
+// These two use a lookahead, so that their matches can overlap. Otherwise a year before a card number would hide it.
+const CARD_NUMBER = /\b(?=([2-6](?:\d{13,18}|\d{3}(?:[ -]\d{4}){3}|\d{3}[ -]\d{6}[ -]\d{4,5}))\b)/g;
+const IBAN = /\b(?=([A-Z]{2}\d{2}(?: ?[A-Z\d]{4}){2,7}(?: ?[A-Z\d]{1,3})?)\b)/g;
+const IBAN_LENGTH_MIN = 15;
 
 /** @param {string} name of a field in any spelling, such as `cardNumber` or `user[new_password1]` */
 export function isSecretName(name) {
@@ -18,12 +20,19 @@ function passesLuhnCheck(number) {
   return terms.reduce((sum, term) => sum + (term > 9 ? term - 9 : term), 0) % 10 === 0;
 }
 
-/** @param {string} iban */
+/** @param {string} iban without spaces */
 function passesIbanCheck(iban) {
-  const digits = `${iban.slice(4)}${iban.slice(0, 4)}`.replaceAll(" ", "").replace(/[A-Z]/g, (letter) => `${parseInt(letter, 36)}`);
+  const digits = `${iban.slice(4)}${iban.slice(0, 4)}`.replace(/[A-Z]/g, (letter) => `${parseInt(letter, 36)}`);
   return [...digits].reduce((rest, digit) => (rest * 10 + Number(digit)) % 97, 0) === 1;
 }
 
+/** A match can include short words that follow the IBAN, such as "BIC", so the IBAN may end at any space. @param {string} match */
+const startsWithIban = (match) => match.split(" ").map((_, i, words) => words.slice(0, i + 1).join(""))
+  .some((start) => start.length >= IBAN_LENGTH_MIN && passesIbanCheck(start));
+
+/** @param {string} text @param {RegExp} pattern */
+const matchesIn = (text, pattern) => [...text.matchAll(pattern)].map(([, match]) => match);
+
 /** A number that stands alone counts even with a typing error. Within a text, its check digits have to be right. @param {string} text */
 export const looksLikePaymentData = (text) => /^([2-6]\d{13,18}|[a-z]{2}\d{2}[a-z]{0,4}\d{10,26})$/i.test(text.replace(/[\s-]/g, ""))
-  || !!text.match(CARD_NUMBER)?.some(passesLuhnCheck) || !!text.match(IBAN)?.some(passesIbanCheck);
+  || matchesIn(text, CARD_NUMBER).some(passesLuhnCheck) || matchesIn(text, IBAN).some(startsWithIban);
