@@ -325,14 +325,15 @@ test("frame_thatHasLeftThePage_leavesNoListenerOnTheWindow", () => {
   assert.deepEqual([entries, getEventListeners(window, "blur").length], [2, 0]);
 });
 
-test("ignoredPart_countsInsideTheElement_butNotAroundIt", () => {
-  /** An element that matches exactly the given selectors. */
-  class Element {
-    constructor(parent, ...selectors) {
-      this.closest = (selector) => (selectors.includes(selector) ? this : (parent?.closest(selector) ?? null));
-    }
+/** An element that matches exactly the given selectors. */
+class Element {
+  constructor(parent, ...selectors) {
+    this.closest = (selector) => (selectors.includes(selector) ? this : (parent?.closest(selector) ?? null));
   }
-  const IGNORED = "[data-rtm-ignore]";
+}
+const IGNORED = "[data-rtm-ignore]";
+
+test("ignoredPart_countsInsideTheElement_butNotAroundIt", () => {
   const load = sdkModules(["Element", "addEventListener"])({ Element, addEventListener() {} });
   const outcomesIn = (host) => {
     const listeners = {};
@@ -350,6 +351,43 @@ test("ignoredPart_countsInsideTheElement_butNotAroundIt", () => {
 
   for (const host of [new Element(null, "rtm-lock"), new Element(new Element(null, IGNORED), "rtm-lock")])
     assert.deepEqual(outcomesIn(host), ["needs a ticket", "exempt", "unguarded"]);
+});
+
+test("versionOfAnIgnoredForm_isNotTakenForThatOfTheLockedForm", () => {
+  const { identityOf } = sdkModules(["Element", "HTMLFormElement"])({ Element, HTMLFormElement: class {} })("elements/rendering.js");
+  const host = new Element(null, "rtm-lock");
+  const forms = [new Element(host, "form", IGNORED), new Element(host, "form")];
+  const versionIn = (parent, value) => Object.assign(new Element(parent), { getAttribute: () => value });
+
+  for (const parent of [forms[1], new Element(forms[1], IGNORED), host]) {
+    host.querySelectorAll = (selector) => (selector === "form" ? forms : [versionIn(forms[0], "comment"), versionIn(parent, "record")]);
+    assert.equal(identityOf(host).version, "record");
+  }
+});
+
+test("antiForgeryToken_ofAFormInAShadowRoot_isRenewed", async () => {
+  /** A document or shadow root with one token, and an element without fields. */
+  const treeWith = (token) => {
+    const attributes = new Map([["name", "csrf"], ["value", token]]);
+    const carrier = { closest: () => null, getAttribute: (name) => attributes.get(name), setAttribute: (...to) => attributes.set(...to) };
+    const host = { isConnected: true, getAttribute: () => "7", getRootNode: () => tree, querySelectorAll: () => [], dispatchEvent() {} };
+    const querySelectorAll = (selector) => ({ noscript: [], "rtm-lock": [host] })[selector] ?? [carrier];
+    const tree = { host, querySelectorAll, token: () => attributes.get("value") };
+    return tree;
+  };
+  const [document, shadowRoot] = [treeWith("old"), treeWith("old")];
+  class XMLHttpRequest {
+    status = 200;
+    response = treeWith("new");
+    open() {}
+    setRequestHeader() {}
+    send = () => this.onloadend();
+  }
+  const load = sdkModules(["document", "XMLHttpRequest", "CustomEvent"])({ document, XMLHttpRequest, CustomEvent: Event });
+
+  await load("elements/rendering.js").latestRenderingOf(shadowRoot.host);
+
+  assert.deepEqual([document.token(), shadowRoot.token()], ["new", "new"]);
 });
 
 test("hashOfValues_tellsEmojiApart", () => assert.notEqual(hashOf("Status: 🔴"), hashOf("Status: 🟢")));

@@ -14,10 +14,10 @@ export const isTokenName = (name) => TOKEN_NAME.test(name) || TOKEN_WORD.test(na
 const attributeOf = (/** @type {Element} */ carrier) => (carrier.localName === "meta" ? "content" : "value");
 const valueOf = (/** @type {Element | undefined} */ carrier) => carrier?.getAttribute(attributeOf(carrier));
 
-/** @param {Document} page @param {string[]} moreNames @returns {Map<string, Element>} by a key that is the same in each rendering */
-function tokensIn(page, moreNames) {
+/** @param {ParentNode[]} roots @param {string[]} moreNames @returns {Map<string, Element>} by a key that is the same in each rendering */
+function tokensIn(roots, moreNames) {
   const found = new Map();
-  for (const carrier of page.querySelectorAll(CARRIERS)) {
+  for (const carrier of roots.flatMap((root) => [...root.querySelectorAll(CARRIERS)])) {
     const name = carrier.getAttribute("name") ?? "";
     if (!isTokenName(name) && (!moreNames.includes(name) || IDENTIFIER_NAME.test(name))) continue;
     // A token can be valid for one action only.
@@ -29,11 +29,14 @@ function tokensIn(page, moreNames) {
 }
 
 /**
- * Copies the tokens of a fetched page into all forms of the document, including those outside the element.
+ * Copies the tokens of a fetched page into all forms of the document, including those outside the element. If the element is in a shadow
+ * root, the forms of that root get the tokens too.
+ * @param {Element} host
  * @param {Document} latest @param {string[]} moreNames the names of further fields whose value changes with each rendering
  */
-export function renewTokens(latest, moreNames) {
-  const [own, fresh] = [tokensIn(document, moreNames), tokensIn(latest, moreNames)];
+export function renewTokens(host, latest, moreNames) {
+  const roots = new Set([/** @type {Document | ShadowRoot} */ (host.getRootNode()), document]);
+  const [own, fresh] = [tokensIn([...roots], moreNames), tokensIn([latest], moreNames)];
   /** The new carrier by the old value. If the response is only a fragment, this renews the copies of a token in the rest of the page. */
   const successors = new Map([...own].filter(([key]) => fresh.has(key)).map(([key, carrier]) => [valueOf(carrier), fresh.get(key)]));
   for (const [key, carrier] of own) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A form as the server has rendered it, and as it would render it now. */
-import { VERSION_FIELD, defaultsOf, fieldsOf, groupByName, hashOf, isGuardedBy, isInside, isVisible } from "./fields.js";
+import {
+  VERSION_FIELD, defaultsOf, fieldsOf, formOf, groupByName, hashOf, isGuardedBy, isIgnoredBy, isInside, isVisible,
+} from "./fields.js";
 import { isTokenName, renewTokens } from "./form-tokens.js";
 import { rowIn } from "./rows.js";
 
@@ -18,11 +20,14 @@ let requests = Promise.resolve();
 /** Resolves when no request for a rendering can outdate the page's tokens any more. */
 export const pendingRenderings = () => requests;
 
-/** The form element and its version. A new rendering begins when either changes. @param {Element} host */
+/**
+ * The form element and its version. A new rendering begins when either changes. The version of an ignored form belongs to another record.
+ * @param {Element} host
+ */
 export const identityOf = (host) => ({
   form: [...host.querySelectorAll("form")].find((form) => isGuardedBy(host, form)),
-  version: [...host.querySelectorAll(`input[name=${VERSION_FIELD}]`)].find((field) => isInside(host, field))
-    ?.getAttribute("value") ?? undefined,
+  version: [...host.querySelectorAll(`input[name=${VERSION_FIELD}]`)]
+    .find((field) => isInside(host, field) && !isIgnoredBy(host, formOf(field) ?? host))?.getAttribute("value") ?? undefined,
 });
 
 /** @param {Element} host */
@@ -67,7 +72,7 @@ async function fetchRendering(host, url) {
   const isTwin = (other) => ["channel", "name"].every((name) => other.getAttribute(name) === host.getAttribute(name));
   const indexAmongTwins = Math.max(0, [...document.querySelectorAll("rtm-lock")].filter(isTwin).indexOf(/** @type {never} */ (host)));
   const twin = [...(page?.querySelectorAll("rtm-lock") ?? [])].filter(isTwin)[indexAmongTwins];
-  if (page && host.isConnected) renewTokens(page, []);
+  if (page && host.isConnected) renewTokens(host, page, []);
   if (!twin) throw new Error(`${url} does not contain this <rtm-lock>: set its attribute src`);
   return twin;
 }
@@ -85,7 +90,7 @@ async function fetchWithTokens(/** @type {Element} */ host, /** @type {string} *
   const twin = await fetchRendering(host, url);
   const second = renderingOf(twin);
   const tokens = first.basis === second.basis ? possibleTokens(first, second) : [];
-  renewTokens(twin.ownerDocument, tokens);
+  renewTokens(host, twin.ownerDocument, tokens);
   for (const name of tokens) second.hidden.delete(name);
   return second;
 }
