@@ -120,6 +120,9 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * become `readonly`, and `contenteditable` becomes false. Other controls get `aria-disabled` and ignore the user. The element never
  * changes `disabled`, and restores your own values of the other attributes.
  *
+ * It ignores the parts of its content that have the attribute `data-rtm-ignore`. An `<rtm-lock>` that is inside an ignored part, or has
+ * that attribute itself, still guards its own forms.
+ *
  * **Submissions.** It delays a submission until it has a ticket, and then repeats it with the same button, so your `submit` listeners see
  * only the repetition. Requests of htmx 2 and 4 other than a GET get a ticket too. It waits up to 20 seconds for the lock (five with
  * `fail-open`) and five for the ticket, and then gives the submission up and says so. After the browser has posted a form, the same
