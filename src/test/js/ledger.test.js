@@ -222,7 +222,7 @@ test("secrets_areToldFromOrdinaryData", () => {
 
 test("paymentData_isFoundNextToAWordOrNumberThatLooksLikeAPartOfIt", () => {
   const texts = [
-    "BE68 5390 0754 7034 BIC", "BE68539007547034 BANK EUR", "To DE89370400440532013000 EUR", "RE25 BE68 5390 0754 7034",
+    "BE68 5390 0754 7034 BIC", "BE68539007547034 BANK EUR", "To DE89370400440532013000 EUR", "Invoice RE25 BE68 5390 0754 7034",
     "Paid in 2027 4111 1111 1111 1111",
   ];
   const ordinary = ["BE68 5390 0754 7035 BIC", "Paid in 2027 4111 1111 1111 1112"];
