@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The context of one applied command: its moment, the limits and rules in force, and the effects that it collects. */
+/** The context in which one command is applied: its time, the current limits and rules, and the effects that it has produced so far. */
 final class ApplyContext {
 
     private final Command command;
@@ -43,10 +43,10 @@ final class ApplyContext {
     final CallRecords callRecords;
     final UserBlocks blocks;
 
-    /** Whether no lock may be granted yet, see {@link LockTable#pauseGrantsUntil}. */
+    /** Whether grants are paused, see {@link LockTable#pauseGrantsUntil}. */
     final boolean grantsPaused;
 
-    /** Set while the command revokes a lock, for the losses and events that follow. */
+    /** Set while the command revokes a lock, so that the resulting losses and events can say who revoked it and why. */
     @Nullable
     Revocation revocation;
 
@@ -76,8 +76,8 @@ final class ApplyContext {
     }
 
     /**
-     * Whether every node knows this {@link FormatVersion}. Until then a table must do with a command what the earlier
-     * release did, or replicas would differ.
+     * Whether every node of the cluster knows this {@link FormatVersion}. Until they all do, the table must apply each command exactly as
+     * the earlier release did, or the replicas would diverge.
      */
     boolean knows(int newVersion) {
         return version >= newVersion;
@@ -88,7 +88,7 @@ final class ApplyContext {
         return knows(FormatVersion.EXPLICIT_GRANTS);
     }
 
-    /** @return the mode as replies state it */
+    /** @return the mode to report in a reply; null if the table's format is too old to report one */
     @Nullable
     Mode modeOf(GrantTerms terms) {
         if (!hasExplicitGrants()) {
@@ -97,7 +97,7 @@ final class ApplyContext {
         return terms.isShared() ? Mode.SHARED : Mode.EXCLUSIVE;
     }
 
-    /** @throws ClassCastException if the command is no request of a client */
+    /** @throws ClassCastException if the command is not a client's request */
     private Command.ClientRequest clientRequest() {
         return (Command.ClientRequest) command;
     }
@@ -126,7 +126,10 @@ final class ApplyContext {
         cache(session, requestId(), request.operation(), request.lockName(), reply);
     }
 
-    /** Replies to the request of a waiter, or keeps the reply until an offline session comes back. A call ends with it. */
+    /**
+     * Replies to a waiter's request. If its session is offline, the reply is kept until the session comes back. If the waiter is a
+     * {@link io.rtmlocks.lock.model.Call}, the reply ends that call.
+     */
     void reply(Waiter waiter, Reply reply) {
         Session session = waiter.session;
         if (keepsRecordOf(session)) {
@@ -148,7 +151,10 @@ final class ApplyContext {
         }
     }
 
-    /** Sends the reply that ends a wait. Its retention in the reply cache starts now, however old it is. */
+    /**
+     * Sends and caches the reply that ends a wait. Its time in the cache counts from now, even if it was made while the session was
+     * offline.
+     */
     void endWait(Session session, long requestId, String lockName, StampedReply reply) {
         cache(session, requestId, Operation.ACQUIRE_LOCK, lockName, reply);
         send(session, requestId, reply);
@@ -183,7 +189,7 @@ final class ApplyContext {
         reply(session, Reply.Rejected.of(clientRequest().request(), rejection));
     }
 
-    /** The final step of the command. Most commands concern no waiter, and never ask for it. */
+    /** The final step of the command. It is created on first use, because most commands do not affect any waiter. */
     Settlement settlement() {
         if (settlement == null) {
             settlement = hasExplicitGrants() ? new Settlement(this) : new LegacySettlement(this);
@@ -191,13 +197,13 @@ final class ApplyContext {
         return settlement;
     }
 
-    /** @return the grant that has ended in this command so that the user goes on with it in this session, null for none */
+    /** @return the grant that this command has ended in order to move the lock to this session of the same user; null for none */
     @Nullable
     Grant grantMovedTo(Lock lock, Session session) {
         return settlement == null ? null : settlement.takeMovedGrant(lock, session);
     }
 
-    /** The lock may have room for waiters. */
+    /** Marks the lock, so that the {@link Settlement} checks whether one of its waiters can now be granted. */
     void touch(Lock lock) {
         if (!lock.queue.isEmpty()) {
             settlement().touch(lock);
@@ -209,7 +215,7 @@ final class ApplyContext {
         return holds;
     }
 
-    /** Whether it is the session of a call, which leaves a {@link CallRecord} instead of a cached reply. */
+    /** Whether the session belongs to a call whose outcome is stored as a {@link CallRecord} instead of a cached reply. */
     boolean keepsRecordOf(Session session) {
         return session.isCall() && knows(FormatVersion.CALL_RECORDS);
     }
@@ -233,7 +239,7 @@ final class ApplyContext {
         callRecords.dropExcess(moment.monotonicMillis());
     }
 
-    /** @return the deadline, moved so that it is at least this far away */
+    /** @return the deadline, postponed if necessary so that it is due no sooner than {@code millisMin} from now */
     @Nullable
     Deadline extend(@Nullable Deadline deadline, long millisMin) {
         long earliestMillis = moment.monotonicMillis() + millisMin;

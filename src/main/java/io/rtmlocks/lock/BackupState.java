@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Turns the table of a backup into the one with which the service goes on. Nothing is known about what has happened since the backup.
+ * Turns the table in a backup into the table with which the service continues, without knowing what has happened since the backup.
  *
  * <pre>
  * in the backup                             | afterwards
@@ -30,16 +30,19 @@ import java.util.stream.Stream;
  * a grant that outlives its session         | kept until the same time, as if its session had logged out
  * any other grant, waiters, sessions        | gone
  * a temporary lock without such a grant     | gone
- * event numbers and revisions               | the time in microseconds, which is above all that clients have seen
- * which grants a lock has had               | not known; fencing tokens follow the clock
+ * event numbers and revisions               | the time in microseconds, which exceeds any that clients have seen
+ * which grants a lock has had               | forgotten; new fencing tokens are derived from the clock
  * </pre>
  */
 final class BackupState {
 
-    /** For a clock that is behind: more than a channel can count between a backup and its restore. */
+    /** How far the numbers jump ahead if the clock is behind them. No channel has that many changes between a backup and its restore. */
     private static final long NUMBERS_SINCE_BACKUP_MAX = 1L << 40;
 
-    /** Marks the session of a kept lock, which its client must not resume: it has lost its other locks and its cached replies. */
+    /**
+     * A prefix for the id of a kept lock's session. Changing the id keeps the client from resuming that session, which has lost its other
+     * locks and its cached replies.
+     */
     private static final String ENDED_SESSION = "~";
 
     private final Snapshot backup;
@@ -49,7 +52,7 @@ final class BackupState {
     private final Set<String> leaseSessions = new HashSet<>();
     private long lastDeadlineSerial;
 
-    /** @param elapsedMillis since the last command of the backup */
+    /** @param elapsedMillis the time between the backup's last command and the restore */
     BackupState(Snapshot backup, long elapsedMillis, long utcMillis) {
         this.backup = backup;
         this.nowMillis = backup.header().lastMonotonicMillis() + elapsedMillis;
@@ -58,8 +61,9 @@ final class BackupState {
     }
 
     /**
-     * A shard counts fewer than a million changes a second, so the clock stays ahead of its numbers. A fixed distance from those in the
-     * backup would repeat them when the backup is restored a second time.
+     * The event number and revision at which all channels continue, normally the current time in microseconds. A shard makes fewer than a
+     * million changes per second, so that time exceeds every number issued so far. Adding a fixed amount to the backup's numbers would not
+     * be enough, because restoring the same backup twice would issue the same numbers twice.
      */
     private static long firstNumber(Snapshot backup, long utcMillis) {
         long highest = backup.channels().stream()
@@ -168,7 +172,7 @@ final class BackupState {
                 grant.leaseEnd());
     }
 
-    /** The session of a lease keeps its reply, for a retry of the request. */
+    /** The session of a lease keeps its id and its cached reply, so that a retry of its request is still recognized. */
     private SessionState restore(SessionState session, List<LockRef> locks) {
         boolean isOfLease = leaseSessions.contains(session.id());
         return new SessionState(

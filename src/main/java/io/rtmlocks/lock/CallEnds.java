@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The {@link Call}s that one command answers, or whose leases lose a lock. At the end of the command, each call that is over leaves a
- * {@link CallRecord}, and a session without locks and waits goes.
+ * Collects the {@link Call}s that one command answers, and those whose leases lose a lock in that command. Each call that is over leaves a
+ * {@link CallRecord}. At the end of the command, the sessions that have neither locks nor waits any more are removed.
  */
 final class CallEnds {
 
@@ -34,9 +34,9 @@ final class CallEnds {
     }
 
     /**
-     * Sends the reply to all attempts of a call. It needs no record while its lease lasts.
+     * Sends the reply to all attempts of a call, and records it. A call that has taken a lease is not recorded until the lease ends.
      *
-     * @param senderId the user who has sent the request
+     * @param senderId the user who sent the request
      */
     void reply(Session session, long requestId, String senderId, Reply reply) {
         StampedReply stamped = context.stamp(reply);
@@ -51,7 +51,7 @@ final class CallEnds {
         }
     }
 
-    /** @param grant of the session of a call; leased, or kept after its lease */
+    /** @param grant a grant of a call's session, which is either leased, or kept for the user after its lease has ended */
     void onGrantEnded(Grant grant) {
         changed.add(grant.session);
         Lease lease = grant.terms.lease();

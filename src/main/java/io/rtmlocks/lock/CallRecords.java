@@ -20,23 +20,24 @@ import org.jspecify.annotations.Nullable;
  * The {@link CallRecord}s of a table. They have a budget of their own, outside the {@link StateLedger}, so they never cause a refusal.
  *
  * <pre>
- * at the end of a command        | what goes
+ * at the end of a command        | what is dropped
  * -------------------------------+---------------------------------------------------------------------------
- * a record has had its time      | that record
- * the records exceed the budget  | the oldest of the user who has the most, unless a gateway may repeat it
+ * a record has expired           | that record
+ * the records exceed the budget  | the oldest record of the user whose records take the most memory
  * they still exceed the budget   | new refusals are not recorded: a request that had no effect may run again
  * </pre>
  *
- * <p>So a user who floods the service shortens only the life of their own keys.
+ * <p>A user who floods the service therefore shortens only the lifetime of their own idempotency keys.
  *
- * <p>Evicting a record does less harm than a refusal: a key is rarely needed again after minutes, while a refused commit always hurts.
+ * <p>Evicting a record does less harm than refusing a request: a key is rarely needed again after minutes, but a refused commit always
+ * hurts.
  *
- * <p>The budget is three quarters of the room that the state leaves free, and at least a sixteenth of the budget for state. No record is
- * evicted within its first ten seconds.
+ * <p>The budget is three quarters of the state budget's unused part, but at least a sixteenth of the whole state budget. No record is
+ * evicted in its first ten seconds, in which a gateway may still resend the request.
  */
 public final class CallRecords {
 
-    /** So that no command takes long. {@link #nextDropMillis} asks for further ones. */
+    /** Limits the time that one command can take. If more records must be dropped, {@link #nextDropMillis} asks for another command. */
     private static final int DROPS_PER_COMMAND_MAX = 2_000;
 
     private static final Comparator<Account> BY_SIZE =
@@ -44,7 +45,7 @@ public final class CallRecords {
 
     private final TableClock clock;
 
-    // The oldest first, with times of the table
+    // Both maps have the oldest record first. Their times are table times, see TableClock.
     private final OrderedMap<String, CallRecord> withKey = new OrderedMap<>();
     private final OrderedMap<String, CallRecord> withoutKey = new OrderedMap<>();
 
@@ -53,11 +54,11 @@ public final class CallRecords {
     private final StateLedger ledger;
     private long bytes;
 
-    // Of the last record that went before its time. No snapshot contains them
+    // The age of the last record that was evicted early, and when it would have expired. Not stored in snapshots.
     private long shortenedToMillis;
     private long shortenedUntilMillis = Long.MIN_VALUE;
 
-    /** The records with a key of one user. */
+    /** One user's records of calls that had an idempotency key. */
     private static final class Account {
         private final String userId;
         private final Deque<CallRecord> records = new ArrayDeque<>(1);
@@ -68,7 +69,7 @@ public final class CallRecords {
         }
     }
 
-    /** @param keptMillis for how long keys are really remembered at present */
+    /** @param keptMillis how long idempotency keys are currently remembered, which is less than usual after an early eviction */
     public record Counts(long bytes, long keptMillis) {
         public static final Counts NONE = new Counts(0, Call.WITH_KEY_MILLIS);
     }
@@ -92,7 +93,7 @@ public final class CallRecords {
         return withKey.size() + withoutKey.size();
     }
 
-    /** @return null for none, or if it has had its time */
+    /** @return null if there is no such record, or it has expired */
     @Nullable
     CallRecord get(String id, long nowMillis) {
         CallRecord record = find(id);
@@ -104,7 +105,7 @@ public final class CallRecords {
         return record == null ? withoutKey.get(id) : record;
     }
 
-    /** @param record with the present time of the leader */
+    /** @param record a new record, whose time is the current time on the leader's clock */
     void add(CallRecord record) {
         CallRecord former = find(record.id());
         if (former != null) {
@@ -115,7 +116,7 @@ public final class CallRecords {
         }
     }
 
-    /** @param stored later than all records of its kind */
+    /** @param stored must not be older than any record of the same kind (with or without a key) that is already here */
     void restore(CallRecord stored) {
         long madeMillis = clock.toTable(stored.madeMillis());
         if (stored.hasKey()) {
@@ -158,7 +159,7 @@ public final class CallRecords {
         return quota != null && quota.callRecordBytesMax() > 0 && bytes > quota.callRecordBytesMax();
     }
 
-    /** The last step of each command. */
+    /** Drops the records that have expired or exceed the budget. This is the last step of each command. */
     void dropExcess(long nowMillis) {
         long tableMillis = clock.toTable(nowMillis);
         for (int left = DROPS_PER_COMMAND_MAX; left > 0; left--) {
@@ -189,7 +190,7 @@ public final class CallRecords {
                 : null;
     }
 
-    /** @return from when on a command may drop a record, {@code Long.MAX_VALUE} for never */
+    /** @return the earliest time at which a command would drop a record, {@code Long.MAX_VALUE} for never */
     long nextDropMillis() {
         CallRecord ending = nextToEnd();
         if (ending == null) {
@@ -202,7 +203,7 @@ public final class CallRecords {
                         : Math.min(ending.endMillis(), givingWay.madeMillis() + Call.WITHOUT_KEY_MILLIS));
     }
 
-    /** The records as they are now, with the times of the present leader. Each copy must be closed. */
+    /** Copies of the records as they are now, with their times on the current leader's clock. The caller must close each copy. */
     List<OrderedMap<String, CallRecord>.Copy<CallRecord>> copies() {
         TableClock startClock = clock.copy();
         return List.of(withKey, withoutKey).stream()

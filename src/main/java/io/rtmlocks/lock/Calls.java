@@ -15,7 +15,8 @@ import io.rtmlocks.lock.model.Subject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes an attempt of a {@link Call}. A call has a session only while it waits or has locks, and a {@link CallRecord} afterwards.
+ * Executes an attempt of a {@link Call}. A call has a session only while it waits or has locks.
+ * Afterwards, only a {@link CallRecord} remains of it.
  *
  * <pre>
  * the call  | input                           | next      | effects
@@ -24,23 +25,23 @@ import org.jspecify.annotations.Nullable;
  * unknown   | no room, or a blocked user      | unknown   | rejected
  * unknown   | an acquire that is granted      | LEASED    | reply
  * unknown   | an acquire that has to wait     | WAITING   |
- * unknown   | any other request               | RECORDED  | reply, and what the request does
- * WAITING   | another attempt                 | WAITING   | it waits beside the others
- * WAITING   | its last attempt goes offline   | AWAY      | the wait keeps its place for the ttl, passed over
+ * unknown   | any other request               | RECORDED  | reply, and the effects of the request
+ * WAITING   | another attempt                 | WAITING   | the attempt shares the wait with the others
+ * WAITING   | its last attempt goes offline   | AWAY      | the wait keeps its place for the ttl, but is skipped
  * AWAY      | another attempt                 | WAITING   |
  * WAITING   | it is granted                   | LEASED    | reply to all attempts
  * WAITING,  | its wait ends otherwise         | RECORDED  | the same
  *   AWAY    |                                 |           |
  * LEASED    | another attempt                 | LEASED    | the lease as it is now
  * LEASED    | it loses its last lock          | RECORDED  |
- * RECORDED  | another attempt                 | RECORDED  | the same reply; for a lease, what holds now
- * RECORDED  | see {@link CallRecords}         | unknown   |
+ * RECORDED  | another attempt                 | RECORDED  | the same reply; for a lease, its current state
+ * RECORDED  | its record is dropped           | unknown   |
  * known     | another request                 | the same  | rejected: id reused
  * WAITING,  | logout of its latest attempt    | RECORDED  | its wait or its lease ends
  *   LEASED  |                                 |           |
  * </pre>
  *
- * <p>{@link CallEnds} makes the records, and {@link Sessions} keeps track of the attempts.
+ * <p>{@link CallEnds} makes the records, {@link CallRecords} drops them, and {@link Sessions} keeps track of the attempts.
  */
 final class Calls {
 
@@ -79,7 +80,7 @@ final class Calls {
         }
     }
 
-    /** Whether the table has the outcome of this call, or the call waits. */
+    /** Whether the table has seen this call before: it knows the outcome, or the call is still waiting. */
     static boolean isRetry(Caller caller, LockTable table) {
         long knownId = requestIdOf(
                 table.callRecords().get(caller.sessionId(), table.lastMonotonicMillis),
@@ -87,7 +88,11 @@ final class Calls {
         return knownId != UNKNOWN && Call.isSameRequest(knownId, caller.requestId());
     }
 
-    /** Only a session that format 15 has left behind has a cached reply. */
+    /**
+     * Finds the request id with which the call was first made. Only a session that was created in format 15 has a cached reply to look at.
+     *
+     * @return {@link #UNKNOWN} if the table does not know the call
+     */
     private static long requestIdOf(@Nullable CallRecord record, @Nullable Session session) {
         if (record != null || session == null) {
             return record == null ? UNKNOWN : record.requestId();
@@ -101,9 +106,10 @@ final class Calls {
     }
 
     /**
-     * A refusal at this point is not remembered, so a retry with the same key can succeed.
+     * Executes a call that the table does not know. If the call is refused before its request is executed, the refusal is not recorded, so
+     * a retry with the same key can succeed.
      *
-     * @param unused a session of format 15 that has forgotten its reply
+     * @param unused a leftover session from format 15 with the same id, whose cached reply has been dropped; null for none
      */
     private void begin(@Nullable Session unused) {
         Session visitor = context.sessions.unregistered(caller, call);
@@ -129,14 +135,14 @@ final class Calls {
         if (context.blocks.refuses(call, utcMillis)) {
             return Rejection.signedOut(call.userId());
         }
-        // Its gateway may not have heard of the ban yet.
+        // The sender may be banned although the call's gateway has not heard of the ban yet.
         if (context.blocks.bans(senderOf(request, visitor), utcMillis)) {
             return Rejection.of(Rejection.Kind.FORBIDDEN, "the user who takes this lease has been banned");
         }
         return StateAdmission.check(request, visitor, context);
     }
 
-    /** The session of a lease may be that of another user. */
+    /** The user who sent the request. That is not the session's user if a backend takes a lease on behalf of somebody else. */
     static String senderOf(Request request, Session session) {
         Lease lease =
                 request instanceof Request.AcquireLock acquire ? acquire.terms().lease() : null;
@@ -168,7 +174,10 @@ final class Calls {
                 : new Reply.LocksReleased(request.channel());
     }
 
-    /** Takes the place of {@link #execute} for a command that throws. A retry gets no reply, because its outcome may be another. */
+    /**
+     * Runs instead of {@link #execute} for a command that has thrown. A new call is refused with an internal error. A retry gets no reply,
+     * because an earlier attempt may have succeeded, and an error would then be wrong.
+     */
     void skip() {
         if (context.sessions.get(caller.sessionId()) == null
                 && context.callRecords.get(caller.sessionId(), context.moment.monotonicMillis()) == null) {

@@ -31,16 +31,19 @@ final class Channel {
     final Map<String, Lock> locks = new LinkedHashMap<>();
     final StoredItems metadata;
     final Channels.Totals totals;
-    /** How many waits each session has in the channel. Its order differs between replicas. */
+    /** How many waits each session has in the channel. The iteration order differs between replicas, so no result may depend on it. */
     final Map<Session, Integer> waitCounts = new HashMap<>();
 
     long seq;
     long lastToken;
 
-    /** No lock that was removed from the channel had a higher token; 0 if that is not known, as after an eviction or a restore. */
+    /**
+     * An upper bound for the fencing tokens of all locks that were removed from the channel. It is 0 if no bound is known, as after the
+     * channel was evicted, or restored from a backup.
+     */
     long removedToken;
 
-    // What the ledger has of the channel beside its locks
+    // What is currently charged in the ledger, apart from the locks: the user who pays for the channel, and the items.
     private @Nullable String countedUser;
     private Map<String, Metadata.Item> countedItems = Map.of();
 
@@ -70,7 +73,7 @@ final class Channel {
         removedToken = Math.max(removedToken, lock.lastToken);
     }
 
-    /** Brings the {@link StateLedger} up to date with the storage, and with the user for whom the channel itself counts. */
+    /** Updates the {@link StateLedger} after a change to the storage, or to the user who is charged for the channel itself. */
     void recount() {
         StateLedger ledger = totals.ledger;
         if (countedItems != metadata.items()) {
@@ -99,7 +102,7 @@ final class Channel {
         return lastToken;
     }
 
-    /** @return why a write with this guard is rejected, null while its lock has the right owner */
+    /** @return why a write with this guard is rejected; null if the guard names no lock, or its lock has the required owner */
     @Nullable
     Rejection checkGuard(Request.LockGuard guard, Session session) {
         if (guard.lockName().isEmpty()) {
@@ -112,7 +115,7 @@ final class Channel {
         return reason == null ? null : Rejection.of(Rejection.Kind.LOCK_GUARD, reason);
     }
 
-    /** @param grant that of the session, null for none */
+    /** @param grant the session's grant of the lock, null for none */
     private static @Nullable String problemOfOwner(@Nullable Grant grant, Request.LockGuard guard) {
         String lock = "the lock '" + guard.lockName() + "'";
         if (grant == null) {
@@ -124,7 +127,7 @@ final class Channel {
         return grant.terms.isShared() && !guard.isShared() ? "you own " + lock + " in 'shared' mode" : null;
     }
 
-    /** A ticket is about one grant. */
+    /** A ticket is valid only for the grant for which it was issued. */
     private static @Nullable String problemOfTicket(@Nullable Grant grant, Request.LockGuard guard) {
         boolean isOwned = grant != null
                 && grant.fencingToken == guard.fencingToken()
@@ -157,9 +160,10 @@ final class Channel {
     }
 
     /**
-     * Removes the temporary locks that have been free without waiters longest, except those that the request names.
+     * Removes the {@code count} temporary locks that have been unused (free and without waiters) for the longest time. The locks that the
+     * request names are never removed.
      *
-     * @return whether there were as many; if not, nothing is removed
+     * @return whether there were enough unused locks; if not, none is removed
      */
     boolean removeUnused(int count, Request request, ApplyContext context) {
         List<Lock> longestUnused = locks.values().stream()
@@ -175,7 +179,7 @@ final class Channel {
     }
 
     /**
-     * @param viewer the session that sees them, null for any
+     * @param viewer the session for which the views are made, null if they are not for a particular session
      * @param nowMillis the monotonic time
      */
     List<LockView> lockViews(Collection<Lock> shown, @Nullable Session viewer, boolean withQueue, long nowMillis) {
@@ -190,7 +194,7 @@ final class Channel {
     }
 
     /**
-     * @param withEmpty also queues without waiters
+     * @param withEmpty whether to include the queues that have no waiters
      * @param nowMillis the monotonic time
      */
     List<QueueView> queueViews(boolean withEmpty, long nowMillis) {

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The channels of a table.
  *
- * <p>An empty channel (no locks, no storage) stays known, because its event number, revision and fencing token must
- * never decrease. When there are too many empty channels, the one that has been empty longest is evicted. The highest
- * numbers of all evicted channels are kept, and a channel that the table does not know starts after them.
+ * <p>The table remembers a channel even when it is empty (has no locks and no storage), because its event number, revision and fencing
+ * token must never decrease. When there are too many empty channels, the one that has been empty longest is evicted. The table keeps the
+ * highest numbers of all evicted channels, and every unknown channel starts from those numbers.
  */
 final class Channels {
 
-    /** How many locks, owned locks and places in queues all channels have together, and the bytes of the table. */
+    /** The numbers of locks, owned locks and places in queues, summed over all channels, and the ledger that counts the table's bytes. */
     static final class Totals {
         final StateLedger ledger;
         int locks;
@@ -79,7 +79,7 @@ final class Channels {
         return channel == null ? null : channel.locks.get(lockName);
     }
 
-    /** @return the channel, or a new empty one that is kept only after {@link #update} */
+    /** @return the channel; if it is unknown, a new empty one, which is not added to the table until {@link #update} is called */
     Channel getOrNew(ChannelKey key) {
         Channel channel = nonEmpty.get(key);
         if (channel == null) {
@@ -141,9 +141,9 @@ final class Channels {
     }
 
     /**
-     * Adds new locks to the channel, in the place of unused ones if it is full.
+     * Adds new locks to the channel. If the channel is full, unused temporary locks are removed to make room.
      *
-     * @return why there is no room for them, null when they were added
+     * @return why there is no room for the new locks, null if they were added
      */
     @Nullable
     Rejection addLocks(Channel channel, List<Lock> newLocks, Session creator, Request request, ApplyContext context) {

@@ -16,7 +16,7 @@ import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Executes each command. A request of a client is executed once, and only in the present epoch of its session. */
+/** Executes each kind of command. A client's request is executed at most once, and only in the current epoch of its session. */
 final class CommandHandler implements Command.Visitor {
 
     private final LockTable table;
@@ -29,7 +29,7 @@ final class CommandHandler implements Command.Visitor {
         this.context = context;
     }
 
-    /** Repeats the cached reply for a retry. */
+    /** Executes a new request. A retry gets the cached reply instead. */
     @Override
     public void clientRequest(Command.ClientRequest command) {
         Caller caller = command.caller();
@@ -46,7 +46,11 @@ final class CommandHandler implements Command.Visitor {
         }
     }
 
-    /** @return whether the id of the request has decided its reply, which was sent */
+    /**
+     * Answers a request whose id has been used before, with the cached reply, with a substitute for a dropped reply, or with a rejection.
+     *
+     * @return whether a reply was sent; if not, the caller executes the request
+     */
     boolean answerWithoutExecuting(Command.ClientRequest command, Session session) {
         Caller caller = command.caller();
         Request request = command.request();
@@ -89,12 +93,12 @@ final class CommandHandler implements Command.Visitor {
         }
     }
 
-    /** A marker lasts as long as the replies that it stands for would have. */
+    /** Whether a marker for dropped replies still applies. It expires when those replies would have expired. */
     private boolean isInForce(Snapshot.CachedReply marker) {
         return context.moment.monotonicMillis() - marker.repliedAtMillis() <= context.limits.replyRetentionMillis();
     }
 
-    /** @return the answer to a request whose reply may have been dropped; null for a release that is plainly not executed yet */
+    /** @return the answer to a request whose reply may have been dropped; null for a release that cannot have been executed yet */
     private @Nullable StampedReply substituteFor(Command.ClientRequest command, Session session) {
         Request request = command.request();
         Grant grant = context.channels.findGrant(request.channel(), request.lockName(), session);
@@ -195,7 +199,10 @@ final class CommandHandler implements Command.Visitor {
         }
     }
 
-    /** A leader writes this before it knows the settings of the other nodes, or the whole log. So it takes nothing from the journal. */
+    /**
+     * A new leader writes this command before it knows the settings of the other nodes, or has applied the whole log. Its journal settings
+     * are therefore merged with the current ones, so that no entry or webhook is removed.
+     */
     @Override
     public void leaderChanged(Command.LeaderChanged command) {
         TableLimits limits = command.limits();

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 record Deadline(TableClock clock, long tableMillis, long serial, Action action) implements Comparable<Deadline> {
 
-    /** What a deadline belongs to. That of a grant or a waiter belongs to its lock. */
+    /** What a deadline belongs to. The deadlines of a grant or a waiter belong to the lock of that grant or waiter. */
     sealed interface Subject permits Lock, Session {}
 
     /**
-     * The action of a deadline; the deadline itself is over when it runs.
+     * What happens when a deadline is due. By the time the action runs, the deadline has been removed from the queue.
      *
-     * @param subject null for the whole table
+     * @param subject null if the deadline concerns the whole table
      */
     record Action(@Nullable Subject subject, Consumer<ApplyContext> body) {
 
@@ -62,12 +62,12 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
             this.lastSerial = lastSerial;
         }
 
-        /** @return the new deadline, for {@link #cancel} */
+        /** @return the new deadline, which can be passed to {@link #cancel} */
         Deadline schedule(long dueMillis, Action action) {
             return add(dueMillis, ++lastSerial, action);
         }
 
-        /** @return the deadline of a snapshot, null for none */
+        /** @return the deadline that was stored in a snapshot, now pending again; null if {@code state} is null */
         @Nullable
         Deadline restore(Snapshot.@Nullable DeadlineState state, Action action) {
             return state == null ? null : add(state.dueMillis(), state.serial(), action);
@@ -79,13 +79,17 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
             return deadline;
         }
 
-        /** @return the same deadline at another time; its rank among deadlines of equal time stays */
+        /** @return a deadline that replaces the given one. It keeps its serial, and so its order among deadlines with the same time */
         Deadline reschedule(Deadline deadline, long dueMillis) {
             cancel(deadline);
             return add(dueMillis, deadline.serial, deadline.action);
         }
 
-        /** @return the same deadline, pending again if it was suspended, and not due before this time; null for none */
+        /**
+         * Makes a deadline pending again if it was suspended, and postpones it if it is due before {@code earliestMillis}.
+         *
+         * @return the deadline that replaces the given one; null if that is null
+         */
         @Nullable
         Deadline resume(@Nullable Deadline deadline, long earliestMillis) {
             return deadline == null ? null : reschedule(deadline, Math.max(deadline.dueMillis(), earliestMillis));
@@ -106,7 +110,7 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
                     .toList();
         }
 
-        /** @return what has a deadline that is due before this time, or suspended */
+        /** @return the locks and sessions that have a deadline which is suspended, or due before this time */
         List<Subject> subjectsDueBefore(long millis) {
             return Stream.concat(pending.stream().takeWhile(each -> each.dueMillis() < millis), suspended.stream())
                     .flatMap(each -> Stream.ofNullable(each.action.subject))
@@ -126,7 +130,7 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
             return suspended.stream().map(Deadline::state).toList();
         }
 
-        /** @return the earliest deadline if it is due, removed from the pending ones, else null */
+        /** Removes and returns the earliest pending deadline if it is due, and returns null otherwise. */
         @Nullable
         Deadline pollDue(long nowMillis) {
             return nextDueMillis() <= nowMillis ? pending.pollFirst() : null;

@@ -15,8 +15,8 @@ import io.rtmlocks.lock.model.Subject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of {@link Calls} in a table of format 15, for its stored logs. Each call is a session there, which
- * caches its reply and stays for the retention time, and a new attempt displaces the one that waits.
+ * Replaces {@link Calls} while the stored log of a table in format 15 is replayed. In that format, every call is a session, which caches
+ * its reply and stays for the retention time. A new attempt displaces the attempt that is waiting.
  */
 final class Format15Calls {
 
@@ -54,12 +54,12 @@ final class Format15Calls {
         }
     }
 
-    /** A logout makes the table forget the reply before the session. */
+    /** Whether the session has neither a wait nor a reply. That happens after a logout, when the reply is dropped before the session. */
     private static boolean isUnused(Session session) {
         return session.waiters.isEmpty() && session.replyCache.highestCachedRequestId() == 0;
     }
 
-    /** A refusal at this point is not remembered, so a retry with the same key can succeed. */
+    /** Executes a new call. If the call is refused here, the refusal is not cached, so a retry with the same key can succeed. */
     private void begin(@Nullable Session known) {
         Request request = command.request();
         Session visitor = context.sessions.unregistered(caller, call);
@@ -91,7 +91,10 @@ final class Format15Calls {
         }
     }
 
-    /** The reply is kept only if the request has freed something, which bounds the sessions of a table that is full. */
+    /**
+     * Executes a request although the table has no room for its session. The session and its reply are stored only if the request has freed
+     * something. That limits the number of sessions in a full table.
+     */
     private void runWithoutRoom(Session visitor) {
         new RequestExecution(visitor, context).execute(command.request());
         if (context.effects.size() > 1) {

@@ -7,13 +7,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates every monotonic time of a table to the clock of a new leader.
+ * Translates every monotonic time in a table to the clock of a new leader.
  *
- * <p>Times of both clocks are never compared. Each time keeps its distance to the last command of the former leader, so that an absence, a
- * wait or the age of a reply may seem shorter than it was, but never longer. {@link LockTable#nextTickMillis} keeps the difference small.
+ * <p>The clocks of the two leaders are never compared. Instead, the table behaves as if no time had passed since the former leader's last
+ * command. The time that a session has been offline, the length of a wait or the age of a reply may therefore be underestimated, but never
+ * overestimated. {@link LockTable#nextTickMillis} keeps the error small.
  *
- * <p>An absence ends {@link #ANNOUNCEMENT_MILLIS} after the change at the earliest: the gateways must first announce to the new leader
- * which sessions are back. Only the deadlines that are due so soon are visited; {@link TableClock} moves the others.
+ * <p>The gateways need time to tell the new leader which sessions have come back. So nothing that belongs to an offline session expires in
+ * the first {@link #ANNOUNCEMENT_MILLIS} after the change, or within its ttl if that is shorter. Only the deadlines that are due so soon
+ * are visited. All others are moved at once, by shifting the {@link TableClock}.
  */
 final class LeaderClockChange {
 

@@ -45,7 +45,7 @@ public final class LockTable {
     private Journal journal;
     private CallRecords callRecords;
 
-    /** The limits in force, set by the {@link Command.LeaderChanged} of the current leader. */
+    /** The current limits. The leader sets them with {@link Command.LeaderChanged} and {@link Command.LimitsChanged}. */
     TableLimits limits;
 
     /** The format version that the table may use, see {@link Command.VersionRaised}. */
@@ -59,7 +59,7 @@ public final class LockTable {
     /** No lock is granted before this time. */
     long grantsFromMillis = Long.MIN_VALUE;
 
-    /** The index of the command that ended the hold on grants. */
+    /** The index of the command that ended the {@linkplain #pauseGrantsUntil pause of grants}; {@code Long.MAX_VALUE} during the pause. */
     private long holdEndIndex;
 
     private long forgottenBeforeReset;
@@ -69,7 +69,7 @@ public final class LockTable {
         public static final Counts NONE = new Counts(0, 0, 0, 0);
     }
 
-    /** @param limits in force until a leader sets its own */
+    /** @param limits the limits that apply until a leader sets its own */
     public LockTable(TableLimits limits) {
         this(limits, new LockRules());
     }
@@ -80,7 +80,7 @@ public final class LockTable {
                 rules);
     }
 
-    /** A table without channels and sessions that goes on from this header. */
+    /** Creates a table with the counters and limits of a snapshot's header, but without channels and sessions. */
     LockTable(Snapshot.Header header, LockRules rules) {
         this.rules = rules;
         this.deadlines = new Deadline.Queue(header.lastDeadlineSerial());
@@ -113,14 +113,14 @@ public final class LockTable {
     }
 
     /**
-     * Takes the place of {@link #apply} for a command that throws, see {@link SkippedCommands}. The table must be in the state that it had
-     * before the command.
+     * Skips a command that has thrown in {@link #apply}, see {@link SkippedCommands}. The caller must first put the table back into the
+     * state that it had before the command.
      */
     public List<Effect> skip(long index, Moment moment, Command command) {
         return run(index, moment, command, true);
     }
 
-    /** Answers a {@linkplain Command#isReadOnly read} as {@link #apply} would, without giving it an index. */
+    /** Answers a {@linkplain Command#isReadOnly read} as {@link #apply} would, but needs no index in the log. */
     public List<Effect> read(Moment moment, Command command) {
         ApplyContext context = new ApplyContext(command, moment, this);
         command.accept(new CommandHandler(this, context));
@@ -145,10 +145,10 @@ public final class LockTable {
     }
 
     /**
-     * Grants no lock before a time: requests wait in the queues until then. For an empty table, while clients may trust grants that it does
-     * not know. No snapshot contains the time.
+     * Pauses all grants until the given time. Meanwhile, requests wait in the queues. This is for a table that starts empty while clients
+     * may still trust grants from an earlier run. The pause is not stored in snapshots.
      *
-     * @param monotonicMillis on the clock of the leader
+     * @param monotonicMillis the end of the pause, on the leader's clock
      */
     public void pauseGrantsUntil(long monotonicMillis) {
         grantsFromMillis = monotonicMillis;
@@ -162,7 +162,10 @@ public final class LockTable {
         }));
     }
 
-    /** Replaces the state by that of a snapshot, whatever a command that threw has left of it. A hold on grants, and open scans, stay. */
+    /**
+     * Replaces the whole state with that of a snapshot. This works even if a command has thrown and left the table half changed. A pause of
+     * grants continues, and open scans remain valid.
+     */
     public void reset(Snapshot snapshot) {
         LockTable restored = SnapshotRestorer.restore(snapshot, rules);
         forgottenBeforeReset = forgottenReplies();
@@ -189,17 +192,17 @@ public final class LockTable {
         return skipped;
     }
 
-    /** The blocked users, to read them. */
+    /** The blocked users. Callers must not modify the result. */
     public UserBlocks blocks() {
         return blocks;
     }
 
-    /** Another object after a {@link #reset}. */
+    /** Do not keep the result, because {@link #reset} replaces the journal. */
     public Journal journal() {
         return journal;
     }
 
-    /** Another object after a {@link #reset}. */
+    /** Do not keep the result, because {@link #reset} replaces the records. */
     public CallRecords callRecords() {
         return callRecords;
     }
@@ -210,9 +213,11 @@ public final class LockTable {
     }
 
     /**
-     * When the leader must append the next {@link Command.Tick}: when a deadline is due, and some times before, so that the log says how
-     * much of the countdown has passed. The next leader goes on from there. An idle table also needs ticks to give up
-     * records and journal entries, whose room other shards may want.
+     * When the leader must append the next {@link Command.Tick}.
+     *
+     * <p>A tick is needed when a deadline is due. A few more are appended before then, so that the log records how much of the countdown
+     * has passed, and a new leader can continue from there. An idle table also needs ticks to drop call records and journal entries,
+     * because other shards may need that memory.
      *
      * @return {@code Long.MAX_VALUE} for never
      */
@@ -233,22 +238,25 @@ public final class LockTable {
         return scan().toSnapshot();
     }
 
-    /** Begins a snapshot that is read while the table goes on. */
+    /** Begins a snapshot that can be read in steps, while the table keeps applying commands. */
     public SnapshotScan scan() {
         return new SnapshotScan(this);
     }
 
-    /** How many cached replies of ended sessions this table has dropped. The last snapshot keeps them in memory until the next one. */
+    /**
+     * How many cached replies this table has dropped, because their session had ended or to save memory. The latest snapshot still keeps
+     * those replies in memory until the next snapshot replaces it.
+     */
     public long forgottenReplies() {
         return forgottenBeforeReset + sessions.forgottenReplies();
     }
 
-    /** How many bytes the table holds and may hold. Another object after a {@link #reset}. */
+    /** How many bytes the table holds and may hold. Do not keep the result, because {@link #reset} replaces the ledger. */
     public StateLedger ledger() {
         return ledger;
     }
 
-    /** Whether the table does not know the session, and has no room for it. */
+    /** Whether the session is new to the table, and the state budget has no room for it. */
     public boolean refusesSession(String sessionId, String userId) {
         return !StateAdmission.admitsSession(userId, sessions, ledger) && sessions.get(sessionId) == null;
     }
@@ -268,7 +276,7 @@ public final class LockTable {
         return limits;
     }
 
-    /** @throws IllegalStateException if this release is too old for the cluster, or for the data of a later release */
+    /** @throws IllegalStateException if the cluster or the stored data uses a format that is newer than this release */
     void raiseVersion(int newVersion) {
         if (newVersion > FormatVersion.OWN) {
             throw new IllegalStateException("this state was written by a newer release (version " + newVersion
@@ -288,10 +296,10 @@ public final class LockTable {
     }
 
     /**
-     * A {@link Command.SessionOffline} for each online session of the affected gateways, which the service has lost. The table may apply
+     * Produces a {@link Command.SessionOffline} for each online session of the gateways that the cluster has lost. The table may apply
      * commands between two steps of the iterator.
      *
-     * @param sessionsPerStep how many sessions each step visits, affected or not
+     * @param sessionsPerStep how many sessions each step visits, whether or not their gateway is affected
      */
     public Iterator<List<Command>> offlineCommandsFor(Predicate<String> isAffectedGateway, int sessionsPerStep) {
         Iterator<Session> remaining = sessions.all().iterator();
@@ -317,13 +325,13 @@ public final class LockTable {
     }
 
     /**
-     * A request that waits, with all that decides which rights it needs.
+     * A waiting request, with everything that determines which rights it needs.
      *
-     * @param isPromoted whether it is ahead of others in its queue, for a take-over
+     * @param isPromoted whether a take-over has put it ahead of other waiters
      */
     public record Wait(long requestId, Request.AcquireLock request, boolean isPromoted) {}
 
-    /** @return the waits of a session, online or not */
+    /** @return the waiting requests of a session, whether or not the session is online */
     public List<Wait> waitsOf(String sessionId) {
         Session session = sessions.get(sessionId);
         return session == null
@@ -343,7 +351,7 @@ public final class LockTable {
         return Demand.of(command.request(), new SessionHoldings(sessions.get(command.sessionId()), channels, sessions));
     }
 
-    /** Roughly the size of the locks or the storage that a request {@linkplain Request#copiesChannel copies}. */
+    /** Estimates the size of the locks or the storage that a request {@linkplain Request#copiesChannel copies} into its reply or event. */
     public long outputBytesOf(Request request) {
         Channel channel = channels.getNonEmpty(request.channel());
         if (channel == null) {
@@ -360,7 +368,7 @@ public final class LockTable {
         return session != null && !(session.ownedLocks.isEmpty() && session.waiters.isEmpty());
     }
 
-    /** Whether the table has the reply to this request, or the session waits with it. */
+    /** Whether the table has seen this request before: it has the reply, or the request is still waiting for a lock. */
     public boolean isRetry(Command.ClientRequest command) {
         Caller caller = command.caller();
         if (command.call() != null) {
@@ -382,13 +390,13 @@ public final class LockTable {
         return lock == null ? null : Views.queue(lock, waitersMax, nowMillis);
     }
 
-    /** @return the positions of the online waiters that asked for them */
+    /** @return the queue position of each online waiter that has asked to be told its position */
     public List<QueueView.WaiterPosition> waiterPositions(ChannelKey channelKey, String lockName) {
         Lock lock = channels.findLock(channelKey, lockName);
         return lock == null ? List.of() : lock.queue.requestedPositions(lock);
     }
 
-    /** @return {@code LOCK_WANTED} for each online owner of a lock that asked for it */
+    /** @return a {@code LOCK_WANTED} event for each online owner of the lock that has asked for such events */
     public List<Effect.LockWanted> lockWanted(ChannelKey channelKey, String lockName) {
         Lock lock = channels.findLock(channelKey, lockName);
         if (lock == null || !lock.grants.areToldOfWaiters()) {

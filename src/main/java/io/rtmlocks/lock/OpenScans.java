@@ -7,14 +7,15 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Copy on write for the {@link SnapshotScan}s of a table: before a command changes a channel or a session, the scans that have not come so
- * far read it ahead of its turn.
+ * Copy-on-write for the {@link SnapshotScan}s of a table. Before a command changes a channel or a session, each scan that has not reached
+ * that channel or session yet saves its state.
  *
- * <p>A change in a channel can reach the sessions of all its owners and waiters, so they are read together with it, once for each scan. The
- * rules of locks therefore need no call to this class, except where a command enters a channel:
+ * <p>A change in a channel can affect the sessions of all its owners and waiters, so those sessions are saved together with the channel,
+ * once for each scan. The code for locks therefore does not need to call this class, except at the points where a command first touches a
+ * channel:
  *
  * <pre>
- * where                                        | what is read
+ * where                                        | what is saved
  * ---------------------------------------------+---------------------------------------------------------
  * a request                                    | its session and its channel
  * another command about a session              | the session, and the channels in which it owns or waits
@@ -29,7 +30,10 @@ final class OpenScans {
     private final Sessions sessions;
     private final Set<SnapshotScan> scans = new HashSet<>();
 
-    /** The channels that all scans have read with their sessions. A session that comes later is read for its own request. */
+    /**
+     * The channels that all scans have already saved, together with their sessions. A session that joins such a channel later is not
+     * missed, because the request with which it joins saves it.
+     */
     private Set<ChannelKey> readChannels = new HashSet<>();
 
     OpenScans(Channels channels, Sessions sessions) {

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Read access for operators: more detail than clients get, and not ordered with the commands. Every list visits all
- * entries, a slice at a time, but returns a bounded number.
+ * Read access for operators. It shows more detail than clients get, but its reads do not go through the log, and are not ordered with the
+ * commands. Every listing visits all entries, a slice at a time, but returns only a limited number of them.
  */
 public final class OperatorView {
 
@@ -38,7 +38,7 @@ public final class OperatorView {
      * The filter of a list.
      *
      * @param channel only this channel, null for all
-     * @param text part of the name of the channel, of the lock, of its owner, or of the user who has leased it; empty for all
+     * @param text a substring of the name of the channel, the lock, its owner, or the user who has leased it; empty for all
      * @param heldOnly only locks that have an owner
      * @param after only entries after this position, null for all; the position of a channel has an empty lock name
      * @param entriesMax how many entries are returned
@@ -67,7 +67,7 @@ public final class OperatorView {
     /**
      * A lock in a list.
      *
-     * @param takenBy the user who has asked for the lease of its first owner; empty unless that is a lease
+     * @param takenBy the user who took the lease, if the lock's first grant is leased; otherwise empty
      */
     public record LockSummary(ChannelKey channel, LockView lock, String takenBy) implements Described {
 
@@ -91,7 +91,7 @@ public final class OperatorView {
      *
      * @param gateway the address of the node that has the session's connection
      * @param message the message of a waiter to the owner, or an empty text
-     * @param takenBy the user who has asked for a lease; empty unless it is one
+     * @param takenBy the user who asked for the lease, if this is a lease; otherwise empty
      */
     public record SessionSummary(
             String userId,
@@ -118,7 +118,7 @@ public final class OperatorView {
      * A lock with its owner and its first waiters.
      *
      * @param owner null when the lock is free
-     * @param removedInMillis when the free lock is removed, negative if that is not planned
+     * @param removedInMillis the time until the free lock is removed; negative if no removal is scheduled
      * @param queue the first waiters
      */
     public record LockDetail(
@@ -151,7 +151,7 @@ public final class OperatorView {
         }
     }
 
-    /** The users who hold the most in this table, of those who have {@link StateLedger#LARGE_USER_BYTES}. */
+    /** The users with the most state in this table. Users with less than {@link StateLedger#LARGE_USER_BYTES} are left out. */
     public List<UserBytes> largestUsers(int countMax) {
         return UserBytes.largest(table.ledger.largeUsers(), countMax);
     }
@@ -168,7 +168,7 @@ public final class OperatorView {
         return channels(query, channel -> true);
     }
 
-    /** The channels in whose storage the user has written the present value of a key. */
+    /** The channels whose storage has an item that this user was the last to write. */
     public Listing channelsWrittenBy(String userId, ListQuery query) {
         return channels(
                 query,
@@ -309,7 +309,7 @@ public final class OperatorView {
                 queue);
     }
 
-    /** @return the holds of the oldest grants of a lock */
+    /** @return the ongoing holds of a lock. If a lock is shared by very many owners, only those with the oldest grants are included */
     public List<Hold> lastingHolds(ChannelKey key, String lockName) {
         Lock lock = table.channels.findLock(key, lockName);
         return lock == null
@@ -319,7 +319,7 @@ public final class OperatorView {
                         .toList();
     }
 
-    /** @return the holds that the journal has the end of, the latest first */
+    /** @return the ended holds of a lock that the journal has recorded, the latest first */
     public List<Hold> recordedHolds(ChannelKey key, String lockName, int holdsMax) {
         EntryQueue entries = table.journal().entries().of(key, lockName);
         return IntStream.range(0, entries.size())

@@ -13,10 +13,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A map in the order of insertion that can be read a little at a time while it changes, which a {@code LinkedHashMap} cannot.
+ * An insertion-ordered map that, unlike a {@code LinkedHashMap}, can be iterated in steps while it is being modified.
  *
- * <p>An {@link #iterator} returns the values that were in the map when it was made and still are. A {@link Copy} also returns those that
- * were removed meanwhile, and each one as it was.
+ * <p>An {@link #iterator} returns the values that were in the map when the iterator was created, except those that have been removed since.
+ * A {@link Copy} returns the removed values too, and shows every value in the state that it had when the copy was created.
  */
 final class OrderedMap<K, V> implements Iterable<V> {
 
@@ -26,7 +26,7 @@ final class OrderedMap<K, V> implements Iterable<V> {
     private @Nullable Node last;
     private long lastRank;
 
-    /** A removed node keeps its successor, so that an iterator that stands on it can go on. */
+    /** A removed node keeps the link to its successor, so that an iterator which is positioned on it can continue. */
     private final class Node {
         private final V value;
         private final long rank = ++lastRank;
@@ -54,7 +54,7 @@ final class OrderedMap<K, V> implements Iterable<V> {
         return first == null ? null : first.value;
     }
 
-    /** @return whether the value was added, at the end */
+    /** @return whether the key was absent, in which case the value has been appended */
     boolean putIfAbsent(K key, V value) {
         if (nodes.containsKey(key)) {
             return false;
@@ -90,7 +90,7 @@ final class OrderedMap<K, V> implements Iterable<V> {
         node.isRemoved = true;
     }
 
-    /** Call this before the value of a key is modified, for the copies that have not read it yet. */
+    /** Call this before modifying the value of a key, so that the copies which have not reached the value yet can save its state first. */
     void beforeChange(K key) {
         Node node = copies.isEmpty() ? null : nodes.get(key);
         if (node != null) {
@@ -103,7 +103,7 @@ final class OrderedMap<K, V> implements Iterable<V> {
         return new Cursor();
     }
 
-    /** @param stateOf makes an immutable state of a value */
+    /** @param stateOf captures the current state of a value as an immutable object */
     <S> Copy<S> copy(Function<V, S> stateOf) {
         Copy<S> copy = new Copy<>(stateOf);
         copies.add(copy);
@@ -137,7 +137,10 @@ final class OrderedMap<K, V> implements Iterable<V> {
         }
     }
 
-    /** The states that the values had when the copy began, in their order. It costs the map time and memory until it is closed. */
+    /**
+     * Iterates over the states that the values had when the copy was created, in insertion order. Close it when you are done, because
+     * changes to the map take extra time and memory while it is open.
+     */
     final class Copy<S> implements Iterator<S> {
         private final Function<V, S> stateOf;
         private final Cursor cursor = new Cursor();

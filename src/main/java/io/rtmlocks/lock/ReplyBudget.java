@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts the cached replies of all sessions, and keeps them within the {@link StateQuota}. Every request adds a reply, even a refused
- * one, so refusing cannot bound them. They give way instead.
+ * Counts the cached replies of all sessions, and keeps them within the {@link StateQuota}. Refusing requests cannot limit the replies,
+ * because a refusal is a reply too. Cached replies are therefore evicted instead.
  *
- * <p>The first {@value #RESERVED_BYTES} bytes of a session's cache count for its user. The rest is <em>spare</em>. When a user has more
- * spare replies than allowed, their largest cache {@linkplain ReplyCache#forgetOlderHalf forgets its older half}. A grant then keeps
- * the reply to its acquire, because the client must be able to learn of a lock that it owns.
+ * <p>The first {@value #RESERVED_BYTES} bytes of a session's cache are charged to its user. The rest is called <em>spare</em>. When a user
+ * has more spare bytes than the quota allows, that user's largest cache {@linkplain ReplyCache#forgetOlderHalf drops its older half}. If a
+ * dropped reply is the one that granted a lock which the session still owns, the reply moves to the {@link Grant}, because the client must
+ * always be able to learn that it owns a lock.
  */
 final class ReplyBudget {
 
@@ -31,7 +32,7 @@ final class ReplyBudget {
 
     private long forgottenReplies;
 
-    /** The sessions of one user that have spare replies. */
+    /** The sessions of one user whose caches have spare bytes, and the sum of those bytes. */
     private static final class Spare {
         private final Set<Session> sessions = new HashSet<>();
         private long bytes;
@@ -66,7 +67,7 @@ final class ReplyBudget {
         List.copyOf(spareByUser.keySet()).forEach(userId -> trim(userId, context));
     }
 
-    /** How many replies have given way. No snapshot contains the number. */
+    /** How many replies have been evicted to save memory. The number is not stored in snapshots. */
     long forgottenReplies() {
         return forgottenReplies;
     }

@@ -16,15 +16,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies that one session got, by request id, so that a retried request takes effect once (protocol/locks.md#rules, rule 6). The cache
- * is bounded by age and by weight; the oldest replies are dropped first.
+ * The replies that one session has been sent, by request id, so that a retried request takes effect only once (protocol/locks.md#rules,
+ * rule 6). The cache is bounded by age and by {@linkplain Reply#cacheWeight weight}, and drops the oldest replies first.
  *
- * <p>A busy client replaces its cached replies all the time, and the garbage collector copies objects that live for about a second again
- * and again. So the replies are rows of two arrays that form a ring. A row has the fields of grants and releases, which nearly all replies
- * are; other replies are kept as objects.
+ * <p>A busy client replaces its cached replies all the time. If each reply were an object, it would live for about a second, and the
+ * garbage collector would copy it again and again. The replies are therefore stored as rows in two arrays, which form a ring buffer. A row
+ * has columns for the fields of a grant or a release, because nearly all replies are one of those. Other replies are stored as objects.
  *
- * <p>Clients number their requests in ascending order, so a binary search over the rows finds an id. A map by id exists only after a client
- * has used a lower id than before.
+ * <p>Clients normally number their requests in ascending order, so a binary search over the rows finds an id. An index by id is built only
+ * once a reply is added out of order.
  */
 final class ReplyCache {
 
@@ -33,7 +33,7 @@ final class ReplyCache {
     private static final long[] NO_NUMBERS = {};
     private static final Object[] NO_REFERENCES = {};
 
-    /** The columns of {@code numbers}; the last four belong to a grant. */
+    /** The columns of {@code numbers}. The last four are used only for a grant. */
     private static final int REQUEST_ID = 0;
 
     private static final int REPLIED_AT_MILLIS = 1;
@@ -76,10 +76,10 @@ final class ReplyCache {
     private long highestRequestId = Long.MIN_VALUE;
     private @Nullable Map<Long, Integer> rowsById;
 
-    /** Whether a snapshot has the same arrays. They are copied at the next write, so a snapshot costs nothing for an idle session. */
+    /** Whether a snapshot shares the arrays. If so, the next write copies them first, so a snapshot copies nothing for an idle session. */
     private boolean isShared;
 
-    /** No reply counts as older than from this time, which is on the same clock as the rows. */
+    /** When {@link #renew} was last called, in table time like the rows. Older replies count as if they had been sent at this time. */
     private long renewedMillis = Long.MIN_VALUE;
 
     /** @param userId the user of the session, who is the owner in every grant */
@@ -88,7 +88,7 @@ final class ReplyCache {
         this.clock = clock;
     }
 
-    /** @param cached the reply to an id that has no cached reply */
+    /** @param cached a reply whose request id is not in the cache yet */
     void put(Snapshot.CachedReply cached, TableLimits limits) {
         add(cached);
         long retainedFromMillis = cached.repliedAtMillis() - limits.replyRetentionMillis();
@@ -98,7 +98,7 @@ final class ReplyCache {
         }
     }
 
-    /** @return null for an id without a reply; the {@linkplain #forgetOlderHalf marker} for one whose reply may have been forgotten */
+    /** @return the reply to this id; the {@linkplain #forgetOlderHalf marker} if the reply may have been dropped early; otherwise null */
     Snapshot.@Nullable CachedReply get(long requestId) {
         if (requestId > highestRequestId) {
             return null;
@@ -111,14 +111,14 @@ final class ReplyCache {
         return oldest != null && oldest.isForgotten() ? oldest : null;
     }
 
-    /** The estimate of {@link StateBytes} for all replies. */
+    /** The size of all cached replies, as {@link StateBytes} estimates it. */
     long bytes() {
         return bytes;
     }
 
     /**
-     * Drops replies before their time, until half of the bytes are gone. A marker with the highest of their ids takes their place as the
-     * oldest reply, so that none of their requests is executed again.
+     * Drops the oldest replies early, until half of the bytes are freed. They are replaced by a <em>marker</em>, which has the highest of
+     * their ids and becomes the oldest entry. The marker prevents any of their requests from being executed again.
      *
      * @return the replies that were dropped
      */
@@ -182,7 +182,7 @@ final class ReplyCache {
         return count;
     }
 
-    /** Starts the age of all replies anew. */
+    /** Resets the age of all cached replies. */
     void renew(long nowMillis) {
         renewedMillis = clock.toTable(nowMillis);
     }
@@ -210,7 +210,7 @@ final class ReplyCache {
         weight -= reference(oldestRow, REPLY) instanceof Reply reply ? reply.cacheWeight() : 1;
         bytes -= number(oldestRow, BYTES);
         if (!isShared && reference(oldestRow, REPLY) instanceof Reply) {
-            // The row may stay unused for long, and a reply can be large.
+            // Let the reply be garbage collected: it can be large, and its row may not be reused for a long time.
             setReference(oldestRow, REPLY, InlineReply.RELEASED);
         }
         long requestId = number(oldestRow, REQUEST_ID);
@@ -249,7 +249,7 @@ final class ReplyCache {
         rowsById = null;
     }
 
-    /** @return the row of this request, null for none; only for ids in ascending order */
+    /** @return the row of this request, null for none. The ids in the rows must be in ascending order */
     private @Nullable Integer searchRow(long requestId) {
         int from = 0;
         int to = size;
@@ -362,7 +362,7 @@ final class ReplyCache {
         return references[row * REFERENCES_PER_ROW + column];
     }
 
-    /** Writing a reference costs the garbage collector a barrier, and mostly the same reference is there already. */
+    /** Skips the write if the cell already has this reference, as it usually does, to avoid the garbage collector's write barrier. */
     private void setReference(int row, int column, Object reference) {
         if (reference(row, column) != reference) {
             references[row * REFERENCES_PER_ROW + column] = reference;

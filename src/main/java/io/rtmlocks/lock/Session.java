@@ -20,10 +20,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session as one table knows it: the gateway that has its connection, the locks it owns, its waits, the replies it
- * was sent.
+ * A session as one table knows it: the gateway that has its connection, its locks, its waiting requests and its cached replies.
  *
- * <p>Replies and losses that arise while the session is offline are kept and sent first when it comes back.
+ * <p>Replies and losses that arise while the session is offline are stored, and are the first things sent when it comes back.
  */
 final class Session implements Deadline.Subject {
 
@@ -37,13 +36,18 @@ final class Session implements Deadline.Subject {
     final TableClock clock;
     final ReplyCache replyCache;
 
-    /** The grants of the session by lock, the oldest first. This includes those that are kept after the session has left them. */
+    /**
+     * The session's grants by lock, the oldest first. This includes the grants of locks that the session has left and that are now kept.
+     */
     final Map<Lock, Grant> ownedLocks = new LinkedHashMap<>();
 
     /** The waits of the session by request id, in the order in which they began. */
     final Map<Long, Waiter> waiters = new LinkedHashMap<>();
 
-    /** The latest losses. They are sent again with each announcement, because the gateway that had them may have died. */
+    /**
+     * The most recently sent losses. They are sent again whenever a gateway announces the session, because the gateway that first got them
+     * may have died before it delivered them.
+     */
     final Deque<Effect.Loss> sentLosses = new ArrayDeque<>(0);
 
     final List<Effect.Loss> pendingLosses = new ArrayList<>();
@@ -56,10 +60,16 @@ final class Session implements Deadline.Subject {
     /** See {@link Call#retentionMillis}; 0 for the session of a login. */
     long callRetentionMillis;
 
-    /** The attempts of a call that wait beside the latest one, which has the gateway and the epoch of the session. The oldest first. */
+    /**
+     * The earlier attempts of a call that are still waiting, the oldest first. The latest attempt is not in this list: {@link #gateway} and
+     * {@link #epoch} describe it.
+     */
     List<Call.Attempt> otherAttempts = List.of();
 
-    /** Until when its locks and places wait for the session at least, whatever takes it offline meanwhile; a time of the table. */
+    /**
+     * The session keeps its locks and its places in queues at least until this time, even if it goes offline. This is a table time, see
+     * {@link TableClock}.
+     */
     private long keptUntilMillis = NOT_KEPT;
 
     /** When the table forgets the offline session. */
@@ -80,7 +90,7 @@ final class Session implements Deadline.Subject {
         this.gateway = gateway;
     }
 
-    /** Counts bytes for the user of the session, or takes them off. */
+    /** Charges bytes to the session's user. A negative number takes them off again. */
     void charge(long bytes) {
         usage.ledger.add(userId, bytes);
     }
@@ -117,29 +127,29 @@ final class Session implements Deadline.Subject {
         return callRetentionMillis > 0;
     }
 
-    /** The locks and waits of the session stay for this time at least. */
+    /** Guarantees that the session keeps its locks and waits for at least this long, even if it goes offline. */
     void keepFor(long millis, long nowMillis) {
         if (millis > keptMillis(nowMillis)) {
             keptUntilMillis = clock.toTable(nowMillis) + millis;
         }
     }
 
-    /** @return the rest of that time, 0 for none */
+    /** @return how much of the time from {@link #keepFor} remains, 0 for none */
     long keptMillis(long nowMillis) {
         return keptUntilMillis == NOT_KEPT ? 0 : Math.max(0, clock.toLeader(keptUntilMillis) - nowMillis);
     }
 
-    /** @return for how long a lock with this ttl waits for the session if it goes offline now */
+    /** @return how long the session would keep a lock with this ttl if it went offline now */
     long absenceMillis(int ttlSeconds, ApplyContext context) {
         return Math.max(SECONDS.toMillis(ttlSeconds), keptMillis(context.moment.monotonicMillis()));
     }
 
-    /** @return a copy of its grants, without those that it has left */
+    /** @return a copy of the session's grants, except those of kept locks */
     List<Grant> presentGrants() {
         return ownedLocks.values().stream().filter(grant -> !grant.isKept()).toList();
     }
 
-    /** @return the waiter of this request, null when the request does not wait */
+    /** @return the waiter of this request, null if the request is not waiting */
     @Nullable
     Waiter waiterOf(long requestId) {
         return waiters.isEmpty() ? null : waiters.get(requestId);
@@ -194,7 +204,7 @@ final class Session implements Deadline.Subject {
         sentLosses.add(loss);
     }
 
-    /** Removes the losses that were kept for the session. */
+    /** Removes and returns the losses that were stored while the session was offline. */
     List<Effect.Loss> takePendingLosses() {
         List<Effect.Loss> losses = List.copyOf(pendingLosses);
         pendingLosses.clear();
@@ -202,7 +212,10 @@ final class Session implements Deadline.Subject {
         return losses;
     }
 
-    /** Sends the recent losses again, then the losses and replies that were kept. The client must learn of losses first. */
+    /**
+     * Sends what the session may have missed: first the recent losses again, then the losses and the replies that were stored while it was
+     * offline. The order matters, because the client must learn of its losses before anything else.
+     */
     void sendMissed(ApplyContext context) {
         sentLosses.forEach(loss -> context.effects.add(new Effect.LockLost(gateway, id, loss)));
         takePendingLosses().forEach(loss -> sendLoss(loss, context));
@@ -229,7 +242,7 @@ final class Session implements Deadline.Subject {
             this.ledger = ledger;
         }
 
-        /** @return how many locks of the channel the user has or waits for, beside those that the request names */
+        /** @return how many locks the user owns or waits for in the request's channel, not counting those that the request names */
         int countOthers(Request.AcquireLock request) {
             Set<Lock> others = new HashSet<>();
             for (Session session : sessions) {

@@ -7,10 +7,10 @@ import io.rtmlocks.lock.model.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grants and the lease of a request's sender, as a table has them. Its waits are left out, because a shard refuses
- * none of the requests that end those.
+ * The grants and the lease of a request's sender, according to the table. Waits are left out, because a shard never refuses a request that
+ * ends a wait.
  *
- * @param session null if the table does not know it
+ * @param session null if the table does not know the session
  */
 record SessionHoldings(@Nullable Session session, Channels channels, Sessions sessions) implements Demand.Holdings {
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * ONLINE  | online, same epoch              | ONLINE     | kept                    | kept
  * ONLINE  | online, same epoch, other       | ONLINE     | kept                    | kept
  *         |   gateway: rejected             |            |                         |
- * ONLINE  | offline                         | OFFLINE    | ttl runs                | keep their place, passed over
+ * ONLINE  | offline                         | OFFLINE    | ttl runs                | keep their place, are skipped
  * ONLINE  | offline with returnMillis       | OFFLINE    | the longer of both runs | the same, as long as the locks
  * ONLINE  | offline soon after that         | OFFLINE    | ttl, or what is left of | the same, as long as the locks
  *         |                                 |            | returnMillis            |
@@ -38,34 +38,36 @@ import org.jspecify.annotations.Nullable;
  * OFFLINE | offline again                   | OFFLINE    | as before               | as before
  * OFFLINE | online, same epoch: rejected    | OFFLINE    | kept                    | kept
  * OFFLINE | logout                          | OFFLINE    | released                | end
- * OFFLINE | replies were kept long          | OFFLINE    | kept, replies go        | kept
- *         |   enough after a logout         |            |                         |
+ * OFFLINE | reply retention time has passed | OFFLINE    | kept; cached replies    | kept
+ *         |   since a logout                |            | are dropped             |
  * OFFLINE | retention time has passed       | unknown    | (only without locks)    | (only without waits)
  * any     | logout by an operator, or the   | OFFLINE    | revoked, kept ones too  | end
  *         |   user is blocked               |            |                         |
  * any     | online, from a gateway that has | the same   | kept                    | kept
  *         |   missed a block: rejected      |            |                         |
  * any     | anything of an earlier epoch    | the same   | kept                    | kept
- * any     | offline of an earlier epoch,    | the same   | have returnMillis from  | the same
- *         |   with returnMillis             |            | now at least            |
+ * any     | offline of an earlier epoch,    | the same   | last for at least       | the same
+ *         |   with returnMillis             |            | returnMillis from now   |
  * </pre>
  *
  * <p>{@link Calls} has the transitions of a session without a login.
  *
- * <p>{@code returnMillis} is a promise to the client of a node that stops. The client may come online elsewhere and go offline again before
- * it knows more, or before the shard hears of the first absence. So the time also counts for later absences, and begins when a session
- * that is online moves to another gateway.
+ * <p>A node that stops promises its clients {@code returnMillis} to reconnect. A client that relies on this promise may come online at
+ * another node and go offline again at once. That can happen before the client has had a newer confirmation, and even before the shard
+ * hears that the first connection has ended. The promised time therefore also covers later periods offline, and it also starts whenever an
+ * online session moves to another gateway.
  *
- * <p>The reply to a rejected announcement has the epoch that the table knows. Every accepted one repeats the recent losses of
- * the session, because the gateway that had them may have died before it delivered them. It also starts the age of the session's
- * cached replies anew: gateway and client go on to repeat what has no reply, however long the shard was out of reach.
+ * <p>A gateway <em>announces</em> a session with {@link Command.SessionOnline}. If the table rejects an announcement, its answer names the
+ * epoch that the table knows. If the table accepts it, the table sends the session's recent losses again, because the gateway that first
+ * got them may have died before it delivered them. The table also resets the age of the session's cached replies, because the gateway and
+ * the client keep resending unanswered requests, however long the shard was unreachable.
  */
 final class Sessions {
 
-    /** The {@link FormatVersion} since which the replies of a session may go before it. */
+    /** The {@link FormatVersion} since which a session's cached replies can be dropped before the session itself is forgotten. */
     private static final int REPLY_END_SINCE = 13;
 
-    /** So many attempts of a call wait beside the latest one. A further one displaces the oldest. */
+    /** How many attempts of a call can wait in addition to the latest one. Any further attempt displaces the oldest. */
     private static final int OTHER_ATTEMPTS_MAX = 7;
 
     final ReplyBudget replies;
@@ -109,13 +111,13 @@ final class Sessions {
         return byId.get(sessionId);
     }
 
-    /** @return a copy, in the order in which the table got to know them */
+    /** @return a copy of the user's sessions, in the order in which they were added to the table */
     List<Session> ofUser(String userId) {
         Session.Usage usage = usageByUser.get(userId);
         return usage == null ? List.of() : List.copyOf(usage.sessions);
     }
 
-    /** @return a copy of the sessions of other users for which this user has taken a lease, or waits for one */
+    /** @return a copy of the sessions of the leases that this user has taken, or is waiting for, on behalf of other users */
     List<Session> delegatedBy(String userId) {
         return delegated.takenBy(userId);
     }
@@ -139,7 +141,7 @@ final class Sessions {
         return usage == null ? 0 : usage.sessions.size();
     }
 
-    /** @return a session that only gets a reply, and that the table does not keep */
+    /** @return a temporary session that serves only to address a reply, and is not added to the table */
     Session unregistered(Caller caller, Call call) {
         return new Session(
                 caller.sessionId(),
@@ -164,13 +166,20 @@ final class Sessions {
                 : new Effect.SessionNotOnline(caller, session.epoch, session.gateway);
     }
 
-    /** @return the acknowledgement of a connection's end, also for an unknown session: the sender repeats the command until it has one */
+    /**
+     * @return the acknowledgement that a connection has ended. It is sent even for an unknown session, because the gateway repeats its
+     *     command until it is acknowledged
+     */
     Effect.OfflineApplied offlineApplied(String sessionId, long epoch) {
         Session session = byId.get(sessionId);
         return new Effect.OfflineApplied(session == null ? "" : session.gateway, sessionId, epoch);
     }
 
-    /** Moves the session to this epoch; null when it is unknown or known in a later one. */
+    /**
+     * Moves the session to this epoch. The epochs of a call's attempts have no order, so a call must already be in exactly this epoch.
+     *
+     * @return the session; null if it is unknown, or the epoch is outdated
+     */
     private @Nullable Session advanceEpoch(String sessionId, long epoch) {
         Session session = byId.get(sessionId);
         if (session == null || (session.isCall() ? epoch != session.epoch : epoch < session.epoch)) {
@@ -229,7 +238,7 @@ final class Sessions {
         }
     }
 
-    /** A caller waits for the reply of a call at this gateway. */
+    /** Adds an attempt to a call, whose session is then online at the gateway where this attempt waits for the reply. */
     void beginAttempt(Session session, long attempt, Call call, ApplyContext context) {
         boolean wasOnline = session.online;
         if (wasOnline && session.epoch != attempt) {
@@ -255,7 +264,7 @@ final class Sessions {
         return others;
     }
 
-    /** One of several attempts of a call has ended, so its session stays online. */
+    /** Ends one of several attempts of a call. The session stays online, because the other attempts are still waiting. */
     private void endAttempt(Session session, long epoch, ApplyContext context) {
         List<Call.Attempt> others = otherAttemptsWithout(epoch, session);
         if (epoch == session.epoch) {
@@ -276,7 +285,7 @@ final class Sessions {
         session.replyEnd = null;
     }
 
-    /** Starts the retention time of an online session. What becomes of its locks and waits is up to the caller. */
+    /** Takes an online session offline, and starts its retention time. The caller must deal with the session's locks and waits. */
     void goOffline(Session session, ApplyContext context) {
         if (session.online) {
             setOnline(session, false);
@@ -288,7 +297,7 @@ final class Sessions {
         }
     }
 
-    /** A late or repeated announcement: of an epoch that has ended, or by a gateway that lost the session to another one. */
+    /** Whether the announcement is outdated: its epoch has ended, or the session has moved from the announcing gateway to another one. */
     private static boolean isStale(Command.SessionOnline command, Session session) {
         boolean isEndedOrMoved = !session.online || !command.gateway().equals(session.gateway);
         return command.epoch() < session.epoch || (command.epoch() == session.epoch && isEndedOrMoved);
@@ -381,7 +390,7 @@ final class Sessions {
         });
     }
 
-    /** @param session one that is offline, and has neither locks nor waits */
+    /** @param session an offline session that has neither locks nor waits */
     void remove(Session session, ApplyContext context) {
         context.deadlines.cancel(session.eviction);
         context.deadlines.cancel(session.replyEnd);
@@ -394,7 +403,10 @@ final class Sessions {
         }
     }
 
-    /** A client that logged out, or closed its connection for good, repeats a request soon or never. */
+    /**
+     * Drops a session's cached replies some time after its logout. A client that has logged out, or closed its connection for good, resends
+     * a request either soon or never.
+     */
     Deadline.Action replyEndAction(Session session) {
         return new Deadline.Action(session, context -> {
             session.replyEnd = null;
@@ -407,7 +419,7 @@ final class Sessions {
         forgottenReplies += context.knows(REPLY_END_SINCE) ? count : 0;
     }
 
-    /** How many replies this table has forgotten because their session was gone, or for room. No snapshot contains the number. */
+    /** How many cached replies were dropped because their session had ended, or to save memory. The number is not stored in snapshots. */
     long forgottenReplies() {
         return forgottenReplies + replies.forgottenReplies();
     }

@@ -8,25 +8,25 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.version.FormatVersion;
 
 /**
- * What a table does in place of a command that throws, see {@link SkippedCommands}. No lock, wait, item or session changes.
+ * What a table does instead of executing a command that has thrown, see {@link SkippedCommands}. No lock, wait, item or session changes.
  *
  * <pre>
- * command                       | in its place
+ * command                       | what happens instead
  * ------------------------------+----------------------------------------------------------------------------------
  * request                       | the reply INTERNAL_ERROR, which a retry gets as well
- * retry of a request            | the reply that the request had; a wait goes on
+ * retry of a request            | the original reply; a waiting request keeps waiting
  * report about a session        | nothing: its gateway repeats it in the next stream
  * UserBlocked                   | only the block: the gateways end the user's sessions one by one
  * Tick                          | the deadline that throws is suspended until the next leader; the others run
  * LimitsChanged, QuotaChanged   | nothing: the leader repeats it
  * WebhookDelivered              | nothing: the leader repeats it
  * WebhookSkipped                | nothing: the operator sees that the event is still refused
- * LeaderChanged                 | only the change of the clock, without which no deadline would mean anything
- * VersionRaised, SkipsConfirmed | the command itself: a table cannot go on without it
+ * LeaderChanged                 | only the clock change, because all deadlines would be wrong without it
+ * VersionRaised, SkipsConfirmed | the command itself, because a table cannot continue without it
  * </pre>
  *
- * <p>Below version {@value SkippedCommands#SINCE} the state has no room for any of this: the reply has no cause and is not cached, and a
- * tick changes nothing.
+ * <p>Below version {@value SkippedCommands#SINCE} the format cannot store any of this. The reply then has no cause and is not cached,
+ * and a skipped tick changes nothing.
  */
 final class SkipHandler implements Command.Visitor {
 

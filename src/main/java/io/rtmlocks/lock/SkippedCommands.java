@@ -15,14 +15,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a table remembers of the commands that it skipped because they threw. It is part of the replicated state, and stays empty below
- * version {@value #SINCE}. {@link SkipHandler} says what happens in place of such a command.
+ * What a table remembers of the commands that it skipped because they threw. This is part of the replicated state, and stays empty below
+ * version {@value #SINCE}. {@link SkipHandler} says what happens instead of such a command.
  *
- * <p>A replica skips a command on its own, and the leader then confirms its own skips in the log. A table is <i>settled</i> when it has
- * skipped exactly the confirmed commands. Settled tables are equal at equal indexes, whichever commands throw on which replica.
+ * <p>Each replica skips a command as soon as it throws there. The leader then confirms its own skips in the log. A table is <i>settled</i>
+ * when it has skipped exactly the confirmed commands. Two settled tables are equal at the same index, even if a command throws on only one
+ * of the replicas.
  *
- * <p>Each command that throws costs a rebuild of the table. So a user whose requests of one operation keep throwing, or a session whose
- * reports do, is refused without another attempt until the failures are {@value #RECENT_MILLIS} ms old.
+ * <p>Each command that throws makes the replica rebuild its table, which is expensive. So if a user's requests for one operation keep
+ * throwing, further such requests are refused without being tried, until the failures are {@value #RECENT_MILLIS} ms old. The same applies
+ * to the commands that report on one session, such as {@link Command.SessionOnline}.
  */
 public final class SkippedCommands {
 
@@ -35,7 +37,7 @@ public final class SkippedCommands {
     private static final int RECENT_FAILURES_MAX = 1_000;
     private static final long CHECKSUM_FACTOR = 0x9E3779B97F4A7C15L;
 
-    /** What a client does to cause each report about its session. */
+    /** For each command that reports on a session, the client operation that causes it. */
     private static final Map<Class<?>, Operation> CAUSES_OF_REPORTS = Map.of(
             Command.SessionOnline.class, Operation.LOGIN,
             Command.SessionOffline.class, Operation.HEARTBEAT,
@@ -49,9 +51,9 @@ public final class SkippedCommands {
     private int singleDeadlineTicks;
 
     /**
-     * The same in a snapshot.
+     * The form in which {@link SkippedCommands} is stored in a snapshot.
      *
-     * @param singleDeadlineTicks how many of the next ticks run only one deadline, to find the one that throws
+     * @param singleDeadlineTicks how many of the next ticks run only one deadline each, to find the deadline that throws
      */
     public record State(
             List<Long> unconfirmed,
@@ -85,12 +87,16 @@ public final class SkippedCommands {
         return !isOutOfStep && unconfirmed.isEmpty();
     }
 
-    /** Whether the last confirmation showed that the leader has skipped other commands than this table. */
+    /** Whether the last confirmation showed that this table and the leader have skipped different commands. */
     public boolean isOutOfStep() {
         return isOutOfStep;
     }
 
-    /** From which command on the table may differ from the log's decisions: 0 if out of step, {@code Long.MAX_VALUE} if settled. */
+    /**
+     * The index of the first command that this table may have treated differently from the leader.
+     *
+     * @return 0 if the table is out of step, {@code Long.MAX_VALUE} if it is settled
+     */
     public long firstUnsettledIndex() {
         return firstUnsettled(isOutOfStep, unconfirmed);
     }
@@ -123,7 +129,7 @@ public final class SkippedCommands {
         isOutOfStep = confirmedChecksum != command.checksum();
     }
 
-    /** The table skips the command that it is at. */
+    /** Records that the table is skipping its current command. */
     void add(Command command, LockTable table, ApplyContext context) {
         if (!context.knows(SINCE)) {
             return;
@@ -138,7 +144,7 @@ public final class SkippedCommands {
         }
     }
 
-    /** Whether so many commands like this one have just thrown that it is not tried. */
+    /** Whether the command is refused without being tried, because too many similar commands have thrown recently. */
     boolean isRefused(Command command, LockTable table, Moment moment) {
         while (!recent.isEmpty() && moment.monotonicMillis() - recent.element().monotonicMillis >= RECENT_MILLIS) {
             recent.remove();
@@ -158,7 +164,7 @@ public final class SkippedCommands {
         return inChannel >= FAILURES_IN_CHANNEL_MAX || inShard >= FAILURES_IN_SHARD_MAX;
     }
 
-    /** @return null for a command that no client can cause at will */
+    /** @return the entry that records a failure of this command; null for a command that no client can cause at will */
     private static @Nullable Failure failureOf(Command command, LockTable table, Moment moment) {
         if (command instanceof Command.ClientRequest client) {
             Session session = table.sessions.get(command.sessionId());
@@ -172,7 +178,7 @@ public final class SkippedCommands {
         return cause == null ? null : new Failure(command.sessionId(), cause, null, moment.monotonicMillis());
     }
 
-    /** The times of the recent failures are those of another leader's clock. */
+    /** Forgets the recent failures when the leader changes, because their times are on the former leader's clock. */
     void forgetRecent() {
         recent.clear();
     }
@@ -186,7 +192,10 @@ public final class SkippedCommands {
         return 1;
     }
 
-    /** Suspends the deadline of a tick that threw. If it had several, the next ticks run them one by one. */
+    /**
+     * Handles a tick that threw. If the tick ran one deadline, that deadline is suspended. If it ran several, the next ticks run them one
+     * by one, to find the one that throws.
+     */
     void skipTick(ApplyContext context) {
         List<Snapshot.DeadlineState> due =
                 context.deadlines.due(context.moment.monotonicMillis(), beginTick(context.limits));

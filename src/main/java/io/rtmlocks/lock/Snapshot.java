@@ -41,13 +41,13 @@ public record Snapshot(
         @Since(16) List<CallRecord> callRecords) {
 
     /**
-     * The numbers and limits of the whole table.
+     * The counters and limits of the whole table.
      *
-     * @param lastIndex of the last command that was applied
-     * @param limits those in force
+     * @param lastIndex the index of the last command that was applied
+     * @param limits the current limits
      * @param version see {@link LockTable#version}
      * @param skipped null if the table has never skipped a command
-     * @param journal null if the table keeps none
+     * @param journal null if the table keeps no journal
      */
     public record Header(
             long lastIndex,
@@ -64,9 +64,9 @@ public record Snapshot(
             @Since(16) boolean hasCallRecords) {}
 
     /**
-     * The state after a restore from a backup, see {@link BackupState}.
+     * The state with which the service continues if this snapshot is restored from a backup, see {@link BackupState}.
      *
-     * @param elapsedMillis since the last command
+     * @param elapsedMillis the time between the snapshot's last command and the restore
      * @param utcMillis the time of the restore
      */
     public Snapshot afterRestore(long elapsedMillis, long utcMillis) {
@@ -78,7 +78,7 @@ public record Snapshot(
         return header.lastIndex;
     }
 
-    /** A channel with its locks, in the order in which they were set. */
+    /** A channel with its locks, in the order in which they were created. */
     public record ChannelState(
             ChannelKey key,
             long seq,
@@ -128,9 +128,9 @@ public record Snapshot(
             boolean isForUser, boolean isLeft, @Nullable DeadlineState end) {}
 
     /**
-     * A waiter in the queue of a lock. One that waits for a list of locks is in the queue of each.
+     * A waiter in the queue of a lock. A request that waits for several locks appears in the queue of each.
      *
-     * @param lockNames the list, else empty
+     * @param lockNames the request's list of locks; empty if it names a single lock
      */
     public record WaiterState(
             String sessionId,
@@ -150,25 +150,25 @@ public record Snapshot(
     /**
      * How a wait began.
      *
-     * @param arrival the index of its command, which orders the waits of a table
-     * @param creates whether the request may create its locks, for which it needs a right
-     * @param takesOver whether it began as a take-over, which needs a right as well
+     * @param arrival the log index of the command that began the wait, by which the waits of a table are ordered
+     * @param creates whether the request may create its locks, which requires a right
+     * @param takesOver whether the request began as a take-over, which also requires a right
      */
     public record WaitOrigin(long arrival, boolean creates, boolean takesOver) {}
 
-    /** A take over of the lock by the waiter, see {@link TakeOver}. */
+    /** The waiter's take-over of the lock, see {@link TakeOver}. */
     public record TakeOverState(
             String reason,
             @Nullable DeadlineState noticeEnd,
             @Since(15) boolean isOwn) {}
 
     /**
-     * A session with its locks and waits in the order in which it got them.
+     * A session, with its locks and waits in the order in which they began.
      *
      * @param cachedReplies the oldest first
-     * @param keptMillis for how long after the last command its locks stay at least, see {@link Session#keepFor}
-     * @param replyEnd when the cached replies go before the session
-     * @param callRetentionMillis 0 unless it is the session of a {@link Call}
+     * @param keptMillis the minimum time for which the session keeps its locks, counted from the last command; see {@link Session#keepFor}
+     * @param replyEnd when the cached replies are dropped after a logout
+     * @param callRetentionMillis 0 unless this is the session of a {@link Call}
      */
     public record SessionState(
             String id,
@@ -209,20 +209,20 @@ public record Snapshot(
         }
     }
 
-    /** A deadline: its time, and its rank among deadlines of equal time. */
+    /** A deadline: its time, and a serial number that orders deadlines with the same time. */
     public record DeadlineState(long dueMillis, long serial) {}
 
     /** A cached reply with the request it belongs to, so that an id that is reused for another request is detected. */
     public record CachedReply(
             long requestId, Operation operation, String lockName, long repliedAtMillis, StampedReply stampedReply) {
 
-        /** Whether this stands for replies that were dropped early, see {@link ReplyCache#forgetOlderHalf}. */
+        /** Whether this is the marker for replies that were dropped early, see {@link ReplyCache#forgetOlderHalf}. */
         boolean isForgotten() {
             Rejection rejection = stampedReply.reply().rejection();
             return rejection != null && rejection.kind() == Rejection.Kind.OUTCOME_UNKNOWN;
         }
 
-        /** A marker of the same age, and of the same size whatever the reply was. */
+        /** Creates a marker with the age of this reply. The marker's size does not depend on the size of the reply. */
         CachedReply toMarker(long highestId) {
             Reply marker = new Reply.Rejected(
                     operation, new ChannelKey(ChannelType.MESSAGE, ""), "", Rejection.replyForgotten());

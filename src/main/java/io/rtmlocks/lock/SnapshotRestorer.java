@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a table that continues exactly as the one of the snapshot would. */
+/** Rebuilds a table from a snapshot. The new table behaves exactly as the original would have. */
 final class SnapshotRestorer {
 
     private final LockTable table;
@@ -98,7 +98,7 @@ final class SnapshotRestorer {
         return grant;
     }
 
-    /** @return the waiter, which the queue of another lock may have already */
+    /** @return the waiter. A request for several locks is restored only once, and the queues of all its locks share that waiter */
     private Waiter restoreWaiter(Lock lock, Snapshot.WaiterState state) {
         Session session = require(table.sessions::get, state.sessionId());
         Waiter known = session.waiterOf(state.requestId());
@@ -128,7 +128,7 @@ final class SnapshotRestorer {
         return waiter;
     }
 
-    /** Restores the order in which a session got its locks and waits, which spans channels. */
+    /** Restores the order of a session's locks and waits. They were added channel by channel, which need not be their original order. */
     private void restoreOrder(Snapshot.SessionState state) {
         Session session = require(table.sessions::get, state.id());
         for (LockRef owned : state.ownedLocks()) {

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A {@link Snapshot} that is read one channel and one session at a time, while the table goes on applying commands. It has the state of the
- * moment at which it began, and beginning it costs the same for every size of table. {@link OpenScans} says how that works.
+ * A {@link Snapshot} that is read one channel or session at a time, while the table keeps applying commands. The scan shows the state at
+ * the moment when it began. Beginning a scan takes the same time however large the table is; {@link OpenScans} explains how.
  *
- * <p>Confined to the thread of the table. It must be closed, read or not.
+ * <p>Confined to the thread of the table. A scan must be closed, whether or not it was read.
  */
 public final class SnapshotScan implements AutoCloseable {
 

@@ -12,12 +12,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a table takes while it is full, or a user is at their share: everything but additions (see {@code limits.stateBytes}).
- * It looks at the table before a request, so the last one that it admits may go beyond the {@link StateQuota}.
+ * Decides what a table accepts while it is full, or while a user has used up their share: everything that does not add state (see
+ * {@code limits.stateBytes}). The check uses the table's size before the request, so the last accepted request may exceed the
+ * {@link StateQuota}.
  */
 final class StateAdmission {
 
-    /** So many sessions are enough to remove what a user has, or to read. */
+    /** How many sessions a user may have after using up their share. That is enough for the user to read, and to remove things. */
     static final int SESSIONS_AT_SHARE_MAX = 64;
 
     private static final int SESSIONS_DIVISOR = 8;
@@ -35,7 +36,7 @@ final class StateAdmission {
         return isFull ? Rejection.stateFull() : Rejection.shareFull();
     }
 
-    /** Whether the table takes a session that it does not know yet. One that it knows can always resume. */
+    /** Whether the table accepts a session that it does not know yet. A known session can always resume. */
     static boolean admitsSession(String userId, Sessions sessions, StateLedger ledger) {
         StateQuota quota = ledger.quota();
         return quota == null
@@ -43,7 +44,7 @@ final class StateAdmission {
                         || (ledger.isFull() && sessions.all().size() >= sessionsWhenFullMax(quota)));
     }
 
-    /** Up to so many sessions, a full table takes new ones: they may come to remove something. */
+    /** A full table accepts new sessions until it has this many, because their clients may want to remove something. */
     private static long sessionsWhenFullMax(StateQuota quota) {
         return Math.max(SESSIONS_AT_SHARE_MAX, quota.shardShareBytes() / SESSIONS_DIVISOR / StateBytes.SESSION);
     }

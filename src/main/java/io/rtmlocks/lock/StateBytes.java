@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Estimates how much heap each part of a table takes on one replica: its objects, and its encoded copies in the snapshots and logs that the
  * replica keeps in memory. {@code StateBytesTest} compares the estimates with the real heap.
  *
- * <p>They decide which requests a table refuses, so they must be the same on all replicas. A change to one needs a new format.
+ * <p>The estimates decide which requests a table refuses, so all replicas must agree on them. Changing an estimate needs a new format.
  *
  * <p>With names of ordinary length, the estimates add up to these sizes:
  *
@@ -65,13 +65,13 @@ public final class StateBytes {
 
     private StateBytes() {}
 
-    /** Any value, by the fields that it describes. */
+    /** Estimates the size of any value from the fields that it describes. */
     public static long of(Described value) {
         FieldSizes sizes = new FieldSizes();
         return sizes.object("", value).bytes;
     }
 
-    /** Roughly what a command adds to a table if it succeeds. Only leaders use this, so it is no part of the format. */
+    /** Roughly how much a command adds to a table if it succeeds. Only leaders use this estimate, so changing it needs no new format. */
     public static long growthOf(Command command) {
         if (!(command instanceof Command.ClientRequest client)) {
             return command instanceof Command.SessionOnline ? SESSION : 0;
@@ -124,7 +124,7 @@ public final class StateBytes {
         return kept == null ? 0 : cachedReply(kept.reply(), kept.reply().lockName());
     }
 
-    /** A snapshot has the whole waiter, with its list of locks, in each of their queues. */
+    /** A waiter counts once for each of its locks, because a snapshot repeats the whole waiter, with its list of locks, in each queue. */
     static long of(Waiter waiter) {
         long bytes = WAITER + TextBytes.of(waiter.session.id) + optional(waiter.message) + of(waiter.terms);
         if (waiter.hasList) {
@@ -184,7 +184,7 @@ public final class StateBytes {
         return ITEM + TextBytes.of(key) + TextBytes.of(value) + TextBytes.of(author);
     }
 
-    /** Grants and releases are nearly all replies, and need no look at their fields. */
+    /** Nearly all replies are grants or releases, so their size is computed directly, without visiting their fields. */
     static long cachedReply(Reply reply, String lockName) {
         long bytes = CACHED_REPLY + TextBytes.of(reply.channel().name()) + TextBytes.of(lockName);
         if (reply instanceof Reply.Granted granted) {

@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes a table holds, in total and for each user, and how many it may hold. Whatever keeps something in the table {@linkplain
- * #add adds} its {@link StateBytes} here, and takes them off when it goes. No snapshot contains the sums: restoring a table counts them
- * again, and the property test compares the two.
+ * How many bytes a table holds, in total and for each user, and how many it may hold. Any code that stores something in the table
+ * {@linkplain #add adds} its {@link StateBytes} here, and subtracts them when it removes that thing. The sums are not stored in snapshots,
+ * but counted again when a table is restored. The property test checks that both ways give the same sums.
  *
  * <pre>
- * what                                                | counts for
+ * what                                                | is charged to
  * ----------------------------------------------------+--------------------------------------------------------
  * a session, its grants, waits, losses and replies    | its user
  * a lock                                              | the user who created it
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateLedger {
 
-    /** A user with less than this in a table is not reported, and may go on adding while the node is nearly full. */
+    /** A user with fewer bytes than this in a table is not reported as large, and may keep adding state while the node is nearly full. */
     public static final long LARGE_USER_BYTES = 64 * 1024;
 
     static final String NOBODY = "";
@@ -48,7 +48,7 @@ public final class StateLedger {
         this.deadlines = deadlines;
     }
 
-    /** @param change negative for what the table no longer holds */
+    /** @param change the number of bytes added, which is negative if something was removed */
     void add(String userId, long change) {
         bytes += change;
         if (change == 0 || userId.isEmpty()) {
@@ -88,7 +88,7 @@ public final class StateLedger {
         return largeUsers.stream().collect(Collectors.toMap(userId -> userId, this::bytesOf));
     }
 
-    /** @return null while no leader has set one; nothing is refused then */
+    /** @return null until a leader has set a quota. Without a quota, nothing is refused */
     public @Nullable StateQuota quota() {
         return quota;
     }

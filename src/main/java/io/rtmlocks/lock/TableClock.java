@@ -4,9 +4,9 @@ package io.rtmlocks.lock;
 import java.util.function.Supplier;
 
 /**
- * Translates between the monotonic clock of the present leader and the times that a table keeps in memory. When the leader changes,
- * one offset changes instead of every deadline, wait and cached reply. Snapshots have the times of the leader, so the offset is not part of
- * the replicated state.
+ * Translates between the monotonic clock of the current leader and <em>table time</em>, in which a table keeps its times in memory. When
+ * the leader changes, only the offset between the two changes, instead of every deadline, wait and cached reply. Snapshots store times on
+ * the leader's clock, so the offset is not part of the replicated state.
  */
 final class TableClock {
 
@@ -20,7 +20,7 @@ final class TableClock {
         return leaderMillis - offsetMillis;
     }
 
-    /** All times of the table are so much later from now on. */
+    /** Shifts all times in the table by this amount. */
     void shift(long millis) {
         offsetMillis += millis;
     }
@@ -32,7 +32,9 @@ final class TableClock {
         return copy;
     }
 
-    /** Reads times of the table as they were when the {@link #copy} was made. */
+    /**
+     * Runs the reader with the offset of an earlier {@link #copy}, so that it sees the table's times as they were when the copy was made.
+     */
     <T> T readAsOf(TableClock earlier, Supplier<T> reader) {
         long presentMillis = offsetMillis;
         offsetMillis = earlier.offsetMillis;

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Says what users have in a table: those who own the most locks or wait for the most, and those who are named. */
+/** Reports the locks, waits and bytes of some users in a table: the users with the most locks or waits, and the users that are named. */
 final class UserSearch implements Search {
 
     private final LockTable table;
@@ -19,7 +19,7 @@ final class UserSearch implements Search {
     private final Ranking<String> byLocks;
     private final Ranking<String> byWaiters;
 
-    /** @param countMax how many users to find for each of the two; 0 for only the named ones, which needs no search */
+    /** @param countMax how many users to rank by locks, and how many by waits; 0 to report only the named users, without a search */
     UserSearch(LockTable table, int countMax, Collection<String> namedUsers) {
         this.table = table;
         this.sessions = countMax == 0
@@ -30,7 +30,7 @@ final class UserSearch implements Search {
         byWaiters = new Ranking<>(countMax);
     }
 
-    /** Counts each user at the first session. */
+    /** A user can have several sessions, and is ranked only when the search reaches the first of them. */
     @Override
     public boolean searchSlice() {
         for (int visited = 0; visited < ENTRIES_PER_SLICE && sessions.hasNext(); visited++) {

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * input                                | the entries                  | each webhook that wants them
  * -------------------------------------+------------------------------+-------------------------------------------
- * a hold starts or ends                | one more                     | one more in its backlog
+ * a hold starts or ends                | one is added                 | gets it in its backlog
  * any command, while too large or old  | the oldest are dropped       | has a gap, if they were in its backlog
  * WebhookDelivered                     |                              | loses them from its backlog, and its gap
- * WebhookSkipped                       |                              | passes over that entry, and has a gap
+ * WebhookSkipped                       |                              | skips that entry, and has a gap
  * settings with a new pattern          | are complete from now on     |
  * settings with a new webhook          |                              | has a gap until now
  * the first settings after a restore   | are complete from now on     | has a gap until now
@@ -36,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Journal {
 
-    /** How many more entries a command may drop than it has added. This spreads the work of a lowered limit over several commands. */
+    /**
+     * One command drops at most this many entries more than it has added. After a limit is lowered, the work of dropping entries is thus
+     * spread over several commands.
+     */
     private static final int DROPS_PER_COMMAND_MAX = 1_000;
 
     private final LongConsumer onBytesChanged;
@@ -53,7 +56,9 @@ public final class Journal {
         private static final Position NONE = new Position(0, 0);
     }
 
-    /** The journal has recorded the channels of a pattern without a break since the command with this index. */
+    /**
+     * Says since when the journal has continuously recorded the channels that match a pattern: since the command with this index and time.
+     */
     public record Coverage(Glob pattern, long index, long utcMillis) {}
 
     /**
@@ -65,7 +70,7 @@ public final class Journal {
     public record State(
             List<Coverage> coverages, Position last, Position dropped, List<WebhookBacklog.State> backlogs) {
 
-        /** Forgets the coverages, because the events since the backup are lost. */
+        /** The state after a restore from a backup. It has no coverages, because the events since the backup are lost. */
         public State afterRestore() {
             return new State(List.of(), last, dropped, backlogs);
         }
@@ -75,13 +80,13 @@ public final class Journal {
      * The size of a journal.
      *
      * @param backlog the undelivered entries of all webhooks
-     * @param delayMillis for how long the oldest undelivered entry or gap has waited
+     * @param delayMillis how long the oldest undelivered entry or gap has been waiting
      */
     public record Counts(long bytes, long backlog, long delayMillis) {
         public static final Counts NONE = new Counts(0, 0, 0);
     }
 
-    /** @param onBytesChanged gets each change of {@link #bytes} */
+    /** @param onBytesChanged is called with the difference whenever {@link #bytes} changes */
     public Journal(LongConsumer onBytesChanged) {
         this.onBytesChanged = onBytesChanged;
     }
@@ -115,7 +120,7 @@ public final class Journal {
         return settings != null && settings.covers(channel);
     }
 
-    /** @return the oldest first */
+    /** @return the coverages whose pattern matches the channel, the oldest first */
     List<Coverage> coveragesOf(ChannelKey channel) {
         return coverages.stream()
                 .filter(each -> each.pattern.matches(channel.name()))
@@ -207,7 +212,7 @@ public final class Journal {
         }
     }
 
-    /** A linear search, so use it only for an operator's request. */
+    /** Finds an entry by its number. This is a linear search, so use it only for an operator's request. */
     public @Nullable JournalEntry find(long seq) {
         for (JournalEntry entry : entries) {
             if (entry.seq() >= seq) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JournalEntries implements Iterable<JournalEntry> {
 
-    /** The lock name under which the index lists all entries of a channel. It is not a legal name. */
+    /** The lock name under which the index lists all entries of a channel. No real lock can have this name. */
     private static final String ALL_LOCKS = "";
 
     private final Map<LockRef, EntryQueue> index = new HashMap<>();

@@ -14,10 +14,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one {@link JournalQuery}. It visits only entries of the channel or lock in question, and a bounded number of them.
+ * Answers one {@link JournalQuery}. It visits only the entries of the requested channel or lock, and only a limited number of those.
  *
- * <p>A query for a period first lists the ended holds from the journal, in the order of their ends, and then the ongoing holds from the
- * table. It thus finds a hold however long ago it began. A hold that ends between two pages may appear on both.
+ * <p>A query for a period first lists the ended holds from the journal, in the order in which they ended, and then the ongoing holds from
+ * the table. It therefore finds a hold however long ago that hold began. A hold that ends between the reads of two pages may appear on
+ * both.
  */
 public final class JournalReader {
 
@@ -34,7 +35,7 @@ public final class JournalReader {
     private long seq;
     private long holdId;
 
-    /** @param lastingHolds gives the holds of the channel or lock in question that have not ended */
+    /** @param lastingHolds supplies the ongoing holds of the requested channel or lock */
     public JournalReader(Journal journal, JournalQuery query, Supplier<Stream<Hold>> lastingHolds) {
         this.journal = journal;
         this.lastingHolds = lastingHolds;
@@ -94,7 +95,7 @@ public final class JournalReader {
                 + query.channel().hashCode();
     }
 
-    /** @return whether entries are left */
+    /** @return whether more entries remain for the next page */
     private boolean readEntries(JournalQuery.@Nullable Period period) {
         int first =
                 Math.max(entries.positionAfter(seq), period == null ? 0 : entries.positionAt(period.fromUtcMillis()));
@@ -114,7 +115,7 @@ public final class JournalReader {
         return false;
     }
 
-    /** @return whether holds are left */
+    /** @return whether more ongoing holds remain for the next page */
     private boolean readLasting(JournalQuery.Period period) {
         Iterator<Hold> lasting = lastingHolds
                 .get()

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a webhook has yet to get from a {@link Journal}: its undelivered entries, and the notice of a gap. It is replicated, so a new
- * leader resumes delivery after the last {@link Command.WebhookDelivered}.
+ * What still has to be sent to a webhook from a {@link Journal}: the undelivered entries, and the notice of a gap. The backlog is
+ * replicated, so a new leader resumes delivery after the last {@link Command.WebhookDelivered}.
  */
 public final class WebhookBacklog {
 
@@ -26,7 +26,8 @@ public final class WebhookBacklog {
     private @Nullable Gap gap;
 
     /**
-     * A period in which the receiver may have missed events. Further losses extend it, until the receiver has been told of the latest.
+     * A period in which the receiver may have missed events. Each further missed event extends the gap. The gap is cleared once the
+     * receiver has been told of its latest extent.
      *
      * @param seq identifies the gap, and changes whenever the gap is extended
      * @param dropped how many undelivered entries the journal has dropped, or an operator has skipped
@@ -89,19 +90,19 @@ public final class WebhookBacklog {
         return entry != null && entry.seq() == seq && !skippedSeqs.contains(seq);
     }
 
-    /** @return null if the receiver knows of everything that it has missed */
+    /** @return the gap of which the receiver has yet to be told, null for none */
     public @Nullable Gap gap() {
         return gap;
     }
 
-    /** @return {@code Long.MAX_VALUE} if nothing waits */
+    /** @return since when the oldest undelivered entry or gap has been waiting; {@code Long.MAX_VALUE} if there is none */
     long waitingSinceUtcMillis() {
         return Math.min(
                 size() == 0 ? Long.MAX_VALUE : entries.get(0).utcMillis(),
                 gap == null ? Long.MAX_VALUE : gap.untilUtcMillis);
     }
 
-    /** Records a gap for all earlier time, because the journal or this webhook has only now been set up or restored. */
+    /** Records a gap that covers all time until now, because the journal or this webhook has just been set up or restored. */
     void onStarted(long seq, long utcMillis) {
         gap = gap == null
                 ? new Gap(seq, 0, 0, utcMillis)

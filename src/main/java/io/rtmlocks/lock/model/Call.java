@@ -4,15 +4,15 @@ package io.rtmlocks.lock.model;
 import io.rtmlocks.version.Since;
 
 /**
- * The sender of a request that comes without a login, over the HTTP API. {@code Calls} implements the rules.
+ * The sender of a request that comes over the HTTP API, without a login. {@code Calls} implements the rules.
  *
- * <p>In the {@link Caller} of a call, the session id stands for the idempotency key, the request id for the content of the request, and the
- * epoch for one attempt. Attempts have no order.
+ * <p>The fields of a call's {@link Caller} have special meanings. The session id is derived from the idempotency key, the request id is a
+ * hash of the request's content, and the epoch identifies one attempt. Unlike the epochs of a login session, attempts have no order.
  *
- * <p>A call acquires locks only as a {@link Lease}.
+ * <p>A call can acquire locks only as a {@link Lease}.
  *
- * @param userId the user of the session
- * @param gateway where the caller waits for the reply
+ * @param userId the user of the call's session
+ * @param gateway the gateway at which the caller waits for the reply
  * @param retentionMillis how long a retry gets the same reply: {@link #WITH_KEY_MILLIS} or {@link #WITHOUT_KEY_MILLIS}
  * @param blockStampMillis the stamp of the user's latest {@link UserBlock} that the gateway knows, 0 for none
  */
@@ -27,8 +27,9 @@ public record Call(String userId, String gateway, long retentionMillis, long blo
     private static final long UPPER_HALF = -1L << Integer.SIZE;
 
     /**
-     * In format 15, request ids are odd, and different requests can get the same one. Later formats keep the upper half of that id, so that
-     * a retry is recognized across an upgrade, and fill the lower half with an even hash of the exact content.
+     * Computes the request id of a call. In format 15, request ids are odd, and different requests can get the same id. Later formats keep
+     * the upper 32 bits of that id, so that a retry is recognized across an upgrade. They fill the lower 32 bits with an even hash of the
+     * exact content.
      */
     public static long requestIdOf(long format15Id, int contentHash) {
         return (format15Id & UPPER_HALF) | Integer.toUnsignedLong(contentHash << 1);
@@ -40,6 +41,6 @@ public record Call(String userId, String gateway, long retentionMillis, long blo
         return one == other || (areOfTwoFormats && (one & UPPER_HALF) == (other & UPPER_HALF));
     }
 
-    /** Where a caller waits for the reply of a call. */
+    /** One attempt of a call: the gateway at which it waits for the reply, and the epoch that identifies it. */
     public record Attempt(String gateway, long epoch) {}
 }

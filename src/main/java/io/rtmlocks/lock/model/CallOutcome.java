@@ -62,7 +62,7 @@ public sealed interface CallOutcome {
     record LeaseEnded(int lease, boolean isCommitted, String lostLockName, LockEvent.@Nullable Cause lossCause)
             implements CallOutcome {
 
-        /** Distinguishes the lease from an earlier one with the same idempotency key, and from the same id used in another channel. */
+        /** A hash that tells this lease from an earlier one with the same idempotency key, and from the same id in another channel. */
         public static int digestOf(ChannelKey channel, String leaseId) {
             return Objects.hash(channel.type().name(), channel.name(), leaseId);
         }

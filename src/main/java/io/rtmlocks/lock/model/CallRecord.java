@@ -2,12 +2,12 @@
 package io.rtmlocks.lock.model;
 
 /**
- * What a table remembers of a {@link Call} that is over.
+ * What a table remembers of a {@link Call} that has ended.
  *
- * @param id the session id of the call, which stands for its idempotency key
- * @param requestId stands for the content of its request
- * @param userId the sender; empty if the call had no idempotency key, so that only a gateway can retry it
- * @param madeMillis a monotonic time
+ * @param id the call's session id, which is derived from its idempotency key
+ * @param requestId a hash of the content of the call's request
+ * @param userId the sender; empty if the call had no idempotency key, in which case only a gateway can retry it
+ * @param madeMillis the monotonic time at which the record was made
  */
 public record CallRecord(String id, long requestId, String userId, long madeMillis, CallOutcome outcome) {
 

@@ -4,8 +4,8 @@ package io.rtmlocks.lock.model;
 /**
  * The sender of a request.
  *
- * @param epoch grows with each login and each return from offline; requests of an earlier epoch are rejected
- * @param requestId the client's {@code id}: the same session and id name the same request, however often it is sent. For a session's read,
+ * @param epoch grows with each login, and each time the session comes back online. Requests from an earlier epoch are rejected
+ * @param requestId the client's {@code id}. The same session and id mean the same request, however often it is sent. For a session's read,
  *     the gateway substitutes a negative number of its own
  */
 public record Caller(String sessionId, long epoch, long requestId) {}

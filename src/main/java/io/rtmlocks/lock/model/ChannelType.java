@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-/** The two kinds of channel. Channels of different type are different channels, whatever their name (protocol/README.md#frames). */
+/** The two types of channel. Channels with the same name but different types are different channels (protocol/README.md#frames). */
 public enum ChannelType {
     MESSAGE,
     STREAM

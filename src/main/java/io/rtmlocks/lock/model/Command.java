@@ -63,7 +63,8 @@ public sealed interface Command {
      * A request with its sender.
      *
      * @param call null for the request of a session that has logged in
-     * @param outputBytesMax the leader refuses the request if {@code LockTable.outputBytesOf} is more; 0 for no limit. Tables ignore it
+     * @param outputBytesMax the leader refuses the request if {@code LockTable.outputBytesOf} exceeds this; 0 for no limit. The table
+     *     itself ignores the field
      */
     record ClientRequest(
             Caller caller,
@@ -80,8 +81,8 @@ public sealed interface Command {
         }
 
         /**
-         * Whether the reply is cached, because executing the request twice would have another effect than executing it once. A request that
-         * a gateway sends by itself has the id 0, and no reply to repeat.
+         * Whether the reply is cached, so that a retry does not execute the request again. That is needed for operations that are not
+         * idempotent. A request that a gateway sends on its own behalf has the id 0, and its reply is never cached.
          */
         public boolean isDeduplicated() {
             return caller.requestId() != 0 && request.operation().isReplyKept();
@@ -104,10 +105,11 @@ public sealed interface Command {
     }
 
     /**
-     * The session has a connection at this gateway. Ignored when a later epoch is known.
+     * Announces that the session has a connection at this gateway. The table ignores the command if it knows a later epoch of the session.
      *
-     * @param verdicts the waits that the session's current rights forbid. The leader adds them, so that none of these is granted
-     * @param blockStampMillis the stamp of the {@link UserBlock} that the gateway has checked the login against, 0 for none. The table
+     * @param verdicts the waits that the session's current rights forbid. The leader adds them, so that the table ends those waits before
+     *     it could grant them
+     * @param blockStampMillis the stamp of the {@link UserBlock} against which the gateway has checked the login, 0 for none. The table
      *     rejects the command if it has a later block
      */
     record SessionOnline(
@@ -134,22 +136,23 @@ public sealed interface Command {
     }
 
     /**
-     * The connection of this epoch ended or is idle for too long. Ignored when a later epoch is known.
+     * The session's connection in this epoch has ended, or has been idle for too long. If the table knows a later epoch, only
+     * {@code returnMillis} has an effect.
      *
-     * @param returnMillis the minimum time for which the session keeps its locks and waits; 0 for just their ttl
+     * @param returnMillis the minimum time for which the session keeps its locks and waits; 0 if only their ttl applies
      */
     record SessionOffline(
             String sessionId, long epoch, @Since(13) long returnMillis) implements Command {
 
-        /** The {@link io.rtmlocks.version.FormatVersion} since which locks wait for {@code returnMillis}. */
+        /** The {@link io.rtmlocks.version.FormatVersion} since which tables honour {@code returnMillis}. */
         public static final int RETURN_SINCE = 13;
 
-        /** An absence that the client causes. */
+        /** For a session that goes offline because of its client, and therefore gets no more time than the ttl. */
         public SessionOffline(String sessionId, long epoch) {
             this(sessionId, epoch, 0);
         }
 
-        /** The command without what a table of this version does not know, so that all replicas apply the same one. */
+        /** Removes the fields that a table of this version does not know, so that all replicas apply the same command. */
         public SessionOffline forVersion(int version) {
             return version >= RETURN_SINCE ? this : new SessionOffline(sessionId, epoch);
         }
@@ -182,9 +185,10 @@ public sealed interface Command {
     }
 
     /**
-     * Asks which of these sessions the shard knows. A gateway sends it for sessions whose former gateway cannot name their shards.
+     * Asks which of these sessions the shard knows. A gateway asks this if a session's former gateway cannot tell it which
+     * shards the session has used.
      *
-     * @param search the gateway's number for this question, which the answer repeats
+     * @param search the gateway's number for this query, which is echoed in the answer
      */
     @Since(15)
     record FindSessions(long search, List<String> sessionIds) implements Command {
@@ -205,8 +209,8 @@ public sealed interface Command {
      *
      * @param number the gateway's number for this read
      * @param kinds the channel, and what the snapshot includes
-     * @param withEmptyQueues for subscribers that missed events, and may not know that a queue has become empty
-     * @param keepsCopy whether the gateway keeps the locks for its next read
+     * @param withEmptyQueues whether to include empty queues, for subscribers that missed events and may not know that a queue has emptied
+     * @param keepsCopy whether the gateway keeps a copy of the list of locks, so that its next read needs only the changes
      * @param revision the revision of the gateway's copy, 0 for none
      */
     @Since(15)
@@ -225,10 +229,10 @@ public sealed interface Command {
     }
 
     /**
-     * The shard's leader has found that a session's rights in this epoch forbid an acquire that may wait. The table ends the wait, or
-     * repeats its outcome if it has already ended. Ignored in another epoch.
+     * The shard's leader has found that the session's rights in this epoch do not allow an acquire that is waiting, or may be. The table
+     * ends the wait, or repeats its outcome if it has already ended. The command is ignored if the session is in another epoch.
      *
-     * @param isPromotionOnly whether the request is allowed, but not the take-over that {@code changeWait} made of it
+     * @param isPromotionOnly whether the acquire itself is allowed, but not its promotion to a take-over by {@code changeWait}
      */
     @Since(14)
     record WaitForbidden(Caller caller, ChannelKey channel, String lockName, boolean isPromotionOnly)
@@ -245,7 +249,7 @@ public sealed interface Command {
         }
     }
 
-    /** A user is signed out and loses everything, or the block of a user is lifted. Repeating it changes nothing. */
+    /** Signs a user out, which ends all their sessions, locks and waits, or lifts a user's block. Repeating the command changes nothing. */
     @Since(15)
     record UserBlocked(UserBlock block) implements Command {
 
@@ -280,7 +284,7 @@ public sealed interface Command {
         }
     }
 
-    /** Every node of the cluster knows this {@link io.rtmlocks.version.FormatVersion}: from here on the table may use its additions. */
+    /** Every node of the cluster knows this {@link io.rtmlocks.version.FormatVersion}, so the table may now use what that version adds. */
     record VersionRaised(int version) implements Command {
         @Override
         public void accept(Visitor visitor) {
@@ -292,7 +296,7 @@ public sealed interface Command {
      * The leader has skipped the commands with these indexes, because they threw. Every replica must do the same, see {@code
      * SkippedCommands}. Repeating it changes nothing.
      *
-     * @param checksum of the indexes of all commands that the leader's table has ever skipped
+     * @param checksum a checksum over the indexes of all commands that the leader's table has ever skipped
      */
     @Since(14)
     record SkipsConfirmed(List<Long> indexes, long checksum) implements Command {
@@ -305,7 +309,7 @@ public sealed interface Command {
     /**
      * A webhook has received all its {@code Journal} entries up to this number. Repeating the command changes nothing.
      *
-     * @param gapSeq of the last {@code WebhookBacklog.Gap} that its receiver was told of, 0 for none
+     * @param gapSeq the {@code seq} of the last {@code WebhookBacklog.Gap} of which the receiver was told, 0 for none
      */
     @Since(15)
     record WebhookDelivered(String webhook, long seq, long gapSeq) implements Command {
@@ -327,7 +331,7 @@ public sealed interface Command {
     /**
      * The first command of each leader: from now on, every replica uses that leader's clock and limits.
      *
-     * <p>{@code LeaderClockChange} says what happens to countdowns. Locks, waiters and items beyond the new limits stay.
+     * <p>{@code LeaderClockChange} says what happens to countdowns. Locks, waiters and items that exceed the new limits are kept.
      */
     record LeaderChanged(TableLimits limits) implements Command {
         @Override

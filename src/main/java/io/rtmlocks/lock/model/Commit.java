@@ -5,9 +5,9 @@ import io.rtmlocks.version.Since;
 import java.util.List;
 
 /**
- * A write to the storage and the end of some exclusive grants, in one step: all of it happens, or nothing (protocol/channels.md#storage).
+ * Writes to the storage and ends some exclusive grants, in one atomic step (protocol/channels.md#storage).
  *
- * @param items to set; may be empty
+ * @param items the items to write; may be empty
  * @param majorRevision as in {@link Request.WriteMetadata}
  * @param removes true to remove the locks, false to release them
  */

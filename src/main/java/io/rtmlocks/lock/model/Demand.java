@@ -2,21 +2,21 @@
 package io.rtmlocks.lock.model;
 
 /**
- * What a request asks of the service. This is the one place that says which requests the guards must let through.
+ * Classifies a request by what it asks of the service. This is the one place that says which requests are exempt from which limits.
  *
  * <pre>
  * demand | rates and allowance | overloaded shard | full disk | full state
  * -------+---------------------+------------------+-----------+--------------------------------------
  * FREES  | passes              | passes           | passes    | passes, unless it adds storage
  * KEEPS  | passes              | passes           | passes    | passes, unless its note grows
- * OTHER  | can be refused      | refused: reads   | passes    | passes, unless it adds text
+ * OTHER  | can be refused      | refused if read  | passes    | passes, unless it adds text
  * GROWTH | can be refused      | refused          | refused   | refused, unless it only replaces data
  * </pre>
  */
 public enum Demand {
-    /** Ends a grant or a wait of its sender. That can succeed only once. */
+    /** Ends a grant or a wait of the sender. Such a request can succeed only once. */
     FREES,
-    /** Renews, extends or confirms a grant of its sender, or must not be refused for another reason. It can succeed many times. */
+    /** Renews, extends or confirms a grant of the sender, or must not be refused for another reason. It can succeed many times. */
     KEEPS,
     /** Reads or removes something, or names a lock that its sender does not have. */
     OTHER,
@@ -37,7 +37,7 @@ public enum Demand {
             return false;
         }
 
-        /** Whether it has asked for the lock, and has no answer yet. */
+        /** Whether the sender has asked for the lock, and has had no answer yet. */
         default boolean awaits(ChannelKey channel, String lockName) {
             return false;
         }
@@ -60,10 +60,10 @@ public enum Demand {
             // By reading its own lock, a client proves that it still has it.
             case GET_LOCK ->
                 request instanceof Request.GetLock read && sender.owns(channel, read.only()) ? KEEPS : OTHER;
-            // If it were refused, its retry could undo a later subscribe. Without a subscription it is as cheap as a
-            // refusal.
+            // If an unsubscribe were refused, its retry could undo a later subscribe. If there is no subscription,
+            // executing it costs no more than refusing it.
             case UNSUBSCRIBE -> KEEPS;
-            // It stops the ttl that an unsubscribe has started.
+            // An unsubscribe starts the ttl of the sender's locks in the channel, and only a subscribe stops it.
             case SUBSCRIBE -> sender.ownsAnyIn(channel) ? KEEPS : OTHER;
             default -> request.operation().needsSpace() ? GROWTH : OTHER;
         };

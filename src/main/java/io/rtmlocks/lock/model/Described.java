@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that lists its fields under the names of protocol/README.md.
+ * A value that can list its fields, under the names that they have in the protocol (protocol/README.md).
  *
  * <p>One description serves all writers: JSON frames, the admin API, and the scenario scripts.
  */
@@ -49,7 +49,7 @@ public interface Described {
             return value ? flag(name, true) : this;
         }
 
-        /** Writes the fields of a value, if there is one, among the others instead of as an object. */
+        /** Writes the fields of a value directly into the current object, instead of as a nested object. Writes nothing for null. */
         default FieldWriter fieldsOf(@Nullable Described value) {
             if (value != null) {
                 value.describe(this);

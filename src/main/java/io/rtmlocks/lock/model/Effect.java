@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Effect {
 
-    /** The gateway that the effect names. Without one, an answer goes back to the gateway that has sent the command. */
+    /** The gateway to which the effect goes. If this is null, an answer goes back to the gateway that sent the command. */
     default @Nullable String gateway() {
         return null;
     }
@@ -22,19 +22,19 @@ public sealed interface Effect {
         return "";
     }
 
-    /** An event as the subscribers of its channel and kind get it. */
+    /** An event in the form in which it is sent to the subscribers of its channel and kind. */
     interface Published extends Described {
 
         ChannelKey channel();
 
         EventKind kind();
 
-        /** The user who has caused it, else empty. */
+        /** The user who caused the event; empty if no user did. */
         default String publisher() {
             return "";
         }
 
-        /** The number of a lock event, else 0. */
+        /** The event number of a lock event; 0 for other events. */
         default long seq() {
             return 0;
         }
@@ -61,7 +61,7 @@ public sealed interface Effect {
         /** As in the {@link Caller} of the request. */
         long requestId();
 
-        /** @return null from a leader of the previous release */
+        /** @return null if the shard's leader runs the previous release */
         @Nullable
         Subject subject();
     }
@@ -80,7 +80,7 @@ public sealed interface Effect {
             @Since(18) @Nullable Subject subject)
             implements Answer {}
 
-    /** A session no longer owns a lock; comes before the lock's next {@code ACQUIRED}. */
+    /** A session has lost a lock. This effect comes before the lock's next {@code ACQUIRED} event. */
     record LockLost(String gateway, String sessionId, Loss loss) implements Effect {}
 
     /**
@@ -93,7 +93,7 @@ public sealed interface Effect {
     /**
      * A snapshot of a channel for a new subscription, or for one that missed events. The session sees every event after it.
      *
-     * @param requestId of the request to subscribe, 0 for a subscription that missed events
+     * @param requestId the id of the {@code subscribe} request; 0 for an existing subscription that missed events
      * @param seq the number of the last lock event that the snapshot contains
      * @param locks null if the subscription does not include the kind {@link EventKind#LOCK}
      * @param storage null if it does not include {@link EventKind#STORAGE}
@@ -111,7 +111,10 @@ public sealed interface Effect {
             long utcMillis)
             implements Effect {}
 
-    /** The answer to a read. If it is partial, its snapshot lacks the locks that the gateway's copy has, see {@code LockListSync}. */
+    /**
+     * The answer to {@link Command.ReadChannel}. If it is partial, its snapshot omits the locks that are unchanged in the gateway's copy,
+     * see {@code LockListSync}.
+     */
     @Since(15)
     record ChannelRead(
             Command.ReadChannel read,
@@ -124,7 +127,7 @@ public sealed interface Effect {
     /**
      * The session is online in this epoch, with these locks and waits.
      *
-     * @param highestCachedRequestId of the cached replies, 0 for none
+     * @param highestCachedRequestId the highest request id that has a cached reply, 0 for none
      */
     record Resumed(
             String gateway,
@@ -144,18 +147,19 @@ public sealed interface Effect {
     record SessionLoggedOut(String gateway, String sessionId, long epoch) implements Effect {}
 
     /**
-     * The end of a connection was applied: the session is offline in this epoch, or known in a later one.
+     * Acknowledges that a connection has ended. The session is now offline in this epoch, unless the table knows a later epoch.
      *
      * @param gateway the last gateway of the session, which may not be the one that reported the end; empty if the session is unknown
      */
     record OfflineApplied(String gateway, String sessionId, long epoch) implements Effect {}
 
     /**
-     * The session is not online here in the caller's epoch: nothing happened. The gateway may announce the session again and retry.
+     * The command had no effect, because the session is not online in this shard in the caller's epoch. The gateway may announce the
+     * session again and retry.
      *
-     * @param caller with request id 0 for an announcement that came too late
+     * @param caller the sender of the command. Its request id is 0 if the command was an announcement that came too late
      * @param knownEpoch the epoch of the session in the table, 0 for an unknown session
-     * @param knownGateway its gateway, empty for an unknown session
+     * @param knownGateway the gateway of the session in the table, empty for an unknown session
      */
     record SessionNotOnline(Caller caller, long knownEpoch, String knownGateway) implements Effect {}
 
@@ -206,7 +210,7 @@ public sealed interface Effect {
     /** The queue of a lock as it is now. The shard's leader sends it some time after {@link QueueChanged}. */
     record QueuePublished(QueueView event) implements ChannelEvent {}
 
-    /** The position of a waiter that asked for it; later changes follow some time after {@link QueueChanged}. */
+    /** The queue position of a waiter that has asked for its position. Later changes are reported some time after {@link QueueChanged}. */
     record PositionReported(QueueView.WaiterPosition position) implements Effect {
         @Override
         public String sessionId() {
@@ -217,9 +221,9 @@ public sealed interface Effect {
     /**
      * Tells an owner when it will lose its lock: its maximum hold time ends soon, or somebody is taking the lock over.
      *
-     * @param endsInMillis 0 if an earlier warning is withdrawn
+     * @param endsInMillis the time until the owner loses the lock; 0 if the event withdraws an earlier warning
      * @param holdLeftMillis the remaining maximum hold time if a warning is withdrawn; 0 without a limit
-     * @param revocation null unless somebody takes it over
+     * @param revocation null unless somebody is taking the lock over
      */
     record LockEnding(
             String gateway,
@@ -273,7 +277,7 @@ public sealed interface Effect {
     /**
      * A session is deadlocked: the owner of the lock that it waits for is waiting, directly or through others, for this session.
      *
-     * @param requestId of the request that waits
+     * @param requestId the id of the waiting request
      * @param owner the user who owns the lock
      */
     @Since(13)
@@ -300,19 +304,22 @@ public sealed interface Effect {
     }
 
     /**
-     * The queue of a lock changed, or an owner went offline, came back or changed its note. Stays in the shard, which limits how often
-     * owners, subscribers and waiters are notified.
+     * The queue of a lock changed, or an owner went offline, came back or changed its note. This effect is not sent to any gateway. The
+     * shard uses it to notify owners, subscribers and waiters, at a limited rate.
      *
      * @param isOwnerNotified whether an owner asked for {@link LockWanted}
      */
     record QueueChanged(ChannelKey channel, String lockName, boolean isOwnerNotified) implements Effect {}
 
-    /** A user does not have a lock any more. Stays in the shard, for its history and its metrics. Comes after all other effects. */
+    /**
+     * A user's hold of a lock has ended. This effect is not sent to any gateway; the shard uses it for its history and its metrics. It
+     * comes after all other effects of the command.
+     */
     @Since(15)
     record HoldEnded(Hold hold) implements Effect {}
 
     /**
-     * A lock that its owner lost other than by its own release.
+     * Describes how an owner has lost a lock without releasing it.
      *
      * @param revocation null if the lock was not revoked
      */

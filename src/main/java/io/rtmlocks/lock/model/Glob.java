@@ -2,14 +2,14 @@
 package io.rtmlocks.lock.model;
 
 /**
- * A pattern for names. {@code *} stands for any number of characters; a backslash makes the next character stand for itself.
- * Matching takes time in proportion to the product of both lengths at worst.
+ * A pattern for names. {@code *} matches any number of characters, and a backslash escapes the next character.
+ * In the worst case, matching takes time in proportion to the length of the pattern times the length of the name.
  *
- * @param pattern with {@link #ANY_TEXT} in the place of each unescaped star
+ * @param pattern the parsed pattern, in which {@link #ANY_TEXT} replaces each unescaped star
  */
 public record Glob(String pattern) {
 
-    /** No legal name contains it. */
+    /** Represents a wildcard in a parsed pattern. No legal name contains this character. */
     private static final char ANY_TEXT = '\0';
 
     /** Replaces a literal {@link #ANY_TEXT} in the input, which would otherwise act as a star. No legal name contains it either. */
@@ -60,7 +60,7 @@ public record Glob(String pattern) {
         return p == pattern.length();
     }
 
-    /** As {@link #parse} reads it. */
+    /** The pattern in the syntax that {@link #parse} reads. */
     @Override
     public String toString() {
         return pattern.replaceAll("[*/\\\\]", "\\\\$0").replace(ANY_TEXT, '*');

@@ -5,16 +5,16 @@ import io.rtmlocks.version.Since;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The terms that a client asks for when it acquires a lock. They stay with the waiter and the owner.
+ * The terms that a client asks for when it acquires a lock. They are stored with the waiter, and then with the grant.
  *
  * @param isShared whether others may own the lock at the same time
- * @param maxHoldSeconds how long the session may keep the lock; 0 for no other limit than that of the lock
- * @param withWaiters whether the owner is told who waits for the lock
+ * @param maxHoldSeconds how long the session may keep the lock; 0 if only the lock's own limit applies
+ * @param withWaiters whether the owner is told who is waiting for the lock
  * @param keepSeconds how long after the grant the lock belongs to the user, even if the session ends; see {@code Keep}
  * @param minHoldSeconds how long after the grant the lock stays taken, even if it is released earlier
- * @param note a text of the owner for all who see the lock; null to leave it as it is
+ * @param note the owner's note for everybody who can see the lock; null to leave the note unchanged
  * @param keepsTimes whether a renewal leaves the maximum hold time and the keep period running instead of restarting them
- * @param profile from the login token; null for none
+ * @param profile the profile from the login token; null for none
  * @param lease null unless the grant is part of a lease
  */
 public record GrantTerms(
@@ -28,10 +28,10 @@ public record GrantTerms(
         @Since(15) @Nullable Profile profile,
         @Since(15) @Nullable Lease lease) {
 
-    /** The terms of a request that names none. */
+    /** The terms of a request without any options. */
     public static final GrantTerms DEFAULT = new GrantTerms(false, 0, false, 0, 0, null);
 
-    /** Terms that a table of an earlier format understands as well. */
+    /** Creates terms without the components that format 15 added. */
     public GrantTerms(
             boolean isShared,
             long maxHoldSeconds,
@@ -60,12 +60,17 @@ public record GrantTerms(
         return new GrantTerms(isShared, seconds, false, 0, 0, note, false, profile, newLease);
     }
 
-    /** The terms of a lease that has ended, and leaves its lock to the user for this time. */
+    /** The terms for a lock that is kept for the user for this time, after its lease has ended. */
     public GrantTerms asKept(long seconds) {
         return new GrantTerms(isShared, 0, false, seconds, 0, note, false, profile, null);
     }
 
-    /** The terms of an owner that acquires the lock again, or of the user's next session. */
+    /**
+     * The terms after the owner has acquired the lock again, or after another session of the user has reclaimed it.
+     *
+     * @param latest the terms of the new request
+     * @param timesGoOn whether the maximum hold time and the keep period continue unchanged
+     */
     public GrantTerms renewed(GrantTerms latest, boolean timesGoOn) {
         boolean keepsHold = timesGoOn || latest.maxHoldSeconds == 0;
         boolean keepsKeep = timesGoOn || !latest.outlivesSession();
@@ -81,7 +86,7 @@ public record GrantTerms(
                 lease);
     }
 
-    /** For how long the lock stays taken without a session that is online, as a lease or a kept lock; 0 for other grants. */
+    /** How long the lock stays taken as a lease or a kept lock, without needing an online session; 0 for other grants. */
     public long secondsWithoutSession() {
         return lease == null ? Math.max(keepSeconds, minHoldSeconds) : maxHoldSeconds;
     }
@@ -90,7 +95,7 @@ public record GrantTerms(
         return keepSeconds > 0 || minHoldSeconds > 0;
     }
 
-    /** The terms of a grant that its session has left: no client is there to get {@code LOCK_WANTED}. */
+    /** The same terms without {@code LOCK_WANTED} events. This is for a kept lock, which has no client that could receive them. */
     public GrantTerms withoutWaiters() {
         return new GrantTerms(
                 isShared, maxHoldSeconds, false, keepSeconds, minHoldSeconds, note, keepsTimes, profile, lease);

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The period during which one user has a lock. If the lock is kept or moved, the hold continues with the grant of the user's next session.
  *
- * <p>The journal records holds instead of grants, because a reload gives a kept seat a new grant. A shop that was told of an end then would
- * sell the seat twice.
+ * <p>The journal records holds instead of grants. When a user reloads the page, their kept seat gets a new grant. If a shop were told that
+ * the old grant had ended, it would restock the seat and sell it twice.
  *
- * @param fencingToken of the latest grant
- * @param lease null unless the latest grant is part of one
+ * @param fencingToken the token of the hold's latest grant
+ * @param lease null unless the latest grant is part of a lease
  * @param end null while the hold lasts
  */
 public record Hold(
@@ -42,7 +42,7 @@ public record Hold(
             boolean isCommitted,
             @Nullable Revocation revocation) {}
 
-    /** @return when the hold ended, or began if it lasts */
+    /** @return when the hold ended; for an ongoing hold, when it began */
     public long changedUtcMillis() {
         return end == null ? start.utcMillis : end.utcMillis;
     }
@@ -52,7 +52,7 @@ public record Hold(
         return Math.max(0, changedUtcMillis() - start.utcMillis);
     }
 
-    /** Whether the hold includes a moment of this period. */
+    /** Whether the hold overlaps this period. */
     public boolean overlaps(JournalQuery.Period period) {
         return start.utcMillis <= period.toUtcMillis() && (end == null || end.utcMillis >= period.fromUtcMillis());
     }

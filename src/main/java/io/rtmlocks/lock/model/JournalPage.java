@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answer to a {@link JournalQuery}.
  *
- * @param period the period of the query, null for events
+ * @param period the period of the query; null if the query asked for events
  * @param holds for a query of events, each hold as it was when it started or ended
  * @param cursor null unless the outcome is {@code FOUND}
- * @param hasMore whether the next page can be read at once
- * @param completeSinceUtcMillis the journal has every start and end of the channel since then
+ * @param hasMore whether there are more results, which can be read immediately
+ * @param completeSinceUtcMillis the time since which the journal has the start and the end of every hold in the channel
  */
 @Since(15)
 public record JournalPage(
@@ -27,11 +27,11 @@ public record JournalPage(
 
     public enum Outcome {
         FOUND,
-        /** The settings do not name the channel. */
+        /** The journal is not configured to record this channel. */
         NO_JOURNAL,
         /** Entries after the cursor have been dropped. */
         CURSOR_EXPIRED,
-        /** The cursor is not from the present journal of this channel. */
+        /** The cursor is from another channel, or the channel's journal has started over since the cursor was issued. */
         STARTED_OVER
     }
 

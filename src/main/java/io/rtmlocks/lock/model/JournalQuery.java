@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * Asks for a page of a channel's {@code Journal}: its events, or the holds of a period.
  *
  * @param lockName empty for all locks
- * @param period null for events
+ * @param period null to ask for events instead of holds
  * @param after null for the first page
- * @param limit the most events or holds on the page
+ * @param limit the maximum number of events or holds on the page
  */
 @Since(15)
 public record JournalQuery(

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the {@code Journal} of a shard records, for how long, and for which webhooks. Settings with the same meaning are equal.
  *
- * @param channels the names of the channels, of either type
- * @param bytesMax see {@code Journal.bytes}
+ * @param channels patterns for the names of the recorded channels, which apply to both channel types
+ * @param bytesMax the limit for {@code Journal.bytes}
  */
 public record JournalSettings(List<Glob> channels, long keepMillis, long bytesMax, List<Webhook> webhooks) {
 

@@ -5,20 +5,23 @@ import io.rtmlocks.version.Since;
 import java.util.List;
 
 /**
- * Marks the grants of a {@link Call} as a lease: they do not depend on the presence of their session, and last for the time in their
- * {@link GrantTerms}. {@code Leases} has the rules.
+ * Marks the grants of a {@link Call} as a lease. Such grants last for the time in their {@link GrantTerms}, whether or not their session is
+ * online. {@code Leases} has the rules.
  *
  * @param id see {@link #idOf}
- * @param takenBy the backend's user, who may have taken the lease for another user
+ * @param takenBy the backend's user, who may have taken the lease on behalf of another user
  * @param ref a text by which the backend recognizes the lease, or an empty text
- * @param lockCount how many locks the lease began with
+ * @param lockCount how many locks the lease had at its start
  */
 @Since(15)
 public record Lease(String id, String takenBy, String ref, int lockCount) {
 
     private static final char SEPARATOR = '.';
 
-    /** The id names the session, and differs from that of an earlier lease whose idempotency key is used again. */
+    /**
+     * A lease's id consists of its call's session id and the attempt that began the call. The session id lets the table find the lease. The
+     * attempt distinguishes the lease from an earlier one that had the same idempotency key.
+     */
     public static String idOf(Caller caller) {
         return caller.sessionId() + SEPARATOR + Long.toString(caller.epoch(), Character.MAX_RADIX);
     }
@@ -48,7 +51,7 @@ public record Lease(String id, String takenBy, String ref, int lockCount) {
     /**
      * Releases the locks that a lease still has.
      *
-     * @param keepSeconds for how long they are kept for the user, see {@code LeaseConversion}; 0 to free them
+     * @param keepSeconds how long the locks are then kept for the user, see {@code LeaseConversion}; 0 to free them
      */
     @Since(15)
     public record End(
@@ -59,7 +62,7 @@ public record Lease(String id, String takenBy, String ref, int lockCount) {
         }
     }
 
-    /** Commits a lease that has all its locks. */
+    /** Commits a lease. This fails if the lease has lost any of its locks. */
     @Since(15)
     public record Finish(ChannelKey channel, String leaseId, Commit commit) implements Request.OfLease {
         @Override
@@ -72,7 +75,7 @@ public record Lease(String id, String takenBy, String ref, int lockCount) {
      * A lease as its backend sees it.
      *
      * @param endUtcMillis the earliest end of its grants
-     * @param locks those that it still has
+     * @param locks the locks that the lease still has
      */
     @Since(15)
     public record View(ChannelKey channel, String owner, Lease lease, long endUtcMillis, List<Member> locks)

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param fencingToken the token that was granted or that ended, 0 for none
  * @param publisher the user who caused the change, empty for an expiry
  * @param previousOwner the owner before the change, empty for none, null where it does not apply
- * @param isShared whether the owner that came or left shares the lock, or the present owners do
+ * @param isShared whether the grant that began or ended is shared, or the current owners share the lock
  * @param holderCount how many sessions own the lock after the change
  * @param holders the first owners of a shared lock. Empty unless the event changed that list, so that most events stay small
  * @param revocation null unless the lock was revoked
@@ -63,7 +63,7 @@ public record LockEvent(
         @Since(15)
         DEADLINE;
 
-        /** Whether a time has run out. */
+        /** Whether the lock was lost because a time limit ran out. */
         public boolean isExpiry() {
             return this == OFFLINE || this == MAX_HOLD || this == DEADLINE;
         }

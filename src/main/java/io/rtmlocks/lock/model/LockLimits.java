@@ -6,8 +6,8 @@ import io.rtmlocks.version.Since;
 /**
  * The limits of one lock, which {@code setLock} sets.
  *
- * <p>A deadline is a setting of the lock, because a flag in the acquire would be under the control of the user whom it is meant to limit.
- * An ordinary maximum hold time stays renewable, since jobs rely on that.
+ * <p>Whether the maximum hold time is a deadline is a setting of the lock. If it were an option of the acquire, the user whom it is meant
+ * to limit could leave it out. A maximum hold time is renewable by default, because jobs rely on renewing it.
  *
  * @param maxHoldSeconds how long an owner may keep the lock, 0 for no limit
  * @param maxHolders how many sessions may share the lock, 0 for no limit

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param queue the first waiters, null when they were not requested
  * @param endsInMillis how long the present owner may still keep it, 0 for no limit
  * @param holderCount how many sessions share the lock, 0 unless it is shared
- * @param holders the first of those sessions, plus the viewer's own if it is not among them
+ * @param holders the first of those sessions, plus the viewer's own session if it shares the lock but is not among the first
  */
 public record LockView(
         String lockName,
@@ -51,7 +51,7 @@ public record LockView(
                 laterHolders);
     }
 
-    /** A countdown stays at 1, because 0 means that there is none. */
+    /** A countdown never goes below 1, because 0 means that there is no countdown. */
     private static long countDown(long leftMillis, long millis) {
         return leftMillis == 0 ? 0 : Math.max(1, leftMillis - millis);
     }
@@ -80,9 +80,9 @@ public record LockView(
     /**
      * An owner of a lock.
      *
-     * @param expiresInMillis how long the lock stays with an owner that is away, else 0
+     * @param expiresInMillis how much longer an offline owner keeps the lock; 0 while the owner is online
      * @param note the note of the owner, or an empty text
-     * @param endsInMillis how long it may still keep the lock, 0 for no limit
+     * @param endsInMillis how much longer the owner may keep the lock, 0 for no limit
      */
     public record OwnerView(
             String userId,
@@ -180,7 +180,7 @@ public record LockView(
      * A request of a resumed session that still waits: an element of {@code waiting} in the login reply. Position 1 is
      * next.
      *
-     * @param endsInMillis what is left of its timeout, 0 without one
+     * @param endsInMillis the time until the request times out, 0 if it has no timeout
      * @param isTakeOver whether it is ahead of others because of a take-over
      */
     public record QueuedRequest(

@@ -17,18 +17,21 @@ public final class Metadata {
 
     private static final int KEY_LENGTH_MAX = 32;
 
-    /** Replies and events carry all items, and a short item grows tenfold in JSON, so a limit on bytes alone would not bound them. */
+    /**
+     * The maximum number of keys in a channel. Replies and events carry all items, and a short item becomes ten times as large in JSON. A
+     * limit on the stored bytes alone would therefore not keep those messages small.
+     */
     public static final int KEYS_MAX = 500;
 
     private Metadata() {}
 
     /**
-     * Rejects, before a command is sent to the shard, a write that no state of the storage could accept: one that {@link #checkKeys}
-     * rejects, or whose items alone are too large or too many (-12012).
+     * Rejects a write that would fail whatever the storage contains: one that {@link #checkKeys} rejects, or whose own items are already
+     * too large or too many (-12012).
      *
-     * <p>Such a write would otherwise take up space in the log of every replica.
+     * <p>This check runs before the command is sent to the shard, so that such a write takes no space in the log of every replica.
      *
-     * @param bytesMax of the items of a channel
+     * @param bytesMax the maximum size of all items in a channel
      * @return the rejection, null for none
      */
     public static @Nullable Reply validate(Request any, int bytesMax) {
@@ -58,8 +61,8 @@ public final class Metadata {
     }
 
     /**
-     * Rejects an illegal key (-12011) and a key that is named twice (-12013). The reason does not repeat an illegal
-     * key: replies are cached, and the client decides how long a key is.
+     * Rejects an illegal key (-12011) and a key that is named twice (-12013). The reason does not quote an illegal key, because replies are
+     * cached, and a client could make the key arbitrarily long.
      *
      * @return the rejection, null for none
      */
@@ -120,7 +123,7 @@ public final class Metadata {
         }
     }
 
-    /** The write that an item comes from. */
+    /** The revision, time and author of the write that last changed an item. */
     public record Revision(long revision, long updatedUtcMillis, String author) implements Described {
         @Override
         public void describe(FieldWriter out) {

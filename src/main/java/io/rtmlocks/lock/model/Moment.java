@@ -2,9 +2,9 @@
 package io.rtmlocks.lock.model;
 
 /**
- * The time at which a command is applied, read by the leader that proposed it.
+ * The time of a command, taken from the clocks of the leader that proposed it.
  *
- * @param utcMillis time of day, for people and for fencing tokens
+ * @param utcMillis the wall-clock time, for timestamps and fencing tokens
  * @param monotonicMillis the leader's monotonic clock, for deadlines; meaningless on another machine
  */
 public record Moment(long utcMillis, long monotonicMillis) {}

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Every operation of the protocol: its {@code op}, and the {@code operation} that a failure names (protocol/README.md#frames). */
+/**
+ * The operations of the protocol. Each has a name for the field {@code op} of a request, and another for the field {@code operation} of a
+ * failure (protocol/README.md#frames).
+ */
 public enum Operation {
     LOGIN("login", "RTMLoginOperation"),
     LOGOUT("logout", "RTMLogoutOperation"),
@@ -73,7 +76,7 @@ public enum Operation {
         };
     }
 
-    /** Whether the reply is kept, so that a request that is sent again takes effect once (protocol/locks.md#resending-a-request). */
+    /** Whether the reply is cached, so that a resent request takes effect only once (protocol/locks.md#resending-a-request). */
     public boolean isReplyKept() {
         return switch (this) {
             case SUBSCRIBE, UNSUBSCRIBE, GET_LOCK, GET_TICKET, ASK_FOR_LOCK, GET_METADATA -> false;
@@ -81,7 +84,7 @@ public enum Operation {
         };
     }
 
-    /** Whether the operation can add something; {@link Demand} says whether a request does. */
+    /** Whether the operation can add state to a table. {@link Demand} says whether a particular request does. */
     public boolean needsSpace() {
         return switch (this) {
             case SET_LOCK, ACQUIRE_LOCK, ASK_FOR_LOCK, SET_METADATA, UPDATE_METADATA -> true;

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Profile(String name, String picture) implements Described {
 
-    /** How many entries of a list of owners or waiters have their profiles, so that the events of a popular lock stay small. */
+    /** Only this many entries of a list of owners or waiters include a profile, so that the events of a popular lock stay small. */
     public static final int LISTED_MAX = 20;
 
     @Override

@@ -18,7 +18,7 @@ public record QueueView(
         @Since(13) List<LockView.OwnerView> firstOwners)
         implements Effect.Published {
 
-    /** The most waiters, and the most owners, that subscribers see. */
+    /** The maximum number of waiters, and of owners, that subscribers see. */
     public static final int WAITERS_MAX = 20;
 
     @Override

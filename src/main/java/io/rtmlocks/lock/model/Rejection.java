@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why a request was rejected. A rejected request changed nothing.
  *
- * @param reason a sentence for people that names who or what stood in the way
- * @param detail the same for programs, or null
+ * @param reason a human-readable sentence that says who or what caused the rejection
+ * @param detail the same information in machine-readable form, or null
  */
 public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
 
@@ -29,7 +29,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         @Since(14)
         FORBIDDEN,
 
-        /** The one kind that may have changed something: the request is a retry, and its reply is no longer cached. */
+        /** The only kind after which the request may have taken effect: it is a retry, and the original reply is no longer cached. */
         @Since(15)
         OUTCOME_UNKNOWN
     }
@@ -74,7 +74,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     /**
      * Details for programs; fields that do not apply are left out.
      *
-     * @param leaseId of a lease that has lost some of its locks and still has others, else empty
+     * @param leaseId the id of a lease that has lost some of its locks but still has others; otherwise empty
      */
     public record Detail(
             @Nullable Cause cause,
@@ -168,8 +168,8 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     // Limits
 
     /**
-     * Not retryable, unlike a full disk: the reply is cached, and the shortage lasts until somebody removes something. Automatic retries
-     * would only hide that.
+     * Unlike the rejection for a full disk, this one is not retryable. The reply is cached, and the shortage lasts until somebody removes
+     * something, so automatic retries would only hide the problem.
      */
     public static Rejection stateFull() {
         String reason =

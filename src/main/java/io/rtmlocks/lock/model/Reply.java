@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reply to a request; its fields are those that protocol/README.md names for the operation: the channel, the lock that the request
- * named, and those that a reply adds.
+ * The reply to a request. It has the fields that protocol/README.md lists for the operation: the channel, the lock that the request named,
+ * and any fields that are specific to the kind of reply.
  */
 public sealed interface Reply extends Described {
 
@@ -45,11 +45,11 @@ public sealed interface Reply extends Described {
     }
 
     /**
-     * @param isWanted whether others wait for the lock that the session owns already
+     * @param isWanted whether the request renewed a lock for which others are waiting
      * @param keptMillis how long the lock stays taken even if the session ends; 0 if the grant ends with the session
-     * @param mode null in a table with a format before 14, which does not report {@code endsInMillis} either
+     * @param mode null if the table's format is older than 14. Such a table does not report {@code endsInMillis} either
      * @param endsInMillis the latest end of the grant, set by a maximum hold time or a take-over; 0 for none
-     * @param previousToken no earlier grant of the lock had a higher token; 0 if that is not known
+     * @param previousToken an upper bound for the tokens of all earlier grants of the lock; 0 if none is known
      * @param isFixed see {@link LockLimits#isFixed}
      */
     record Granted(
@@ -119,7 +119,7 @@ public sealed interface Reply extends Described {
         }
     }
 
-    /** A reply that only the requests {@linkplain Request.OfLease for leases} have. */
+    /** A reply that describes a {@link Lease}. */
     sealed interface OfLease extends Reply permits Lease.View {}
 
     /** The reply to a read of the journal. */
@@ -135,7 +135,7 @@ public sealed interface Reply extends Described {
         }
     }
 
-    /** The owner of the lock gets the message of the waiter. */
+    /** The reply to {@code askForLock}: the waiter's message will be passed on to the owner. */
     record Asked(ChannelKey channel, String lockName) implements Reply {}
 
     @Since(14)
@@ -144,8 +144,8 @@ public sealed interface Reply extends Described {
     record Released(ChannelKey channel, String lockName) implements Reply {}
 
     /**
-     * @param owner the user who lost the lock, the first one of several
-     * @param holderCount how many lost it, for operators
+     * @param owner the user who lost the lock; if several did, the first of them
+     * @param holderCount how many owners lost the lock. Only operators see this number
      */
     record Revoked(ChannelKey channel, String lockName, String owner, int holderCount) implements Reply {
         @Override

@@ -10,7 +10,10 @@ public sealed interface Request {
 
     ChannelKey channel();
 
-    /** The operation determines the record type, except for {@link OfLease} and {@link OfJournal}, which borrow other operations. */
+    /**
+     * The operation, which normally determines the request's record type. The exceptions are {@link OfLease} and {@link OfJournal}, which
+     * reuse the operations of other requests.
+     */
     Operation operation();
 
     /** @return the lock that the request names, or an empty string */
@@ -18,17 +21,17 @@ public sealed interface Request {
         return "";
     }
 
-    /** @return all locks of a request that names a list, {@link #lockName} being the first; else empty */
+    /** @return the request's list of locks, of which {@link #lockName} is the first; empty if the request has no list */
     default List<String> lockNames() {
         return List.of();
     }
 
-    /** Whether the request names a list of locks, which may be one lock long. */
+    /** Whether the request names a list of locks, even a list with only one element. */
     default boolean hasList() {
         return !lockNames().isEmpty();
     }
 
-    /** Whether the request may wait for a lock. It then outlives its connection. */
+    /** Whether the request may wait for a lock. A waiting request survives the loss of its connection. */
     default boolean mayWait() {
         return false;
     }
@@ -57,7 +60,7 @@ public sealed interface Request {
         return terms != null && !terms.isOwn();
     }
 
-    /** Whether the reply, or an event, has all locks or the whole storage of the channel. */
+    /** Whether the request's reply, or an event that it causes, contains all locks or the whole storage of the channel. */
     default boolean copiesChannel() {
         return this instanceof GetLock read
                 ? read.lockName.isEmpty() && read.only.isEmpty()
@@ -68,7 +71,7 @@ public sealed interface Request {
      * Whether an acquire is later than the one that a {@code releaseLock}, {@code cancelAcquire} or {@code changeWait} refers to. Those
      * requests may be delayed or repeated, and must not end a grant or a wait that the session has asked for since.
      *
-     * @param meantId the {@code acquireId} of that request, 0 when it names none
+     * @param meantId the {@code acquireId} in the release, cancellation or change; 0 if it has none
      */
     static boolean isLater(long acquireId, long meantId) {
         return meantId != 0 && acquireId > meantId;
@@ -92,13 +95,13 @@ public sealed interface Request {
     sealed interface OfJournal extends Request permits JournalQuery {}
 
     /**
-     * @param ttlSeconds as requested, 0 for the default, or to leave that of an existing lock
-     * @param keepExisting accept an existing lock as it is
-     * @param updateExisting change an existing lock
-     * @param maxHoldSeconds how long an owner may keep the lock; -1 for no limit, 0 to leave that of an existing lock
-     * @param maxHolders how many sessions may share the lock; -1 and 0 as above
-     * @param fixedHold 1 if no owner can restart the maximum hold time; -1 and 0 as above
-     * @param isTemporary a new lock is temporary, and an existing one does not become permanent
+     * @param ttlSeconds the requested ttl. With 0, a new lock gets the default, and an existing lock keeps its ttl
+     * @param keepExisting whether to succeed without a change if the lock exists
+     * @param updateExisting whether to change the lock if it exists
+     * @param maxHoldSeconds how long an owner may keep the lock; -1 for no limit, 0 to leave the setting unchanged
+     * @param maxHolders how many sessions may share the lock; -1 for no limit, 0 to leave the setting unchanged
+     * @param fixedHold 1 if no owner can restart the maximum hold time, -1 if an owner can, 0 to leave the setting unchanged
+     * @param isTemporary if true, a new lock is temporary, and an existing lock does not become permanent
      */
     record SetLock(
             ChannelKey channel,
@@ -121,7 +124,8 @@ public sealed interface Request {
      * @param lockNames the locks that the session gets in one step, or an empty list for {@code lockName} alone
      * @param takeOver takes the lock from its owner, ahead of all waiters; null for an ordinary acquire. Allowed only for a single
      *     lock in exclusive mode, or for a {@code LeaseConversion}
-     * @param locksMax how many locks of the channel the user may have or wait for, these included; 0 for no limit. From the login token
+     * @param locksMax the login token's limit on how many locks the user may own or wait for in the channel, including those of this
+     *     request; 0 for no limit
      */
     record AcquireLock(
             ChannelKey channel,
@@ -134,7 +138,7 @@ public sealed interface Request {
             @Since(13) long locksMax)
             implements Request {
 
-        /** A request of a user without such a limit. */
+        /** Creates a request without {@code locksMax}. */
         public AcquireLock(
                 ChannelKey channel,
                 String lockName,
@@ -164,7 +168,7 @@ public sealed interface Request {
             return waiting.retry();
         }
 
-        /** Whether the request needs no place in the queue, because the owner loses the lock without a notice. */
+        /** Whether the request is a take-over without a notice period, which needs no place in the queue. */
         public boolean takesOverAtOnce() {
             return takeOver != null && takeOver.noticeSeconds() == 0;
         }
@@ -176,21 +180,22 @@ public sealed interface Request {
     }
 
     /**
-     * The terms for a lock that is busy.
+     * What an acquire does if its lock is busy.
      *
-     * @param retry wait in the queue
+     * @param retry whether to wait in the queue
      * @param timeoutMillis the longest wait, 0 for no limit
-     * @param withPosition send the waiter its position in the queue
+     * @param withPosition whether the waiter is told its position in the queue
      */
     record WaitTerms(boolean retry, long timeoutMillis, boolean withPosition) {}
 
     /**
-     * The terms for a lock that does not exist.
+     * What an acquire does if its lock does not exist.
      *
-     * @param create make a temporary lock
+     * @param create whether to create it as a temporary lock
      * @param ttlSeconds as for {@link SetLock}
-     * @param maxHolders how many sessions may share it, 0 for no limit
-     * @param keepsTemporary the sender may not make a lock permanent, as a request without {@code create} otherwise does
+     * @param maxHolders how many sessions may share the new lock, 0 for no limit
+     * @param keepsTemporary whether an existing temporary lock stays temporary. A request without {@code create} normally makes the lock
+     *     permanent, but not if its sender lacks the right to do so
      */
     record NewLock(
             boolean create,
@@ -204,11 +209,11 @@ public sealed interface Request {
     }
 
     /**
-     * A request takes the lock from its owner.
+     * The terms of a take-over, in which a request takes the lock from its owner.
      *
      * @param noticeSeconds how long the owner keeps the lock, 0 to take it at once
      * @param reason a sentence for the owner, or an empty text
-     * @param isOwn whether it only moves the lock from another session of the same user, which needs no right
+     * @param isOwn whether the request only moves the lock from another session of the same user, which needs no right to revoke
      */
     record TakeOverTerms(
             long noticeSeconds, String reason, @Since(15) boolean isOwn) {
@@ -218,7 +223,7 @@ public sealed interface Request {
         }
     }
 
-    /** @param message a text of the waiter for the owner of the lock and for all who see the queue */
+    /** @param message the waiter's message to the owner of the lock. Everybody who can see the queue can read it too */
     record AskForLock(ChannelKey channel, String lockName, String message) implements Request {
         @Override
         public Operation operation() {
@@ -259,7 +264,7 @@ public sealed interface Request {
      * @param fencingToken the token of the grant, 0 when the client does not name it
      * @param lockNames the locks that are released in one step, or an empty list for {@code lockName} alone
      * @param to the waiting user who gets the lock, or an empty text for the first in the queue
-     * @param keep leave a lock with {@code keepSeconds} to the next session of the user
+     * @param keep whether a lock that was acquired with {@code keepSeconds} is kept for the user's next session
      * @param acquireId see {@link #isLater}
      */
     record ReleaseLock(
@@ -290,7 +295,7 @@ public sealed interface Request {
 
     /**
      * @param owner the user who must own the lock, null for any
-     * @param revocation its {@code by} is empty for the user of the session
+     * @param revocation who revokes the lock, and why. An empty {@code by} means the user of the requesting session
      */
     record RevokeLock(
             ChannelKey channel, String lockName, @Nullable String owner, Revocation revocation) implements Request {
@@ -336,7 +341,7 @@ public sealed interface Request {
      * A write to the channel's storage; writes all items or none.
      *
      * @param operation SET_METADATA, UPDATE_METADATA or REMOVE_METADATA
-     * @param items the items to write; for a removal the keys, null for all
+     * @param items the items to write. For a removal, the keys to remove, or null to remove all keys
      * @param majorRevision the major revision that the storage must have, see {@link Metadata}
      */
     record WriteMetadata(
@@ -347,7 +352,7 @@ public sealed interface Request {
             LockGuard guard)
             implements Request {
 
-        /** The same write in the name of the owner whose ticket the caller has. */
+        /** The same write, made on behalf of the owner whose ticket the caller has presented. */
         public WriteMetadata inNameOf(String userId, String lockName, long fencingToken) {
             LockGuard ticket = new LockGuard(lockName, fencingToken, false, userId);
             return new WriteMetadata(channel, operation, items, majorRevision, ticket);
@@ -369,7 +374,7 @@ public sealed interface Request {
      *
      * @param lockName an empty string for none
      * @param fencingToken the token of the owner, 0 for any
-     * @param isShared whether the caller may share the lock with others
+     * @param isShared whether it is enough that the caller owns the lock in shared mode
      * @param ticketUserId the user who must own the lock instead of the caller, and who is the author; empty for the caller itself
      */
     record LockGuard(String lockName, long fencingToken, boolean isShared, String ticketUserId) {}
@@ -381,7 +386,9 @@ public sealed interface Request {
         }
     }
 
-    /** Subscribes the session to events of the channel. The session counts as online in the channel again. */
+    /**
+     * Subscribes the session to events of the channel. This also stops the ttl that an earlier unsubscribe has started for its locks there.
+     */
     record Subscribe(ChannelKey channel, boolean withLock, boolean withStorage, boolean withQueue) implements Request {
         @Override
         public Operation operation() {
@@ -389,7 +396,7 @@ public sealed interface Request {
         }
     }
 
-    /** Ends a subscription: the waits of the session in the channel end, and the ttl of its locks there runs. */
+    /** Ends a subscription. The session's waits in the channel end, and the ttl of its locks in the channel starts to run. */
     record Unsubscribe(ChannelKey channel) implements Request {
         @Override
         public Operation operation() {

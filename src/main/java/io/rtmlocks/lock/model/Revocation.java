@@ -2,7 +2,7 @@
 package io.rtmlocks.lock.model;
 
 /**
- * The author and the reason of a revocation or a take over.
+ * Who has revoked a lock or taken it over, and why.
  *
  * @param by a user, or the name that an operator gave
  * @param reason a sentence for the former owner, or an empty text

@@ -3,7 +3,7 @@ package io.rtmlocks.lock.model;
 
 import java.util.Map;
 
-/** The whole storage of a channel after a change, or at a subscription. */
+/** The whole storage of a channel, as it is sent to subscribers after a change, or when they subscribe. */
 public record StorageEvent(
         boolean isSnapshot,
         ChannelKey channel,

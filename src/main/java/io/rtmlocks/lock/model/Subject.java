@@ -5,7 +5,8 @@ import io.rtmlocks.version.Since;
 
 /**
  * What a request is about. Two requests of a session count as the same one if they have the same id and the same subject
- * (protocol/locks.md#resending-a-request). A client chooses its ids, so a shard names the subject in each answer.
+ * (protocol/locks.md#resending-a-request). A client can reuse an id, so the id alone does not show which request an answer is for. A shard
+ * therefore includes the subject in each answer.
  *
  * @param lockName one of the locks that the request names, or an empty string
  */

@@ -7,15 +7,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of a {@code LockTable}. They are replicated state: all replicas use the same.
+ * The limits of a {@code LockTable}. They are replicated state, so all replicas use the same limits.
  *
  * @param ttlDefaultSeconds the ttl of a lock that is set without one
- * @param locksPerUserMax locks that all sessions of a user may own together in this table
- * @param waitersPerUserMax places in queues that all sessions of a user may have together in this table
- * @param cachedRepliesPerSessionMax cached replies of one session; the oldest is dropped first
- * @param replyRetentionMillis how long a reply is cached at least
- * @param sessionRetentionMillis how long a session is known after it went offline
- * @param deadlinesPerTickMax deadlines that one {@link Command.Tick} handles at most
+ * @param locksPerUserMax how many locks a user may own in this table, over all sessions
+ * @param waitersPerUserMax how many places in queues a user may have in this table, over all sessions
+ * @param cachedRepliesPerSessionMax how many replies are cached for one session; the oldest is dropped first
+ * @param replyRetentionMillis how long a reply is cached, unless it is evicted to make room
+ * @param sessionRetentionMillis how long the table remembers a session after it has gone offline
+ * @param deadlinesPerTickMax the maximum number of deadlines that one {@link Command.Tick} handles
  * @param journal null for no journal
  * @param placesPerUserMax see {@code Places}; 0 for no limit
  * @param keepSecondsMax the longest time for which a lock outlives its session, see {@code Keep}; 0 for no limit
@@ -83,12 +83,12 @@ public record TableLimits(
                 newKeepSecondsMax);
     }
 
-    /** The limits without what a table of this version does not know, so that all replicas apply the same ones. */
+    /** Removes the limits that a table of this version does not know, so that all replicas apply the same ones. */
     public TableLimits forVersion(int version) {
         return version >= FormatVersion.JOURNAL ? this : with(null, 0, 0);
     }
 
-    /** The stricter value of each limit: it refuses earlier, deduplicates retries for longer, or records more. */
+    /** Takes the stricter value of each limit: the one that refuses requests sooner, deduplicates retries for longer, or records more. */
     public static TableLimits strictest(TableLimits one, TableLimits other) {
         int ttlMinSeconds = Math.max(one.ttlMinSeconds, other.ttlMinSeconds);
         return new TableLimits(

@@ -7,14 +7,17 @@ public final class TextBytes {
     /** Bytes per character. This counts the string, and its copies in two snapshots, in the log, and in a snapshot being written. */
     public static final int LATIN_CHAR = 5;
 
-    /** One character beyond Latin-1 doubles a string, and makes each of its encoded characters up to three bytes long. */
+    /**
+     * Bytes per character for a text that is not entirely Latin-1. A single such character makes the JVM use two bytes for every character
+     * of the string, and each character can take up to three bytes when it is encoded.
+     */
     private static final int WIDE_CHAR = 14;
 
     private static final char LATIN_MAX = 0xFF;
 
     private TextBytes() {}
 
-    /** The characters of a text, without the object that holds them. */
+    /** The size of a text's characters, without the overhead of the string object. */
     public static long of(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > LATIN_MAX) {

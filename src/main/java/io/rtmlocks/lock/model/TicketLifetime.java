@@ -5,8 +5,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a ticket for a lock is valid, and when an owner gets none. A ticket expires before the lock could: the owner was online when the
- * shard showed it the lock, so the ttl had not begun to run. Release, revocation and removal end a lock before its ticket.
+ * How long a ticket for a lock is valid, and in which cases an owner gets no ticket.
+ *
+ * <p>A ticket always expires before its lock could expire: the owner was online when the shard read the lock for the ticket, so the ttl had
+ * not started to run. A release, a revocation or a removal can still end the grant while the ticket is valid.
  */
 public final class TicketLifetime {
     private static final long MILLIS_MAX = 60_000;

@@ -5,7 +5,8 @@ import io.rtmlocks.version.Since;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A user's latest sign-out and the logins that it refuses, or the record that such a block was lifted. All times are UTC.
+ * A block records a user's latest sign-out, and which logins are refused as a result. The lifting of a block is recorded as a block too,
+ * which refuses nothing. All times are UTC.
  *
  * @param stampMillis when the user was signed out. If a user has two blocks, the later stamp wins
  * @param endMillis when the block has no effect any more, because all tokens that it refuses have expired
@@ -29,10 +30,10 @@ public record UserBlock(
     /**
      * Which tokens a block refuses.
      *
-     * @param issuedUntilMillis those with an {@code iat} up to this time
+     * @param issuedUntilMillis a token is refused if its {@code iat} is this time or earlier
      * @param lifeMillis a token without {@code iat} counts as issued this long before it expires; {@link #UNKNOWN_LIFE} refuses all
      *     such tokens
-     * @param allUntilMillis until this time every login is refused, with any token or none; 0 for never
+     * @param allUntilMillis the end of a ban. Until then every login is refused, with or without a token; 0 if there is no ban
      */
     @Since(SINCE)
     public record RefusedTokens(long issuedUntilMillis, long lifeMillis, long allUntilMillis) {
@@ -45,7 +46,10 @@ public record UserBlock(
         return tokens != null && nowMillis < endMillis;
     }
 
-    /** Whether this block takes the place of another one of the same user. Two nodes may stamp theirs in the same millisecond. */
+    /**
+     * Whether this block replaces another block of the same user. The later stamp wins. Two nodes can create a block in the same
+     * millisecond, and then the higher digest wins.
+     */
     public boolean replaces(@Nullable UserBlock other) {
         return other == null
                 || stampMillis > other.stampMillis

@@ -7,13 +7,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest {@link UserBlock} of each user. Every table and every gateway has a copy, and copies that keep merging each other's blocks
- * become equal.
+ * The latest {@link UserBlock} of each user. Every table and every gateway has a copy. The copies converge by merging each other's blocks.
  *
- * <p>For the copies to converge, no local clock may remove a block. A block is removed when any other block has a stamp after its end.
+ * <p>If each copy removed expired blocks by its own clock, the copies would not converge. Instead, a block is removed once any other block
+ * has a stamp that is later than its end.
  *
- * <p>A login must not wait for a shard, and if one shard owned a block, a node that starts while that shard is down would let the user in.
- * The price of the copies is a small limit on the number of blocks.
+ * <p>Blocks are copied everywhere because a login must not wait for a shard. Also, if each block lived in only one shard, a node that
+ * started while that shard was down would let the blocked user in. The price of the copies is that only a small number of blocks is
+ * allowed.
  */
 public final class UserBlocks {
 
@@ -22,7 +23,7 @@ public final class UserBlocks {
     private long earliestEndMillis = Long.MAX_VALUE;
     private long digest;
 
-    /** @return whether the block was new, and now counts for its user */
+    /** @return whether the block was accepted, and is now the current block of its user */
     public boolean merge(UserBlock block) {
         if (!lacks(block)) {
             return false;
@@ -37,7 +38,7 @@ public final class UserBlocks {
         return true;
     }
 
-    /** Whether {@link #merge} would take the block. */
+    /** Whether {@link #merge} would accept the block. */
     public boolean lacks(UserBlock block) {
         return block.endMillis() >= latestStampMillis && block.replaces(byUser.get(block.userId()));
     }
@@ -83,7 +84,7 @@ public final class UserBlocks {
         return List.copyOf(byUser.values());
     }
 
-    /** Equal for equal copies, and 0 for an empty one. */
+    /** A hash of all blocks. Equal copies have the same digest, and an empty copy has 0. */
     public long digest() {
         return digest;
     }
