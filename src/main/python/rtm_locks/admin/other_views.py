@@ -8,9 +8,9 @@ a transaction, and rolls that back if one of those records has changed.
 from __future__ import annotations
 
 import re
+import sys
 from copy import copy
 from functools import partial, wraps
-from inspect import iscoroutinefunction
 from typing import TYPE_CHECKING, Any
 
 from django.contrib import messages
@@ -22,6 +22,12 @@ from django.urls import URLResolver, reverse
 from ..checks import Refused, find_taken, logger, refuse_if_any
 from ..records import lock_rows, refreshed, values_of
 from .base import Guard
+
+# Django marks a class-based view as asynchronous. Before Python 3.12, only the function of `asyncio` recognizes that mark.
+if sys.version_info >= (3, 12):
+    from inspect import iscoroutinefunction
+else:
+    from asyncio import iscoroutinefunction
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -12,6 +12,7 @@ from unittest.mock import patch
 from urllib.request import urlopen
 
 import rtm_locks
+from asgiref.sync import markcoroutinefunction
 from django.conf import settings
 from django.contrib import admin
 from django.contrib.staticfiles.storage import ManifestStaticFilesStorage
@@ -152,9 +153,13 @@ class ReportTest(ShopTest):
         async def view(request):
             pass
 
-        with self.assertLogs("rtm_locks") as log:
-            self.serve(get_urls=lambda _: [path("live/", view)])
-        self.assertIn("'live/'", log.output[0])
+        # This is what `as_view` returns for an asynchronous class.
+        marked = markcoroutinefunction(lambda request: view(request))
+        for callback in (view, marked):
+            with self.subTest(callback.__name__):
+                with self.assertLogs("rtm_locks") as log:
+                    self.serve(get_urls=lambda _, callback=callback: [path("live/", callback)])
+                self.assertIn("'live/'", log.output[0])
 
     @isolate_apps("shop")
     def test_system_checks(self):
