@@ -17,7 +17,7 @@ from django.utils.functional import cached_property
 from django.utils.html import format_html_join
 from django.utils.translation import gettext
 
-from ..checks import VERSION_FIELD, Refused, check_version
+from ..checks import VERSION_FIELD, Refused, check_version, logger
 from ..form_values import Entry, stable_values, submits_only, unbound_copy
 from ..records import channel_of, lock_name_of, lock_rows, values_of, version_of
 from ..service import is_enabled
@@ -103,13 +103,11 @@ class VersionedFormSet(BaseModelFormSet):
     lock_admin: Guard
     lock_request: HttpRequest
     queryset: QuerySet
+    _has_locked_rows = False
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if self.is_bound:
-            # Locks the rows before the forms read them, because Django saves all columns of a record.
-            self.queryset = self.queryset.using(self.queryset.select_for_update().db)
-            lock_rows(self.queryset.all())
+        self._lock_rows()
         self._stored = {record.pk: copy(record) for record in self.get_queryset()}
         self._custom_forms = {form.instance.pk: form for form in self._build_custom_forms()}
         self._custom_values: dict[str, list[Entry]] = {}
@@ -122,10 +120,16 @@ class VersionedFormSet(BaseModelFormSet):
     def has_checked(form: ModelForm) -> bool:
         return hasattr(form, "_rtm_locks_checked")
 
+    def get_queryset(self) -> QuerySet:
+        """The `__init__` of a project's formset may build its forms. It then reads the rows before this class's `__init__` continues."""
+        self._lock_rows()
+        return super().get_queryset()
+
     @cached_property
     def management_form(self) -> Form:
         form = super().management_form
-        form.fields[VERSION_FIELD] = CharField(widget=HiddenInput, initial=json.dumps(self._versions), required=False)
+        # The versions do not exist yet if the `__init__` of a project's formset builds its forms.
+        form.fields[VERSION_FIELD] = CharField(widget=HiddenInput, initial=lambda: json.dumps(self._versions), required=False)
         return form
 
     def clean(self) -> None:
@@ -143,6 +147,13 @@ class VersionedFormSet(BaseModelFormSet):
         except Refused as refused:
             raise ValidationError(str(refused)) from refused
 
+    def _lock_rows(self) -> None:
+        """Locks the rows of a submission before the forms read them, because Django saves all columns of a record."""
+        if self.is_bound and not self._has_locked_rows:
+            self._has_locked_rows = True
+            self.queryset = self.queryset.using(self.queryset.select_for_update().db)
+            lock_rows(self.queryset.all())
+
     def _build_custom_forms(self) -> list[ModelForm]:
         """Unbound forms of the rows, reduced to the fields that `get_changelist_form` adds to the editable columns."""
         columns = {field.name for field in self.model._meta.concrete_fields}.intersection(self.form._meta.fields or ())
@@ -156,12 +167,14 @@ class VersionedFormSet(BaseModelFormSet):
 
     def _check_version(self, form: ModelForm, shown: str | None) -> None:
         form._rtm_locks_checked = True
+        custom = self._custom_forms.get(form.instance.pk)
+        if unguarded := sorted(set(form.changed_data).difference(self.form.base_fields, custom.fields if custom else ())):
+            logger.warning("The version of %s leaves out %s. Add such fields in `add_fields`.", type(self).__name__, ", ".join(unguarded))
         try:
             check_version(self.lock_request, shown, self._versions[lock_name_of(form.instance.pk)])
         except Refused as refused:
             has_upload = any(form.add_prefix(name) in form.files for name in form.fields)
-            custom = self._custom_forms.get(form.instance.pk)
-            has_custom_change = custom is not None and not submits_only(self.lock_request, custom, form.prefix)
+            has_custom_change = unguarded or (custom is not None and not submits_only(self.lock_request, custom, form.prefix))
             # Django detects changes by comparing with the stored values. If a colleague has saved a row that this user has not touched,
             # the row therefore looks changed, and saving it would undo the colleague's work. Skip such a row.
             if not form.errors and not has_upload and not has_custom_change and shown == self._version_of(form.instance):

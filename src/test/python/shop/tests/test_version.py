@@ -6,8 +6,10 @@ from uuid import uuid4
 
 from django import forms
 from django.contrib import admin
+from django.db import connection
 from django.http import HttpResponse
 from django.test import RequestFactory, override_settings
+from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 from rtm_locks import lock_form
 from rtm_locks.admin import LockMixin
@@ -166,6 +168,41 @@ class ListVersionTest(ShopTest):
         paint()
         self.client.post(LIST, {**form, "form-0-name": "Light"})
         self.assert_names("Light", "Desk")
+
+
+class EagerFormSet(forms.BaseModelFormSet):
+    def __init__(self, *args, **kwargs):
+        super().__init__(*args, **kwargs)
+        for form in self.forms:
+            form.fields["note"] = forms.CharField(required=False)
+
+
+class EagerListTest(ShopTest):
+    """The list has a formset whose `__init__` builds its forms, and adds a field to them."""
+
+    def setUp(self):
+        super().setUp()
+        self.serve(
+            list_display=["id", "name"],
+            list_editable=["name"],
+            get_changelist_formset=lambda self, request: LockMixin.get_changelist_formset(self, request, formset=EagerFormSet),
+        )
+        self.form = {**fields_in(self.client.get(LIST)), "_save": "1"}
+
+    def test_rows_are_locked_before_they_are_read(self):
+        with CaptureQueriesContext(connection) as queries:
+            self.client.post(LIST, {**self.form, "form-0-name": "Light"})
+        self.assert_names("Light", "Desk")
+        # The first query finds the rows, the second locks them, and the third reads them for the forms.
+        is_locking = ["FOR NO KEY UPDATE" in query["sql"] for query in queries if '"shop_product"."id" IN' in query["sql"]]
+        self.assertEqual(is_locking, [False, True, False])
+        self.assertContains(self.client.post(LIST, {**self.form, "form-0-name": "Bulb"}), STALE)
+
+    def test_change_of_the_added_field_in_a_stale_row_is_not_dropped(self):
+        Product.objects.filter(pk=self.lamp.pk).update(name="Light")
+        with self.assertLogs("rtm_locks") as log:
+            self.assertContains(self.client.post(LIST, {**self.form, "form-0-note": "Fragile"}), STALE)
+        self.assertIn("leaves out note.", log.output[0])
 
 
 class FormWithUser(ColourForm):
