@@ -98,10 +98,11 @@ def missing_fields(form: ModelForm, rebuilt: ModelForm) -> set[str]:
 
 def overwritten_by(form: ModelForm, record: Model) -> list[Model]:
     """If the submitted form gives the record the primary key of another record, returns that one, because Django would overwrite it."""
-    name = record._meta.pk.name
+    root = root_of(record._meta.model)
+    name = root._meta.pk.name
     if name not in _editable(form):
         return []
-    others = QuerySet(root_of(record._meta.model), using=database_of(record)).exclude(pk=record.pk)
+    others = QuerySet(root, using=database_of(record)).exclude(pk=record.pk)
     try:
         return list(others.filter(pk=form.fields[name].clean(form[name].data)))
     except (ValidationError, ValueError):

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 from django.contrib.admin.utils import NestedObjects
 from django.core.exceptions import ObjectDoesNotExist, ValidationError
 from django.db import connections, router
-from django.db.models import QuerySet
+from django.db.models import BigIntegerField, QuerySet
 from django.utils.crypto import salted_hmac
 
 if TYPE_CHECKING:
@@ -30,7 +30,11 @@ def _tables_of(model: type[Model]) -> list[type[Model]]:
 
 
 def root_of(model: type[Model]) -> type[Model]:
-    """A proxy or a child model shares the locks of the parent from which it has its primary key, because that key names the lock."""
+    """The model whose locks this model uses.
+
+    A proxy shares the locks of its concrete model. A child model shares the locks of the parent from which it has its primary key, and of
+    no other parent, because that key names the lock.
+    """
     root: type[Model] = model._meta.concrete_model
     link = root._meta.pk.remote_field
     return root_of(link.model) if link and link.parent_link else root
@@ -54,16 +58,24 @@ def keys_of(records: QuerySet) -> Iterator[object]:
 def keys_named(records: QuerySet, names: Collection[str]) -> list[object]:
     """The primary keys of the records that have these lock names.
 
-    All keys are scanned only if a name is a hash, or if the queryset cannot be filtered without changing its meaning.
+    All keys are scanned only if a name cannot be looked up, or if the queryset cannot be filtered without changing its meaning.
     """
-    query = records.query
-    if not (any(map(HASHED_NAME.fullmatch, names)) or query.is_sliced or query.combinator or query.distinct_fields):
+    if _can_be_filtered(records) and not any(map(HASHED_NAME.fullmatch, names)):
         candidates = []
         for name in names:
             with suppress(ValidationError):
                 candidates.append(records.model._meta.pk.to_python(name))
-        records = records.filter(pk__in=candidates)
+        # A lock can have any number as its name, and SQLite fails on one that does not fit into its integers.
+        if not any(isinstance(pk, int) and pk > BigIntegerField.MAX_BIGINT for pk in candidates):
+            records = records.filter(pk__in=candidates)
     return [pk for pk in keys_of(records) if lock_name_of(pk) in names]
+
+
+def _can_be_filtered(records: QuerySet) -> bool:
+    query = records.query
+    # A further filter would change the rows that a window function sees. Django 3.2 lacks the attribute for some conditions.
+    has_window_filter = getattr(query.where, "contains_over_clause", False)
+    return not (query.is_sliced or query.combinator or query.distinct_fields or has_window_filter)
 
 
 def values_of(record: Model, names: Collection[str]) -> list[object]:

@@ -46,3 +46,7 @@ class Document(models.Model):
     title = models.CharField(max_length=100)
     body = models.TextField(blank=True)
     views = models.IntegerField(default=0, editable=False)
+
+
+class Contract(Document):
+    pass

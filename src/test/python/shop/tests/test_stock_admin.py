@@ -4,15 +4,19 @@
 import base64
 import json
 from datetime import timedelta
+from unittest import skipIf
 from unittest.mock import patch
 
+import django
 from django.contrib.admin.utils import quote
 from django.contrib.auth.models import AnonymousUser, User
 from django.contrib.sessions.models import Session
 from django.core.checks import run_checks
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import models
+from django.db.models.functions import RowNumber
 from django.forms import modelform_factory
+from django.http import HttpRequest
 from django.test import RequestFactory, override_settings
 from django.test.utils import isolate_apps
 from django.utils import timezone
@@ -21,7 +25,7 @@ from rtm_locks.admin import LockMixin
 from rtm_locks.records import channel_of, lock_name_of, values_of
 
 from ..admin import ProductAdmin, VariantInline
-from ..models import Document, Maker, Product, Tag, Variant
+from ..models import Contract, Document, Maker, Product, Tag, Variant
 from .support import LIST, STALE, TAKEN, ShopTest, edited_by, fields_in, lock_in, options_in, service_is_down, serving, versions_in
 
 
@@ -188,6 +192,14 @@ class ChangeFormTest(ShopTest):
             self.assertContains(self.client.post(url, {**form, "key": ""}), "This field is required")
             self.assertEqual(self.client.post(url, {**form, "key": "copy"}).status_code, 302)
         self.assertEqual(Document.objects.get(key="minutes").title, "minutes")
+
+    def test_new_key_of_a_child_model_cannot_be_that_of_a_record_that_somebody_edits(self):
+        Contract.objects.create(key="draft", title="draft")
+        url = "/admin/shop/contract/draft/change/"
+        with serving({Contract: LockMixin}), edited_by("bob", Document.objects.create(key="minutes", title="minutes")):
+            response = self.client.post(url, {**fields_in(self.client.get(url)), "key": "minutes"})
+        self.assertEqual(Document.objects.get(key="minutes").title, "minutes")
+        self.assertContains(response, "bob is editing")
 
     def test_any_key_can_be_locked(self):
         for key in ("..", "_admin", 'a/*=revoke,"<b>', "ü" * 300):
@@ -383,6 +395,8 @@ class OtherWritesTest(ShopTest):
 class PlainViewTest(ShopTest):
     """The view and the template are those of the guide."""
 
+    databases = {"default", "other"}
+
     def test_view_refuses_other_users_and_stale_forms(self):
         document = Document.objects.create(key="minutes", title="Old")
         page = self.client.get("/documents/minutes")
@@ -396,7 +410,7 @@ class PlainViewTest(ShopTest):
         self.assertEqual(Document.objects.get().title, "New")
 
     def test_anonymous_request_is_refused_only_for_a_record_that_somebody_edits(self):
-        request = RequestFactory().post("/")
+        request = HttpRequest()
         request.user = AnonymousUser()
         with edited_by("bob", self.lamp):
             check_not_locked(request, [self.desk])
@@ -410,3 +424,25 @@ class PlainViewTest(ShopTest):
             check_not_locked(request, Product.objects.all()[1:])
             for records in (Product.objects.all()[:1], desks.union(lamps)):
                 self.assertRaisesMessage(Refused, TAKEN, check_not_locked, request, records)
+
+    @skipIf(django.VERSION < (4, 2), "Older versions cannot filter by a window function.")
+    def test_queryset_may_be_filtered_by_a_window_function(self):
+        request = RequestFactory().post("/")
+        request.user = self.alice
+        numbered = Product.objects.annotate(number=models.Window(RowNumber(), order_by="pk"))
+        with edited_by("bob", self.desk):
+            self.assertRaisesMessage(Refused, "bob is editing “Desk”", check_not_locked, request, numbered.filter(number__gt=1))
+            check_not_locked(request, numbered.filter(number=1))
+
+    def test_lock_name_may_be_a_number_that_is_too_large_for_sqlite(self):
+        request = RequestFactory().post("/")
+        request.user = self.alice
+        products = Product.objects.using("other")
+        with edited_by("bob", Product(pk=2**63)), edited_by("bob", products.create(name="Lamp")):
+            self.assertRaisesMessage(Refused, TAKEN, check_not_locked, request, products)
+
+    def test_queryset_may_be_empty(self):
+        request = RequestFactory().post("/")
+        request.user = self.alice
+        with edited_by("bob", self.lamp):
+            check_not_locked(request, Product.objects.none())
