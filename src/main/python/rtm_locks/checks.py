@@ -47,6 +47,9 @@ def check_not_locked(request: HttpRequest, records: Iterable[Model], *, fail_ope
     """Raises `Refused` if another user holds the lock of one of the records. Sends one request for each model, and takes no lock.
 
     With `fail_open`, the check passes while the service is down.
+
+    A script or a job can pass a new `HttpRequest()` whose `user` is `AnonymousUser()`. Every user's lock then counts. Create a request for
+    each call, because a request that has once found the service down does not try it again.
     """
     if is_enabled():
         refuse_if_any(find_taken(request, records, fail_open=fail_open))

@@ -29,6 +29,9 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
     rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. Uploads are
     compared by their content. A repeat is not recognized if saving alters its values or files, or if the version leaves out its rows.
 
+    A proxy model shares the locks of its concrete model. A child model shares the locks of the parent from which it has its primary key,
+    and of no other parent. A child that defines its own primary key therefore has its own locks.
+
     Set these options on your admin class:
 
     - `lock_on_edit = True` takes the lock only at the user's first change, so a user who only reads blocks nobody.
