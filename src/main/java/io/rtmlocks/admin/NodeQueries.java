@@ -91,7 +91,7 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
                     .onSuccess(message::reply)
                     .onFailure(failure -> message.reply(failureReply(String.valueOf(failure.getMessage()))));
         } catch (RuntimeException e) {
-            // This can happen during an upgrade: a query from another release may lack fields that this release reads.
+            // Expected: during an upgrade, a query from another release may lack fields that this release reads.
             message.reply(failureReply("the node does not understand the query: run the same version on all nodes"));
         }
     }

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * is spent             | set by an operator   | any                        | is refused
  * </pre>
  *
- * <p>Requests that keep or free a lock are exempt from the allowance and from the limits of the session, see {@link Exemptions}. An admitted
- * request is never delayed. Confined to the gateway's context.
+ * <p>Requests that keep or free a lock are exempt from the allowance and from the limits of the session, see {@link Exemptions}. An
+ * admitted request is never delayed. Confined to the gateway's context.
  *
  * <p>A request carries a limit for the size of its reply, because only the shard knows that size. An estimate at the gateway would have to
  * assume the largest channel, and would refuse a page that lists a hundred small ones.
