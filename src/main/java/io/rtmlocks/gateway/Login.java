@@ -243,6 +243,10 @@ final class Login implements PendingLogin {
             gateway.presence().onTransferredElsewhere(stale, "");
         }
         ClientSession session = newSession(claims.sessionId());
+        // The move is recorded first. If this login fails, the next one finds the session here, and must still
+        // search for its shards.
+        long rememberedMs = gateway.settings().config().session().rememberedMs();
+        session.shards().onMoved(gateway.timers().monotonicMillis() + rememberedMs);
         gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
         resume(session, claims);
     }
@@ -262,8 +266,7 @@ final class Login implements PendingLogin {
         gateway.presence().resume(session, socket);
         GatewayLoad.Work reports = gateway.admission().beginResume(session);
         session.delivery().holdBack();
-        gateway.locator()
-                .locate(session, origin, gateway.settings().config().session().rememberedMs());
+        gateway.locator().locate(session, origin);
         session.shards()
                 .awaitReports(
                         shard -> gateway.shardSender()

@@ -67,15 +67,12 @@ final class SessionLocator {
      * A login resumes the session.
      *
      * @param origin null for a session of this gateway
-     * @param rememberedMs how long a gateway remembers a session
      */
-    void locate(ClientSession session, @Nullable Claims origin, long rememberedMs) {
-        long nowMillis = timers.monotonicMillis();
+    void locate(ClientSession session, @Nullable Claims origin) {
         if (origin != null) {
-            session.shards().onMoved(nowMillis + rememberedMs);
             transferHere(session, origin);
         }
-        session.shards().markUncertain(shardSender.shardCount(), nowMillis);
+        session.shards().markUncertain(shardSender.shardCount(), timers.monotonicMillis());
         search(session);
     }
 

@@ -7,12 +7,15 @@ import io.rtmlocks.auth.SignOut;
 import io.rtmlocks.bus.BlockList;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.config.AuthSettings;
+import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.SessionRegistry;
+import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.upstream.BlockSync;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;
@@ -99,9 +102,22 @@ final class SignOuts {
         return SignOut.refusal(blocks.of(access.userId()), access, timers.utcMillis());
     }
 
+    /**
+     * This runs only once for each block, so a failure must not leave any session of the user connected. If ending a session fails, closing
+     * its connection is enough: the shards revoke its locks when they get the block, and its next login is checked against the block.
+     */
     private void endSessions(UserBlock block) {
-        if (block.tokens() != null) {
-            sessions.ofUser(block.userId()).forEach(session -> presence.evict(session, block.revocation()));
+        if (block.tokens() == null) {
+            return;
+        }
+        for (ClientSession session : sessions.ofUser(block.userId())) {
+            ClientSocket socket = session.delivery().socket();
+            Runnable eviction = () -> presence.evict(session, block.revocation());
+            if (socket == null) {
+                FailureScope.CONNECTION.run(eviction);
+            } else {
+                socket.runOrClose(eviction);
+            }
         }
     }
 

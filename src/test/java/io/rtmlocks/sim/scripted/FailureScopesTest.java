@@ -8,7 +8,9 @@ import io.rtmlocks.sim.runtime.FailurePoints;
 import io.rtmlocks.sim.runtime.FailurePoints.Site;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Label;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -154,6 +156,38 @@ class FailureScopesTest {
         carol.send(JsonObject.of("id", 100, "op", "login", "userId", "carol", "resumeToken", resumeToken));
 
         assertClosedAfterFailure(carol, points);
+    }
+
+    /** The gateway already has the session when the login fails, but has not yet asked which shards know it. */
+    @Test
+    void loginOfMovingSessionFails_nextLoginThereReportsItsLocks() {
+        int other = (leader + 1) % 3;
+        TestClient failing = cluster.connect(other);
+        FailurePoints points = cluster.process(other).failurePoints();
+        points.arm(Site.FRAME, () -> FailurePoints.isIn("gateway.Login.resume"));
+
+        failing.send(JsonObject.of("id", 100, "op", "login", "userId", "alice", "resumeToken", alice.resumeToken));
+
+        assertClosedAfterFailure(failing, points);
+        TestClient resumed = cluster.resume(other, alice);
+        assertThat(resumed.loginReply.getJsonArray("held")).hasSize(1);
+        resumed.callLock("releaseLock", "l");
+        assertBobGetsTheLock();
+    }
+
+    /** A gateway acts on each block only once, so a session that it skipped would stay signed in. */
+    @Test
+    void signOutFailsForOneSession_allConnectionsOfTheUserEnd() {
+        List<TestClient> tabs = List.of(alice, cluster.login(leader, "alice"), cluster.login(leader, "alice"));
+        FailurePoints points = cluster.process(leader).failurePoints();
+        points.arm(Site.RECEIVED_MESSAGE, () -> FailurePoints.isIn("gateway.Presence.evict"));
+
+        cluster.admin((leader + 1) % 3, HttpMethod.POST, "users/alice/sign-out");
+        cluster.runFor(1_000);
+
+        assertThat(points.isArmed()).isFalse();
+        assertThat(tabs).allMatch(TestClient::isClosed);
+        assertBobGetsTheLock();
     }
 
     private void assertClosedAfterFailure(TestClient client, FailurePoints points) {
