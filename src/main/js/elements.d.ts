@@ -113,6 +113,10 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  *
  * Next to `token-url`, the attribute `user-id` counts only if the token has a claim with that value.
  *
+ * For `idle-seconds`, changes that a script makes on a timer do not count as input. Only a script's first change after the user's own input
+ * can count, because it may be the answer to that input. A submission or a call of `ticket()` does count, so a script that saves on a timer
+ * keeps the lock.
+ *
  * **Fields.** The user can type at once, while the element asks for the lock. If somebody else turns out to have it, the form becomes
  * read-only, and the text is kept as a draft.
  *
