@@ -216,6 +216,8 @@ export class RtmLockElement extends BaseElement {
   /** @param {RTM} rtm @param {LockRef} lock */
   #join(rtm, lock) {
     this.#lock?.end();
+    // A script may have moved the element in the page. With `lock-on-edit`, `#judge` must then ask for the lock again.
+    if (this.#form) this.#form.knowsOwner = false;
     const idleSeconds = this.#seconds("idle-seconds", IDLE_SECONDS);
     const { lockOnEdit, warnOnly } = this.#modes;
     const idleMs = idleSeconds ? idleSeconds * 1000 : undefined;
@@ -496,8 +498,8 @@ export class RtmLockElement extends BaseElement {
 
   /** @param {Action} action */
   async #act(action) {
-    if (!this.#lock) return;
     if (action === "reload") return this.#reloadOnRequest();
+    if (!this.#lock) return;
     const { handle } = this.#lock;
     if (this.#form) this.#form.hasClaimed = ["ask", "takeOver", "moveHere"].includes(action);
     /** @type {Record<Exclude<Action, "reload">, () => unknown>} */

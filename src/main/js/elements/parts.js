@@ -2,7 +2,9 @@
 /** Finds the parts of an `<rtm-lock>`: its widgets and its other fields, each with what identifies it in another rendering. */
 import { safely } from "../base/events.js";
 import { adapterListeners, adapters } from "./adapters.js";
-import { fieldsOf, formOf, groupByName, isChoice, isGuardedBy, isSecret, isVisible, labelOf, legendOf, nativeWidget } from "./fields.js";
+import {
+  fieldsOf, formOf, groupByName, isChoice, isGuardedBy, isIgnoredBy, isSecret, isVisible, labelOf, legendOf, nativeWidget,
+} from "./fields.js";
 import { identitiesOfRows, rowIn, rowOf } from "./rows.js";
 /** @import { Widget } from "../elements.js" */
 /** @import { Adapter } from "./adapters.js" */
@@ -62,7 +64,8 @@ export function createPartFinder(host, onEdit, onChange, signal) {
   /** @param {Element} element @returns {Attached | undefined} */
   const attach = (element) => {
     for (const adapter of adapters.filter(({ selector }) => element.matches(selector))) {
-      if (attached.get(element)?.adapter === adapter) return attached.get(element);
+      const known = attached.get(element);
+      if (known?.adapter === adapter && !isIgnoredBy(host, known.widget.field ?? element)) return known;
       const widget = safely(() => adapter.attach(element));
       if (widget && isGuardedBy(host, widget.field ?? element)) {
         safely(() => widget.onEdit?.(() => signal.aborted || onEdit(widget)));

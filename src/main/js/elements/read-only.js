@@ -45,6 +45,7 @@ export const ownAttributeOf = (control, name) => {
 
 /** @param {Element} control @returns {keyof LOCKED | undefined} */
 function attributeOf(control) {
+  if (isForm(control)) return undefined;
   if (control.hasAttribute("contenteditable")) return "contenteditable";
   if (control.matches("iframe")) return "inert";
   if (control.matches("fieldset, output, object, [type=hidden], [type=button]")) return undefined;

@@ -69,13 +69,13 @@ export function watchUserActions(host, form, signal) {
   /** An action in a native field can fill in others, such as a slug. @param {Part | undefined} origin @param {Part} part */
   const reaches = (origin, part) => !origin || (origin.fields ? !!part.fields : origin.element === part.element);
   const hasFocusInFrame = (/** @type {Part} */ { element }) =>
-    !!root.activeElement?.matches("iframe") && element.contains(root.activeElement);
+    root.activeElement?.localName === "iframe" && element.contains(root.activeElement);
 
   /** The page cannot see what is typed in a frame, so entering one counts as typing. */
   const noteOtherFrame = () => {
     let focused = root.activeElement ?? document.activeElement;
     while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
-    hasTypedElsewhere ||= !!focused?.matches("iframe") && !isGuardedBy(host, focused);
+    hasTypedElsewhere ||= focused?.localName === "iframe" && !isGuardedBy(host, focused);
   };
 
   /** @param {Event} event from outside the element's form */

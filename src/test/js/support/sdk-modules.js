@@ -12,6 +12,8 @@ import { compileFunction } from "node:vm";
 export const SDK = fileURLToPath(new URL("../../../main/js/", import.meta.url));
 
 const IMPORT = /^import (\{[^}]*\}) from "(\..*)";$/gm;
+/** A default export is imported under its own name. */
+const DEFAULT_IMPORT = /^import (\w+) from "(\..*)";$/gm;
 const DYNAMIC_IMPORT = /\bawait import\("(\..*?)"\)/g;
 const EXPORT = /^export (?:default )?((?:async )?(?:const|class|function) (\w+))/gm;
 const EXPORT_LIST = /^export \{(.*)\};$/gm;
@@ -23,6 +25,7 @@ function compile(name, globalNames) {
   const exported = [...text.matchAll(EXPORT), ...text.matchAll(EXPORT_LIST)].map((found) => found.at(-1));
   const body = text
     .replace(IMPORT, (_, imported, from) => `const ${imported} = ${loading(from)};`)
+    .replace(DEFAULT_IMPORT, (_, imported, from) => `const { ${imported} } = ${loading(from)};`)
     .replace(DYNAMIC_IMPORT, (_, from) => `await Promise.resolve(${loading(from)})`)
     .replace(EXPORT, "$1")
     .replace(EXPORT_LIST, "");
