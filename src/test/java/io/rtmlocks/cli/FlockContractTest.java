@@ -29,7 +29,7 @@ class FlockContractTest {
         /** The body of a shell function that takes flock's options and the lock {@code c/l}, and then a command. */
         abstract String locked();
 
-        private String run(String script) throws Exception {
+        String run(String script) throws Exception {
             Files.createDirectories(directory.resolve("c"));
             Process bash = new ProcessBuilder("bash", "-c", "locked() { " + locked() + " \"$@\"; }\n" + script)
                     .directory(directory.toFile())
@@ -102,6 +102,21 @@ class FlockContractTest {
         @AfterEach
         void stop() {
             service.close();
+        }
+
+        /** The two variables make {@code exec} print a warning once it is queued. flock gives no such sign. */
+        @Test
+        void filesThatOthersUseDuringTheWait_areContinuedAtTheirNewPositions() throws Exception {
+            assertThat(run("""
+                            printf 'skipped\\nfile\\n' > in; exec 7< in; mkfifo started end messages
+                            {
+                                locked c/l sh -c 'echo > started; cat end' &
+                                read < started
+                                RTM_LOCK_CHANNEL=c RTM_LOCK_NAME=l locked c/l sh -c 'echo copy >&3; cat <&7' 3>&1 2> messages &
+                                grep -q Waiting messages
+                                read <&7; echo first > end; wait
+                            } > log
+                            cat log""")).isEqualTo("first copy file");
         }
 
         @Override

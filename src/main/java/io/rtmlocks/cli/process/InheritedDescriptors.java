@@ -68,12 +68,16 @@ public final class InheritedDescriptors {
                     || (mode() == READ_ONLY && target.endsWith(".jar"));
         }
 
-        /** The standard stream of which this is a copy, as after {@code 3>&1}. */
+        /**
+         * The standard stream of which this is a copy, as after {@code 3>&1}. The positions of output files are not compared, because other
+         * processes may be writing to them right now.
+         */
         Optional<Descriptor> standardStream() {
             return IntStream.range(0, STANDARD_STREAMS)
                     .mapToObj(Descriptor::of)
                     .flatMap(Optional::stream)
-                    .filter(stream -> equals(new Descriptor(number, stream.target, stream.flags, stream.position)))
+                    .filter(stream -> stream.target.equals(target) && stream.flags == flags)
+                    .filter(stream -> mode() == WRITE_ONLY || stream.position == position)
                     .findFirst();
         }
 
@@ -140,9 +144,15 @@ public final class InheritedDescriptors {
                 : List.of("sh");
     }
 
-    /** Opens the descriptors in a shell that is a child of this process. */
+    /**
+     * Opens the descriptors in a shell that is a child of this process. Their positions are read again, because other processes that share
+     * them may have moved them while {@code exec} was waiting for the lock.
+     */
     String shellCommands() {
-        return descriptors.stream().map(Descriptor::shellCommand).collect(Collectors.joining());
+        return descriptors.stream()
+                .flatMap(each -> Descriptor.of(each.number).stream())
+                .map(Descriptor::shellCommand)
+                .collect(Collectors.joining());
     }
 
     /**
