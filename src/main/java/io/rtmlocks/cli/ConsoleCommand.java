@@ -101,11 +101,19 @@ abstract class ConsoleCommand {
      */
     @Nullable
     String token(@Nullable String option, String variable) {
-        String given = option == null ? environment().get(variable) : option;
-        String token = Secret.read(given == null ? environment() : Map.of(variable, given), variable)
+        Map<String, String> variables = nonEmptyVariables();
+        String given = option == null ? variables.get(variable) : option;
+        String token = Secret.read(given == null ? variables : Map.of(variable, given), variable)
                 .map(Secret::value)
                 .orElse("");
         return token.isEmpty() ? null : token;
+    }
+
+    /** The environment without its empty variables, which templates such as those of Docker Compose set in place of missing ones. */
+    Map<String, String> nonEmptyVariables() {
+        return environment().entrySet().stream()
+                .filter(each -> !each.getValue().isBlank())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (first, second) -> first));
     }
 
     ParameterException usageError(@Nullable String message) {

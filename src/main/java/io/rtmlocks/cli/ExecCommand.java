@@ -440,7 +440,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             urls.forEach(TrustedAuthorities::installFor);
             String first = token(token, ExecVariable.RTM_LOGIN_TOKEN.name());
             if (first != null && TokenFile.isNamedIn(environment()) && token == null) {
-                builder.tokenSupplier(new TokenFile(environment(), first, messages));
+                builder.tokenSupplier(new TokenFile(nonEmptyVariables(), first, messages));
             } else {
                 builder.token(first);
             }

@@ -723,6 +723,11 @@ class ExecCommandTest {
             Path file = SavedForm.POWERSHELL.write(directory.resolve("token"), token.toString());
             assertThat(run(Map.of("RTM_LOGIN_TOKEN_FILE", file.toString()), arguments))
                     .isZero();
+            assertThat(run(Map.of("RTM_LOGIN_TOKEN", "", "RTM_LOGIN_TOKEN_FILE", file.toString()), arguments))
+                    .isZero();
+            assertThat(err.toString()).doesNotContain("Could not renew");
+            assertThat(run(Map.of("RTM_LOGIN_TOKEN", "", "RTM_LOGIN_TOKEN_FILE", ""), arguments))
+                    .isEqualTo(ExitStatus.LOGIN_REFUSED);
             Files.writeString(file, "wrong");
             assertThat(run(Map.of("RTM_LOGIN_TOKEN_FILE", file.toString()), arguments))
                     .isEqualTo(ExitStatus.LOGIN_REFUSED);

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -342,6 +343,15 @@ class LocksCommandTest {
         assertThat(run(Map.of("RTM_MANAGEMENT_TOKEN", TOKEN + "\nx"), "locks", "list"))
                 .isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(err.toString()).contains("has a line break").doesNotContain(TOKEN);
+    }
+
+    @Test
+    void emptyManagementToken_doesNotHideItsFile(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("token"), TOKEN);
+        Map<String, String> variables =
+                Map.of("RTM_MANAGEMENT_TOKEN", "", "RTM_MANAGEMENT_TOKEN_FILE", file.toString());
+
+        assertThat(run(variables, "locks", "list")).isZero();
     }
 
     @Test
