@@ -81,6 +81,14 @@ import picocli.CommandLine.Parameters;
                     + " process id, and keeps the lock until that process exits, the lock is revoked, or exec gets"
                     + " another SIGTERM.",
             "",
+            "exec is not a sandbox. It finds the command's processes through /proc, and a process that it misses"
+                    + " keeps running without the lock. It can miss a process that /proc hides (the mount option"
+                    + " hidepid), and one that keeps forking and exiting. Once a process has lost its parent, exec"
+                    + " recognizes it by its environment, and misses it if it has cleared or overwritten that. Such a"
+                    + " process of another user is recognized by being in the process group of exec. It is missed if it"
+                    + " has left that group, or if a process in the group has adopted it, as process 1 of a container"
+                    + " may do.",
+            "",
             "Signals:",
             "While exec is waiting for the lock, Ctrl-C or a signal such as SIGTERM makes it leave the queue"
                     + " and exit with 128 plus the signal number. Once the command is running, signals have these"
@@ -123,8 +131,13 @@ import picocli.CommandLine.Parameters;
             "- Background processes are terminated, and there is no form that locks a file descriptor,"
                     + " because a process cannot inherit a session.",
             "- Java closes file descriptors above 2, so exec opens them again, on Linux only. It leaves out"
-                    + " sockets and files that the user may not open. A file that the command reads keeps its position"
-                    + " for the caller, and a file that it writes is appended to. Descriptors above 9 need bash.",
+                    + " sockets and files that the user may not open. Descriptors above 9 need bash.",
+            "- The command has its own position in each of those files. If a file is open only for writing, the"
+                    + " command appends to it, and the caller continues at its end. If it is open for both reading and"
+                    + " appending, the command can only append to it. In any other file, the caller's position does"
+                    + " not move, so after 8<>file the caller's next write overwrites what the command has written.",
+            "- The archive's launcher is a shell script. If /bin/sh is dash, it drops exported bash functions and"
+                    + " variables with names such as a.b. To pass those on, start exec with java -jar.",
             "- The lock is always exclusive, and there is no -c. Write sh -c '...' instead.",
             "",
             "Example: rtm-locks exec --create --timeout 1m nightly/backup -- ./backup.sh"
