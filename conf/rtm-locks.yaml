@@ -253,7 +253,8 @@ auth:
   # for seven days, or for the life of the tokens that the user's sessions had if that is longer. Without login tokens, it lasts for ten
   # minutes.
   # If a block is shorter than the lifetime of a token, that token works again when the block ends. If the list of blocked users is full,
-  # unblock some users, or shorten this setting so that new blocks end sooner.
+  # unblock some users, or shorten this setting so that new blocks end sooner. Keep the nodes' clocks synchronised, because a sign-out at
+  # a node whose clock is ahead ends other users' blocks that much earlier.
   tokenLifeMaxSeconds: 0
   # The rights of a token without an `allow` claim: rules as in that claim, such as ["documents=subscribe,get,create,acquire,release"],
   # or ["*=*"] for all rights, or the word none. If it is empty, such a token has all rights, and the node warns at every start.
