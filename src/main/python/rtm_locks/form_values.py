@@ -10,7 +10,6 @@ from datetime import datetime, timezone
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from django.core.exceptions import ValidationError
 from django.core.files.uploadedfile import UploadedFile
 from django.db.models import Model, QuerySet
 from django.db.models.fields.files import FieldFile
@@ -96,17 +95,13 @@ def missing_fields(form: ModelForm, rebuilt: ModelForm) -> set[str]:
     return (extra_fields(form) - extra_fields(rebuilt)) | of_model.difference(_editable(rebuilt))
 
 
-def overwritten_by(form: ModelForm, record: Model) -> list[Model]:
-    """If the submitted form gives the record the primary key of another record, returns that one, because Django would overwrite it."""
-    root = root_of(record._meta.model)
-    name = root._meta.pk.name
-    if name not in _editable(form):
+def overwritten_by(form: ModelForm, old_pk: object) -> list[Model]:
+    """If validation has given the form's record the primary key of another record, returns that one, because Django would overwrite it."""
+    root = root_of(form.instance._meta.model)
+    pk = getattr(form.instance, root._meta.pk.attname)
+    if pk == old_pk or form.errors:
         return []
-    others = QuerySet(root, using=database_of(record)).exclude(pk=record.pk)
-    try:
-        return list(others.filter(pk=form.fields[name].clean(form[name].data)))
-    except (ValidationError, ValueError):
-        return []
+    return list(QuerySet(root, using=database_of(form.instance)).filter(pk=pk))
 
 
 def submits_only(request: HttpRequest, unbound: ModelForm, prefix: str | None, *, new_row: ModelForm | None = None) -> bool:

@@ -76,12 +76,16 @@ class FormLock:
     version: str = ""
     is_repeat: bool = False
 
+    def __post_init__(self) -> None:
+        # Validation writes the submitted values into the record, and those can include a new primary key.
+        self._pk = self.record.pk
+
     @property
     def token(self) -> HttpResponse | None:
         """The response that the view must return if the request asks for a login token."""
         if not is_enabled() or self.request.method != "GET" or TOKEN_PARAMETER not in self.request.GET:
             return None
-        return token_response(self.request, self.record._meta.model, self.record.pk, take_over=self.take_over)
+        return token_response(self.request, self.record._meta.model, self._pk, take_over=self.take_over)
 
     @property
     def script(self) -> SafeString:
@@ -98,7 +102,7 @@ class FormLock:
         return format_html('<input type="hidden" name="{}" value="{}">', VERSION_FIELD, self.version)
 
     def element_attributes(self, token_url: str) -> dict[str, str]:
-        lock = {"channel": channel_of(self.record._meta.model), "name": lock_name_of(self.record.pk), "token-url": token_url}
+        lock = {"channel": channel_of(self.record._meta.model), "name": lock_name_of(self._pk), "token-url": token_url}
         flags = {"take-over": self.take_over, "lock-on-edit": self.lock_on_edit, "warn-only": self.warn_only, "fail-open": self.fail_open}
         return {**lock, **{name: "" for name, is_set in flags.items() if is_set}, **text_attributes(FORM_TEXTS)}
 
@@ -118,7 +122,8 @@ def lock_form(
     """Locks the form of a stored record. A submission that must not be saved gets a form error.
 
     Call it before you validate the form and its formsets, in the transaction that saves. Read the record with `select_for_update`,
-    because Django also writes back the columns that the form does not have.
+    because Django also writes back the columns that the form does not have. Do that for a GET too, and call this function right after you
+    build the forms. The version cannot detect a write to a many-to-many field or to a formset's row between those two steps.
 
     `formsets` are the model formsets that the view saves with the form. The version then covers their rows, and a row that somebody else
     is editing cannot be changed. A repeated submission that adds or deletes rows gets the error "These changes have already been saved.",
@@ -153,12 +158,28 @@ def lock_form(
             rows = [row for formset in formsets for row in formset.forms if not row.instance._state.adding]
             changed = [row.instance for row in rows if row.has_changed()]
             deleted = deleted_with(row.instance for row in rows if is_deleted(row))
-            check_not_locked(request, [form.instance, *overwritten_by(form, form.instance), *changed, *deleted], fail_open=fail_open)
+            check_not_locked(request, [form.instance, *changed, *deleted], fail_open=fail_open)
+            _guard_new_key(request, form, fail_open=fail_open)
         submission.check_not_stale()
     except (AlreadySaved, Refused) as refused:
         lock.is_repeat = isinstance(refused, AlreadySaved)
         form.add_error(None, str(refused))
     return lock
+
+
+def _guard_new_key(request: HttpRequest, form: ModelForm, *, fail_open: bool) -> None:
+    """Makes the form invalid if it would overwrite a locked record. The key that it saves is known only after its validation."""
+    old_pk, own_full_clean = form.instance.pk, form.full_clean
+
+    def full_clean() -> None:
+        own_full_clean()
+        try:
+            if overwritten := overwritten_by(form, old_pk):
+                check_not_locked(request, overwritten, fail_open=fail_open)
+        except Refused as refused:
+            form.add_error(None, str(refused))
+
+    form.full_clean = full_clean
 
 
 def _read(
@@ -221,6 +242,7 @@ def _unbound_rows(formset: BaseModelFormSet) -> list[ModelForm]:
     """Unbound forms for the stored rows, which are read again."""
     unbound = unbound_copy(formset)
     vars(unbound).pop("_queryset", None)
-    rows = formset.get_queryset().all()
+    # An override of `get_queryset` may slice or sort the rows, so the copy has to start from the same queryset as the original.
+    rows = (formset.model._default_manager if formset.queryset is None else formset.queryset).all()
     unbound.queryset = rows.using(rows.select_for_update().db) if formset.is_bound else rows
     return list(unbound.initial_forms)

@@ -66,7 +66,7 @@ class Edit:
         formsets = self.formsets or self._build_formsets()
         submission = Submission(request, prefix, list(_with_nested(formsets)), self.version, self.stored_forms)
         submission.check_not_repeated()
-        self.admin._lock_check(request, [self.lock.record, *(() if form is None else overwritten_by(form, self.lock.record))])
+        self.admin._lock_check(request, [self.lock.record, *(() if form is None else overwritten_by(form, self.lock.record.pk))])
         submission.check_not_stale()
         self.is_accepted = True
         report_if_unlocked(request)

@@ -15,8 +15,8 @@ from django.core.checks import run_checks
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import models
 from django.db.models.functions import RowNumber
-from django.forms import modelform_factory
-from django.http import HttpRequest
+from django.forms import ModelForm, modelform_factory
+from django.http import HttpRequest, HttpResponse
 from django.test import RequestFactory, override_settings
 from django.test.utils import isolate_apps
 from django.utils import timezone
@@ -191,6 +191,29 @@ class ChangeFormTest(ShopTest):
             self.assertIn("bob is editing", str(plain.non_field_errors()))
             self.assertContains(self.client.post(url, {**form, "key": ""}), "This field is required")
             self.assertEqual(self.client.post(url, {**form, "key": "copy"}).status_code, 302)
+        self.assertEqual(Document.objects.get(key="minutes").title, "minutes")
+
+    def test_new_key_is_checked_as_the_form_has_cleaned_it(self):
+        class LowerCaseForm(ModelForm):
+            class Meta:
+                model = Document
+                fields = ["key", "title"]
+
+            def clean_key(self):
+                return self.cleaned_data["key"].lower()
+
+        def view(request):
+            request.user = self.alice
+            form = LowerCaseForm(request.POST or None, instance=Document.objects.get(key="draft"))
+            return HttpResponse(f"{lock_form(request, form).version_field}{form}")
+
+        _, minutes = (Document.objects.create(key=key, title=key) for key in ("draft", "minutes"))
+        url = "/admin/shop/document/draft/change/"
+        with serving({Document: type("Documents", (LockMixin,), {"form": LowerCaseForm})}), edited_by("bob", minutes):
+            fields = fields_in(view(RequestFactory().get("/")))
+            self.assertContains(view(RequestFactory().post("/", {**fields, "key": "Minutes"})), "bob is editing")
+            self.assertNotContains(view(RequestFactory().post("/", {**fields, "key": "Copy"})), "errorlist")
+            self.assertContains(self.client.post(url, {**fields_in(self.client.get(url)), "key": "Minutes"}), "bob is editing")
         self.assertEqual(Document.objects.get(key="minutes").title, "minutes")
 
     def test_new_key_of_a_child_model_cannot_be_that_of_a_record_that_somebody_edits(self):
@@ -408,6 +431,12 @@ class PlainViewTest(ShopTest):
         self.assertEqual(self.client.post("/documents/minutes", form).status_code, 302)
         self.assertContains(self.client.post("/documents/minutes", {**form, "title": "Stale"}), STALE)
         self.assertEqual(Document.objects.get().title, "New")
+
+    def test_refused_form_with_a_new_key_keeps_the_lock_of_its_record(self):
+        request = RequestFactory().post("/", {"key": "copy", "lock_version": "stale"})
+        request.user = self.alice
+        form = modelform_factory(Document, fields=["key"])(request.POST, instance=Document.objects.create(key="draft"))
+        self.assertIn('name="draft"', lock_form(request, form).attributes)
 
     def test_anonymous_request_is_refused_only_for_a_record_that_somebody_edits(self):
         request = HttpRequest()

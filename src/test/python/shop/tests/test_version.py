@@ -256,12 +256,15 @@ class PlainFormVersionTest(ShopTest):
 
 
 class FormsetVersionTest(ShopTest):
+    formset = forms.BaseInlineFormSet
+
     def view(self, data=None, prepare=lambda rows: None, **options):
         request = RequestFactory().post("/", data) if data else RequestFactory().get("/")
         request.user = self.alice
         lamp = Product.objects.first()
         form = forms.modelform_factory(Product, fields=["name"])(data, instance=lamp, prefix="own")
-        rows = forms.inlineformset_factory(Product, Variant, fields=["name"], extra=1)(data, instance=lamp, prefix="rows")
+        row_forms = forms.inlineformset_factory(Product, Variant, formset=self.formset, fields=["name"], extra=1)
+        rows = row_forms(data, instance=lamp, prefix="rows")
         prepare(rows)
         lock = self.lock = lock_form(request, form, formsets=[rows], **options)
         if form.is_valid() and rows.is_valid():
@@ -277,6 +280,18 @@ class FormsetVersionTest(ShopTest):
     def test_changed_row_makes_the_form_stale(self):
         self.assertIn(STALE, self.errors_after(lambda: Variant.objects.update(name="Blue"), {"own-name": "By Alice"}))
         self.assertEqual(Variant.objects.get().name, "Blue")
+
+    def test_formset_may_choose_its_rows(self):
+        for name, choose in {"slice": lambda rows: rows.order_by("-pk")[:5], "list": list}.items():
+
+            class Chosen(forms.BaseInlineFormSet):
+                def get_queryset(self, choose=choose):
+                    return choose(super().get_queryset())
+
+            with self.subTest(name):
+                self.formset = Chosen
+                self.assertEqual(self.errors_after(lambda: None, {"rows-0-name": name}), "")
+                self.assertIn(STALE, self.errors_after(lambda: Variant.objects.update(name="Blue"), {"own-name": "By Alice"}))
 
     def test_formset_that_is_not_passed_is_logged(self):
         Document.objects.create(key="minutes")
