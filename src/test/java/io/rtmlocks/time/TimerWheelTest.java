@@ -11,8 +11,11 @@ import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import io.vertx.junit5.VertxTestContext;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -24,9 +27,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class TimerWheelTest {
     private static final long TICK = TimerWheel.TICK_MILLIS;
     private static final long TICK_START = 40 * TICK;
+    private static final long MONTH = 30L * 24 * 3_600_000;
 
     /** Confined to the one context that each test uses. */
     private final List<String> done = new ArrayList<>();
+
+    /** The ids of the timers that Vert.x has to keep, see {@link #withTimersOf}. */
+    private final Set<Long> pendingInVertx = new HashSet<>();
 
     private static TimerWheel timers(Vertx vertx, LongSupplier monotonicMillis) {
         return new TimerWheel(vertx, NodeClocks.SYSTEM.clock(1_000), monotonicMillis);
@@ -103,13 +110,47 @@ class TimerWheelTest {
         assertThat(done).containsExactly("a at tick 20", "b at tick 20", "a at tick 28", "b at tick 36");
     }
 
+    /** Each connection has a timer for the expiry of its token, and cancels it when it closes. */
+    @Test
+    void distantTimersCancelled_leaveNothingBehind() {
+        VirtualScheduler scheduler = new VirtualScheduler();
+        TimerWheel timers = timers(withTimersOf(scheduler), scheduler::nowMillis);
+
+        for (long second = 0; second < 100; second++) {
+            timers.after(MONTH + 1_000 * second, () -> done.add("cancelled")).cancel();
+        }
+
+        assertThat(pendingInVertx).isEmpty();
+    }
+
+    @Test
+    void distantTimerCancelled_othersOfItsTickStillRun() {
+        VirtualScheduler scheduler = new VirtualScheduler();
+        TimerWheel timers = timers(withTimersOf(scheduler), scheduler::nowMillis);
+        timers.after(MONTH, () -> done.add("cancelled while alone")).cancel();
+        timers.after(MONTH, () -> done.add("kept"));
+        timers.after(MONTH, () -> done.add("cancelled")).cancel();
+
+        scheduler.runUntil(MONTH + TICK);
+
+        assertThat(done).containsExactly("kept");
+    }
+
     @SuppressWarnings("unchecked")
-    private static Vertx withTimersOf(VirtualScheduler scheduler) {
+    private Vertx withTimersOf(VirtualScheduler scheduler) {
+        AtomicLong lastId = new AtomicLong();
         return new Stub()
                 .answer("setTimer", given -> {
-                    scheduler.after((Long) given[0], () -> ((Handler<Long>) given[1]).handle(0L));
-                    return 0L;
+                    long id = lastId.incrementAndGet();
+                    pendingInVertx.add(id);
+                    scheduler.after((Long) given[0], () -> {
+                        if (pendingInVertx.remove(id)) {
+                            ((Handler<Long>) given[1]).handle(id);
+                        }
+                    });
+                    return id;
                 })
+                .answer("cancelTimer", given -> pendingInVertx.remove((Long) given[0]))
                 .as(Vertx.class);
     }
 
