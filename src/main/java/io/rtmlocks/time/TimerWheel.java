@@ -24,8 +24,8 @@ public final class TimerWheel {
         /** Has no action. */
         public static final Timer NONE = new Timer();
 
-        /** The actions of the tick in which this one is due. */
-        private @Nullable Map<Timer, Runnable> tick;
+        /** The tick in which this action is due. */
+        private @Nullable Tick tick;
 
         /** Does nothing when the action has run. */
         public void cancel() {
@@ -36,8 +36,34 @@ public final class TimerWheel {
         }
     }
 
+    /** The actions that are due together, and the timer of Vert.x that runs them. */
+    private final class Tick {
+        private final long number;
+        private final boolean isDistant;
+        private final Map<Timer, Runnable> actions = new LinkedHashMap<>();
+        private long vertxTimerId;
+
+        Tick(long number, boolean isDistant) {
+            this.number = number;
+            this.isDistant = isDistant;
+        }
+
+        void remove(Timer timer) {
+            actions.remove(timer);
+            if (isDistant && actions.isEmpty() && ticksByNumber.remove(number, this)) {
+                vertx.cancelTimer(vertxTimerId);
+            }
+        }
+    }
+
     /** The length of a tick; small compared with every timeout. */
     static final long TICK_MILLIS = 25;
+
+    /**
+     * A tick that is further away than this is dropped when its last action is cancelled. Otherwise every login token would leave ticks in
+     * memory until it expires, which can take months. Nearer ticks are limited in number and often used again, so they are kept.
+     */
+    private static final long DISTANT_MILLIS = 600_000;
 
     /** The fractional parts of its multiples are spread evenly, for any number of timers. */
     private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
@@ -45,7 +71,7 @@ public final class TimerWheel {
     private final Vertx vertx;
     private final ShardClock clock;
     private final LongSupplier monotonicMillis;
-    private final Map<Long, Map<Timer, Runnable>> actionsByTick = new HashMap<>();
+    private final Map<Long, Tick> ticksByNumber = new HashMap<>();
     private long timerCount;
 
     /**
@@ -102,15 +128,19 @@ public final class TimerWheel {
     }
 
     private void schedule(Timer timer, long dueMillis, Runnable action) {
-        long tick = -Math.floorDiv(-dueMillis, TICK_MILLIS);
-        timer.tick = actionsByTick.computeIfAbsent(tick, this::startTick);
-        timer.tick.put(timer, action);
+        Tick tick = ticksByNumber.computeIfAbsent(-Math.floorDiv(-dueMillis, TICK_MILLIS), this::startTick);
+        tick.actions.put(timer, action);
+        timer.tick = tick;
     }
 
-    private Map<Timer, Runnable> startTick(long tick) {
-        long remainingMillis = tick * TICK_MILLIS - monotonicMillis();
-        vertx.setTimer(Math.max(1, remainingMillis), id -> runTick(Objects.requireNonNull(actionsByTick.remove(tick))));
-        return new LinkedHashMap<>();
+    private Tick startTick(long number) {
+        long remainingMillis = number * TICK_MILLIS - monotonicMillis();
+        Tick tick = new Tick(number, remainingMillis > DISTANT_MILLIS);
+        tick.vertxTimerId = vertx.setTimer(Math.max(1, remainingMillis), id -> {
+            ticksByNumber.remove(number, tick);
+            runTick(tick.actions);
+        });
+        return tick;
     }
 
     /** If an action throws, the remaining actions run in another turn of the event loop. */
