@@ -170,6 +170,53 @@ class ListVersionTest(ShopTest):
         self.assert_names("Light", "Desk")
 
 
+class ListFormsTest(ShopTest):
+    """The version needs forms of its own, which must not affect those of the list."""
+
+    def open_list(self, row_form, column, **options):
+        columns = {"list_display": ["id", column, "colour"], "list_editable": [column], "colour": lambda *_: ""}
+        self.serve(get_changelist_form=lambda *_: row_form, **columns, **options)
+        return {**fields_in(self.client.get(LIST)), "_save": "1"}
+
+    def test_form_may_convert_a_column_of_its_record(self):
+        class CentsForm(forms.ModelForm):
+            def __init__(self, *args, instance, **kwargs):
+                instance.price *= 100
+                super().__init__(*args, instance=instance, **kwargs)
+
+            def clean_price(self):
+                return self.cleaned_data["price"] / 100
+
+        form = self.open_list(CentsForm, "price")
+        self.assertEqual(form["form-0-price"], "100.00")
+        self.client.post(LIST, {**form, "form-0-price": "300"})
+        self.assert_prices(3, 1)
+
+    def test_form_may_take_a_key_out_of_a_json_column(self):
+        class TakingForm(ColourForm):
+            def __init__(self, *args, **kwargs):
+                super().__init__(*args, **kwargs)
+                self.initial["colour"] = self.instance.details.pop("colour", None)
+
+        Product.objects.update(details={"colour": "red"})
+        self.client.post(LIST, {**self.open_list(TakingForm, "name"), "form-0-name": "Light"})
+        self.assertEqual(Product.objects.get(name="Light").details, {"colour": "red"})
+
+    def test_subclass_of_the_formset_may_set_the_arguments_of_its_forms(self):
+        def get_formset(model_admin, request):
+            class FormSetWithUser(LockMixin.get_changelist_formset(model_admin, request)):
+                def __init__(self, *args, **kwargs):
+                    super().__init__(*args, **kwargs)
+                    self.form_kwargs["user"] = request.user
+
+            return FormSetWithUser
+
+        form = self.open_list(FormWithUser, "name", get_changelist_formset=get_formset)
+        self.client.post(LIST, {**form, "form-0-colour": "red"})
+        self.assertContains(self.client.post(LIST, {**form, "form-0-colour": "blue"}), STALE)
+        self.assertEqual(Product.objects.first().details, {"colour": "red"})
+
+
 class EagerFormSet(forms.BaseModelFormSet):
     def __init__(self, *args, **kwargs):
         super().__init__(*args, **kwargs)
