@@ -7,6 +7,7 @@ import hashlib
 import json
 import re
 from contextlib import suppress
+from copy import copy, deepcopy
 from datetime import datetime, timezone
 from typing import TYPE_CHECKING
 
@@ -128,6 +129,18 @@ def lock_rows(records: Iterable[Model]) -> None:
         # With `no_key`, others can still insert rows that refer to these.
         rows = QuerySet(table, using=database).select_for_update(no_key=connections[database].features.has_select_for_no_key_update)
         list(rows.filter(pk__in=pks).order_by(table._meta.pk.attname).values_list("pk"))
+
+
+def scratch_copy(record: Model) -> Model:
+    """A copy whose columns can be changed without affecting the record, even inside a JSON value.
+
+    A deep copy would lose prefetched rows, and would fail if a project has attached an object such as the request to the record.
+    """
+    twin = copy(record)
+    for field in record._meta.concrete_fields:
+        if isinstance(value := vars(record).get(field.attname), (dict, list)):
+            vars(twin)[field.attname] = deepcopy(value)
+    return twin
 
 
 def refreshed(record: Model) -> Model | None:

@@ -11,6 +11,7 @@ from django.contrib import admin
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
 from django.core.exceptions import ValidationError
 from django.db import transaction
+from django.db.models import QuerySet
 from django.forms import BaseModelFormSet, BooleanField, CharField, HiddenInput
 from django.forms.utils import flatatt
 from django.utils.functional import cached_property
@@ -19,7 +20,7 @@ from django.utils.translation import gettext
 
 from ..checks import VERSION_FIELD, Refused, check_version, logger
 from ..form_values import Entry, stable_values, submits_only, unbound_copy
-from ..records import channel_of, lock_name_of, lock_rows, values_of, version_of
+from ..records import channel_of, lock_name_of, lock_rows, scratch_copy, values_of, version_of
 from ..service import is_enabled
 from ..texts import OWNER_TEXTS, text_attributes
 from .base import Guard
@@ -29,7 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
     from django.contrib.admin.views.main import ChangeList
-    from django.db.models import Model, QuerySet
+    from django.db.models import Model
     from django.forms import Form, ModelForm
     from django.http import HttpRequest, HttpResponse
     from django.utils.safestring import SafeString
@@ -97,6 +98,16 @@ def _owner_column(request: HttpRequest, model: type[Model], token_url: str) -> C
     return lock_owner
 
 
+def _with_scratch_copies(rows: QuerySet | list[Model]) -> QuerySet | list[Model]:
+    """Copies the rows without reading them again. A queryset stays a queryset, because a project's formset may call its methods."""
+    records = [scratch_copy(record) for record in rows]
+    if not isinstance(rows, QuerySet):
+        return records
+    copied = copy(rows)
+    copied._result_cache = records
+    return copied
+
+
 class VersionedFormSet(BaseModelFormSet):
     """The formset of `list_editable`. Its management form carries the version of each row."""
 
@@ -157,7 +168,10 @@ class VersionedFormSet(BaseModelFormSet):
     def _build_custom_forms(self) -> list[ModelForm]:
         """Unbound forms of the rows, reduced to the fields that `get_changelist_form` adds to the editable columns."""
         columns = {field.name for field in self.model._meta.concrete_fields}.intersection(self.form._meta.fields or ())
-        forms = unbound_copy(self).initial_forms
+        # The `__init__` of a form may change its record, so these forms must not share the records of the list's own forms.
+        unbound, rows = unbound_copy(self), _with_scratch_copies(self.get_queryset())
+        unbound.get_queryset = lambda: rows
+        forms = unbound.initial_forms
         for form in forms:
             form.fields = {name: field for name, field in form.fields.items() if name not in columns and name != self.model._meta.pk.name}
         return [form for form in forms if form.fields]
