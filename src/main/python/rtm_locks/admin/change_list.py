@@ -115,17 +115,11 @@ class VersionedFormSet(BaseModelFormSet):
     lock_request: HttpRequest
     queryset: QuerySet
     _has_locked_rows = False
+    _versions: dict[str, str] | None = None
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self._lock_rows()
-        self._stored = {record.pk: copy(record) for record in self.get_queryset()}
-        self._custom_forms = {form.instance.pk: form for form in self._build_custom_forms()}
-        self._custom_values: dict[str, list[Entry]] = {}
-        if self._custom_forms:
-            for entry in stable_values(self._build_custom_forms, self.lock_admin.lock_ignored_fields):
-                self._custom_values.setdefault(entry.pk, []).append(entry)
-        self._versions = {lock_name_of(pk): self._version_of(record) for pk, record in self._stored.items()}
 
     @staticmethod
     def has_checked(form: ModelForm) -> bool:
@@ -139,8 +133,8 @@ class VersionedFormSet(BaseModelFormSet):
     @cached_property
     def management_form(self) -> Form:
         form = super().management_form
-        # The versions do not exist yet if the `__init__` of a project's formset builds its forms.
-        form.fields[VERSION_FIELD] = CharField(widget=HiddenInput, initial=lambda: json.dumps(self._versions), required=False)
+        # The `__init__` of a project's formset may ask for this form before the versions can be read.
+        form.fields[VERSION_FIELD] = CharField(widget=HiddenInput, initial=lambda: json.dumps(self._read_versions()), required=False)
         return form
 
     def clean(self) -> None:
@@ -157,6 +151,26 @@ class VersionedFormSet(BaseModelFormSet):
             self.lock_admin._lock_check(self.lock_request, [self._stored[form.instance.pk] for form in rows if form.has_changed()])
         except Refused as refused:
             raise ValidationError(str(refused)) from refused
+
+    def _construct_form(self, *args: Any, **kwargs: Any) -> ModelForm:
+        """Reads the versions before the first form reads its values. In `__init__`, a subclass may not have set `form_kwargs` yet."""
+        self._read_versions()
+        return super()._construct_form(*args, **kwargs)
+
+    def _read_versions(self) -> dict[str, str]:
+        """Returns the version of each row by its lock name. Only the first call reads them."""
+        if self._versions is not None:
+            return self._versions
+        # The custom forms are built by copies of this formset, which must not start to read the versions too.
+        self._versions = {}
+        self._stored = {record.pk: copy(record) for record in self.get_queryset()}
+        self._custom_forms = {form.instance.pk: form for form in self._build_custom_forms()}
+        self._custom_values: dict[str, list[Entry]] = {}
+        if self._custom_forms:
+            for entry in stable_values(self._build_custom_forms, self.lock_admin.lock_ignored_fields):
+                self._custom_values.setdefault(entry.pk, []).append(entry)
+        self._versions = {lock_name_of(pk): self._version_of(record) for pk, record in self._stored.items()}
+        return self._versions
 
     def _lock_rows(self) -> None:
         """Locks the rows of a submission before the forms read them, because Django saves all columns of a record."""
@@ -185,7 +199,7 @@ class VersionedFormSet(BaseModelFormSet):
         if unguarded := sorted(set(form.changed_data).difference(self.form.base_fields, custom.fields if custom else ())):
             logger.warning("The version of %s leaves out %s. Add such fields in `add_fields`.", type(self).__name__, ", ".join(unguarded))
         try:
-            check_version(self.lock_request, shown, self._versions[lock_name_of(form.instance.pk)])
+            check_version(self.lock_request, shown, self._read_versions()[lock_name_of(form.instance.pk)])
         except Refused as refused:
             has_upload = any(form.add_prefix(name) in form.files for name in form.fields)
             has_custom_change = unguarded or (custom is not None and not submits_only(self.lock_request, custom, form.prefix))
