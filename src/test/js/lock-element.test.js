@@ -161,6 +161,24 @@ for (const [name, attributes] of [["byDefault", {}], ["withLockOnEdit", { "lock-
     assert.equal(host.state, "editing");
   });
 
+for (const [name, attributes] of [["byDefault", {}], ["withLockOnEdit", { "lock-on-edit": "" }]])
+  test(`failOpen_doesNotTakeARefusedMoveForAnOutage_${name}`, async (context) => {
+    const service = serviceIn(context);
+    service.client("alice").lock.keepLock(LOCK, () => {});
+    await service.advance(500);
+    const { host, press } = openPage({ rtm: service.client("alice"), attributes: { "fail-open": "", ...attributes } });
+    await service.advance(500);
+    service.client("bob").lock.keepLock(LOCK, () => {}).takeOver({ noticeSeconds: 10 });
+    await service.advance(500);
+
+    // The service refuses to move a lock while somebody else is taking it over.
+    await Promise.all([press("move-here"), service.advance(500)]);
+
+    assert.deepEqual([host.state, host.editable], ["waiting", false]);
+    await service.advance(15_000);
+    assert.deepEqual([host.state, host.editable], ["waiting", false]);
+  });
+
 test("editorThatIsAddedToAWaitersForm_isLocked_despiteAFieldNamedMatches", async (context) => {
   const page = await openPageOfAWaiter(serviceIn(context));
   // A field hides the method of its form that has the same name.
