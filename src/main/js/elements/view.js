@@ -177,7 +177,8 @@ function mainView(situation) {
   const { freshness, modes, handle, outage } = situation;
   if (freshness.status === "stale") return whileStale(situation);
   if (modes?.warnOnly) return whileOnlyWarning(situation);
-  const isDown = !!(outage ?? handle?.error) && !isRefused(situation);
+  // The handle's error is no sign of an outage. Even a retryable one, such as a refused move, came from the service.
+  const isDown = !!outage && !isRefused(situation);
   if (modes?.failOpen && isDown) return view("unlocked", { text: "unlocked" }, { editable: true });
   return handle?.grant ? whileHeld(situation, handle) : withoutLock(situation);
 }
