@@ -8,7 +8,8 @@ info:
   license: {name: Apache-2.0, url: "https://www.apache.org/licenses/LICENSE-2.0"}
   description: |
     A lock service for browser apps. Locks are granted in the order of the requests, and subscribers see every change. This file has the
-    schema of each message; protocol/README.md leads to the full rules, and errors.md explains every error code and close code.
+    schema of each message; protocol/README.md leads to the full rules, and errors.md explains every error code and the service's
+    own close codes.
 
     A client opens one WebSocket to the path `/rtm`. If it offers subprotocols, it should offer `rtm-locks.v1`. Every frame is text and
     contains one JSON object. The client sends requests, starting with `login`, and chooses an `id` for each. Every request gets exactly
