@@ -46,6 +46,19 @@ class RepeatTest(ShopTest):
         with edited_by("bob", self.lamp):
             self.assertContains(self.client.post(self.url, form, follow=True), REPEAT)
 
+    def test_repeat_does_not_run_the_code_of_a_custom_button(self):
+        def response_change(model_admin, request, obj):
+            obj.views += 1
+            obj.save()
+            return LockMixin.response_change(model_admin, request, obj)
+
+        self.serve(inlines=[VariantInline], response_change=response_change)
+        form = {**self.open_form(), **adding("Green")}
+        self.client.post(self.url, form)
+        with edited_by("bob", self.lamp):
+            self.assertContains(self.client.post(self.url, form, follow=True), REPEAT)
+        self.assertEqual(Product.objects.first().views, 1)
+
     def test_two_users_can_each_add_a_row(self):
         form = {**self.open_form(), "name": "Lamp"}
         for name in ("Green", "Blue"):

@@ -31,11 +31,11 @@ def somebody_waits():
         return cursor.fetchone()
 
 
-def open_page(user, url, field):
+def open_page(user, url, field, edits=None):
     """Returns the function that saves the user's name in the field, on another thread."""
     client = Client()
     client.force_login(User.objects.create_superuser(user))
-    form = {**fields_in(client.get(url)), field: user, "_save": "1"}
+    form = {**fields_in(client.get(url)), field: user, **(edits or {}), "_save": "1"}
 
     def save():
         try:
@@ -95,6 +95,26 @@ class RowLockTest(TransactionTestCase):
 
     def test_two_change_forms(self):
         self.assert_first_wins(self.inline, self.inline, locked=[Product, Variant])
+
+    def test_repeat_that_waits_for_the_first_submission_does_not_undo_it(self):
+        class SavingAgain(LockMixin):
+            inlines = [VariantInline]
+
+            def response_post_save_change(self, request, obj):
+                obj.save()
+                return super().response_post_save_change(request, obj)
+
+        with serving({Product: SavingAgain}):
+            alice = open_page("alice", self.inline[0], "name", {"variant_set-0-DELETE": "on"})
+            with ThreadPoolExecutor() as threads, transaction.atomic():
+                # These are the writes of the first submission.
+                Product.objects.update(name="alice")
+                Variant.objects.all().delete()
+                repeat = threads.submit(alice)
+                while not repeat.done() and not somebody_waits():
+                    wait([repeat], 0.01)
+        self.assertEqual(repeat.result().status_code, 302)
+        self.assertEqual(Product.objects.get().name, "alice")
 
     def test_view_of_the_guide_keeps_a_column_that_changes_while_it_waits(self):
         Document.objects.create(key="minutes", title="Old")
