@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from django.contrib import messages
+from django.contrib.admin import ModelAdmin
 from django.contrib.admin.utils import flatten_fieldsets
 from django.core.exceptions import ValidationError
 from django.db import transaction
@@ -146,7 +147,10 @@ class ChangeFormGuard(Guard):
         except AlreadySaved as repeat:
             self.message_user(request, str(repeat), messages.INFO)
             note_save(request)
-            response = self.response_change(request, record)
+            # The record was read before its row was locked, so it may lack what the first submission has saved.
+            refreshed(record)
+            # Skip overrides, because they often write, as for a custom button. By now, somebody else may hold the lock.
+            response = ModelAdmin.response_change(self, request, record)
         return remember_save(request, response, record)
 
     def _lock_run_edit(self, request: HttpRequest, object_id: str | None, record: Model, *args: Any, **kwargs: Any) -> HttpResponse:
