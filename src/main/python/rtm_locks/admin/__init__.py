@@ -24,6 +24,9 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
     - Another view of the class, such as an import, if it changes or deletes a record of this model that somebody else is editing. The
       view's writes are rolled back, so send mail and start jobs with `transaction.on_commit`.
 
+    Writes in an override of `change_view` are not checked. Nor are those that an override of `changelist_view` makes for a request with
+    selected rows or `_save`. Call `check_not_locked` before such writes.
+
     A form is stale if its version is not the stored one. The version is a hash of the editable values of the form and its inlines. A form
     does not become stale when somebody adds an inline row. A submission of exactly the stored values is not stale either. If its added
     rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. Uploads are
