@@ -8,10 +8,16 @@ def import_document(document, batches, save):
     if status != 201:
         raise RuntimeError(lease["detail"])
     path = "channels/documents/leases/" + lease["id"]
+
+    def extend():
+        status, problem = call("PATCH", path, {"seconds": 60})
+        if status != 200:
+            raise RuntimeError("the import cannot keep its lock: " + problem["detail"])
+
     try:
         for batch in batches:
-            if call("PATCH", path, {"seconds": 60})[0] != 200:
-                raise RuntimeError("the import has lost its lock")
+            extend()
             save(batch, lease["locks"][0]["fencingToken"])
+        extend()  # fails if the lock was lost during the last batch
     finally:
         call("DELETE", path)

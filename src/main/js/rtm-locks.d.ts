@@ -915,6 +915,8 @@ export type LockLostCause =
   | "DEADLINE"
   /** A handle gave way to a waiter after `idleMs`. */
   | "IDLE"
+  /** This client released the lock or handed it over, as with a handle's `give`. After a hand-over, `to` names the recipient. */
+  | "RELEASED"
   /** The service could not resume the session, or the session no longer holds the lock. */
   | "SESSION_LOST"
   /** This client logged out. */

@@ -28,6 +28,9 @@ export interface LockServiceOptions {
  *
  * Conflicts need no special method. Log in a second user to hold a lock or to wait for it. For a `deadlock` event, let two users each own
  * one lock and wait for the other's.
+ *
+ * To test a handle, give it stub `load` and `save` functions, because `documentAt` needs your backend. After `revoke`, check its
+ * `state.editable` and `state.lost`. Let a second user wait for the lock, or the handle gets it back and clears `lost`.
  */
 export class LockService {
   constructor(options?: LockServiceOptions);

@@ -30,10 +30,11 @@ info:
     without any restriction has the first two.
 
     - `delegate` allows a lease `for` another user, and any request for a lease that another user has taken.
-    - `journal` allows reading the journal of a channel.
+    - `journal` allows reading the journal of a channel. Grant it for the whole channel, as in `documents=journal`.
     - `signOut` allows signing users out. Its pattern matches users instead of channels, as in `*=signOut`.
 
-    The rights for an existing lease are checked against the locks that it has.
+    The rights for an existing lease are checked against the locks that it has. A lease outlives the token that took it: after 401, get a
+    new token for the same user, and repeat the request.
 
     ## Connections
 
@@ -600,7 +601,8 @@ components:
     LeaseEnded:
       description: >-
         The lease has ended, has lost a lock, or never existed. This request has changed nothing. The `cause` is COMMITTED for five minutes
-        after a commit. If the lease still has some of its locks, the response has its `id`.
+        after a commit, and is otherwise missing; the journal says why a lease has ended. If the lease still has some of its locks, the
+        response has its `id`.
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Problem"}

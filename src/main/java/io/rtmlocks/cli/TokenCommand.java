@@ -179,6 +179,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
             description = {
                 "Checks whether a node with this configuration accepts a login token, and prints its user and rights.",
                 "If the node would refuse the token, prints the reason and exits with status 1.",
+                "It does not ask a node, so it knows nothing of sign-outs and bans; see users blocked.",
                 "It needs the nodes' secret or public keys, and exits with status 2 without them.",
                 "Reads the token from standard input unless you pass it as an argument, where other users of this machine can read it."
             })

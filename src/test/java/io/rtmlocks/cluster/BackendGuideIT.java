@@ -88,6 +88,7 @@ class BackendGuideIT {
                                     lock -> lock.getString("owner").isEmpty())
                             .getInteger("waiters"))
                     .isZero();
+            assertImportNoticesALossDuringItsLastBatch();
             assertShopSellsOnlyWhatItHolds();
             assertBanTakesEverything(cluster);
             String take = JavaExamples.code(GuideShop.GUIDE, "sh", "curl");
@@ -194,6 +195,17 @@ class BackendGuideIT {
     }
 
     /** @return the fencing token with which the import has saved one more batch */
+    private void assertImportNoticesALossDuringItsLastBatch() throws IOException, InterruptedException {
+        String program = """
+                import importer, locks
+                try:
+                    importer.import_document('8', ['row'], lambda row, token: locks.call('POST', 'channels/documents/locks/8/revoke'))
+                except RuntimeError as error:
+                    print(error)
+                """;
+        assertThat(shop.output(shop.start(GuideShop.PYTHON, "-c", program))).contains("cannot keep its lock");
+    }
+
     private long saveBatch(Process importer) throws IOException {
         importer.outputWriter(UTF_8).append("a row\n").flush();
         String line = importer.inputReader(UTF_8).readLine();
