@@ -4,8 +4,9 @@
 # API_ID is any name that you choose for the lock service. In Keycloak, create a client scope with an "Audience" mapper that adds this name
 # to access tokens, and assign the scope to your page's client. `typ=Bearer` admits only access tokens, not ID tokens.
 #
-# For a backend, create a second client with a service account and the same client scope. Give it a "Hardcoded claim" mapper named `allow`,
-# of the type JSON, with a list such as ["documents=get,create,acquire,release"]. Admit both clients with `azp=CLIENT_ID or azp=BACKEND_ID`.
+# For a backend, create a second client with a service account and the same client scope. Add a "Hardcoded claim" mapper to that client
+# only, not to the shared scope, or every user would get the backend's rights. Its claim is `allow`, of the type JSON, with a list such as
+# ["documents=get,create,acquire,release"]. Admit both clients with `azp=CLIENT_ID or azp=BACKEND_ID`.
 #
 # A user ID is the token's `sub`, which in Keycloak is a UUID, also for a service account. Webhooks and the journal show that UUID.
 auth:

@@ -8,16 +8,13 @@ def import_document(document, batches, save):
     if status != 201:
         raise RuntimeError(lease["detail"])
     path = "channels/documents/leases/" + lease["id"]
-
-    def extend():
-        status, problem = call("PATCH", path, {"seconds": 60})
-        if status != 200:
-            raise RuntimeError("the import cannot keep its lock: " + problem["detail"])
-
     try:
         for batch in batches:
-            extend()
+            status, extended = call("PATCH", path, {"seconds": 60})
+            if status != 200:
+                raise RuntimeError("the import cannot keep its lock: " + extended["detail"])
             save(batch, lease["locks"][0]["fencingToken"])
-        extend()  # fails if the lock was lost during the last batch
+        if call("PATCH", path, {"seconds": 60})[0] == 410:
+            raise RuntimeError("the import lost its lock during the last batch")
     finally:
         call("DELETE", path)

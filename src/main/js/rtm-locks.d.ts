@@ -899,7 +899,7 @@ export class RtmError extends Error {
   retryAfterMs?: number;
 }
 
-/** Why an owner lost a lock before releasing it. */
+/** Why a grant ended. */
 export type LockLostCause =
   /** A user or an operator called `revokeLock`, or somebody took the lock over. */
   | "REVOKED"

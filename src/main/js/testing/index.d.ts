@@ -30,7 +30,8 @@ export interface LockServiceOptions {
  * one lock and wait for the other's.
  *
  * To test a handle, give it stub `load` and `save` functions, because `documentAt` needs your backend. After `revoke`, check its
- * `state.editable` and `state.lost`. Let a second user wait for the lock, or the handle gets it back and clears `lost`.
+ * `state.editable` and `state.lost`. Before you revoke, let a second user wait for the lock. Otherwise the handle gets it back at once,
+ * and clears `lost`.
  */
 export class LockService {
   constructor(options?: LockServiceOptions);

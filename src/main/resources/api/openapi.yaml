@@ -601,8 +601,8 @@ components:
     LeaseEnded:
       description: >-
         The lease has ended, has lost a lock, or never existed. This request has changed nothing. The `cause` is COMMITTED for five minutes
-        after a commit, and is otherwise missing; the journal says why a lease has ended. If the lease still has some of its locks, the
-        response has its `id`.
+        after a commit, and is otherwise missing. If the channel has a journal, that says why the lease has ended. If the lease still has
+        some of its locks, the response has its `id`.
       content:
         application/problem+json:
           schema: {$ref: "#/components/schemas/Problem"}

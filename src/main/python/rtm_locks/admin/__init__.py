@@ -31,7 +31,7 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
     does not become stale when somebody adds an inline row. A submission of exactly the stored values is not stale either. If its added
     rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. Uploads are
     compared by their content. A repeat is not recognized if saving alters its values or files, or if the version leaves out its rows.
-    An override of `response_change` does not run for a repeat.
+    An override of `response_change` does not run for a repeat. One of `response_post_save_change` does, and its writes are not checked.
 
     A proxy model shares the locks of its concrete model. A child model shares the locks of the parent from which it has its primary key,
     and of no other parent. A child that defines its own primary key therefore has its own locks.

@@ -194,7 +194,6 @@ class BackendGuideIT {
                 .json();
     }
 
-    /** @return the fencing token with which the import has saved one more batch */
     private void assertImportNoticesALossDuringItsLastBatch() throws IOException, InterruptedException {
         String program = """
                 import importer, locks
@@ -203,9 +202,10 @@ class BackendGuideIT {
                 except RuntimeError as error:
                     print(error)
                 """;
-        assertThat(shop.output(shop.start(GuideShop.PYTHON, "-c", program))).contains("cannot keep its lock");
+        assertThat(shop.output(shop.start(GuideShop.PYTHON, "-c", program))).contains("during the last batch");
     }
 
+    /** @return the fencing token with which the import has saved one more batch */
     private long saveBatch(Process importer) throws IOException {
         importer.outputWriter(UTF_8).append("a row\n").flush();
         String line = importer.inputReader(UTF_8).readLine();
