@@ -103,6 +103,8 @@ record NodeProcess(
             command.err().println("The node did not start within " + START_TIMEOUT_SECONDS + " s. See the log.");
             return ExitStatus.FAILED;
         } catch (RuntimeException | Error e) {
+            // This call comes first because it needs no free memory.
+            Failures.endProcessIfError(e);
             Failures.endProcess("the main thread has failed", e);
             throw e;
         }

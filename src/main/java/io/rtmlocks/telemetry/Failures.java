@@ -22,6 +22,9 @@ public final class Failures {
 
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
+    /** A constant, because Java creates the string of a mere literal at its first use, when the heap may have no room for it. */
+    private static final String OUT_OF_MEMORY = "Java ran out of memory or threads";
+
     /** Causes can form a cycle. */
     private static final int CAUSES_MAX = 16;
 
@@ -66,7 +69,7 @@ public final class Failures {
     /** Ends the process if the failure is an {@link Error} or was caused by one. For failures that are otherwise expected. */
     public static void endProcessIfError(@Nullable Throwable failure) {
         if (hasCause(failure, Error.class)) {
-            endProcess(isOutOfMemory(failure) ? "Java ran out of memory or threads" : "an internal error", failure);
+            endProcess(isOutOfMemory(failure) ? OUT_OF_MEMORY : "an internal error", failure);
         }
     }
 
