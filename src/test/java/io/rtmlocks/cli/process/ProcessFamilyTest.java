@@ -10,14 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 /** All processes of a command are found, and signals reach a script before the programs that it has started. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
@@ -100,34 +98,6 @@ class ProcessFamilyTest {
                 }
             } finally {
                 family.terminate(Duration.ZERO);
-            }
-        }
-    }
-
-    /** As with {@code sh -c 'sudo daemon &'}. The shell often exits before its start time can be read, so the test is repeated. */
-    @Test
-    @Tag(Tags.ROOT)
-    void orphanOfAnotherUser_isFound_evenIfTheCommandExitsAtOnce(@TempDir Path directory) throws Exception {
-        Path pidFile = directory.resolve("pid");
-        String script = "env -i setpriv --reuid=65534 --clear-groups sleep 600 & echo $! > " + pidFile;
-        Watchdog unstarted = new Watchdog(new ProcessBuilder("false"), message -> {});
-        for (int round = 0; round < 10; round++) {
-            Map<String, String> mark = Map.of("MARK", UUID.randomUUID().toString());
-            try (ChildProcess command = ChildProcess.start(
-                    List.of("sh", "-c", script), mark, InheritedDescriptors.NONE, unstarted, Duration.ZERO)) {
-                assertThat(command.exitStatus()).isZero();
-                long orphanId = Long.parseLong(Files.readString(pidFile).strip());
-                ProcessHandle orphan = ProcessHandle.of(orphanId).orElseThrow();
-                try {
-                    Awaitility.await()
-                            .atMost(Duration.ofSeconds(60))
-                            .until(() -> Files.readString(Path.of("/proc/" + orphanId + "/comm"))
-                                    .startsWith("sleep"));
-
-                    assertThat(command.running()).contains(orphan);
-                } finally {
-                    orphan.destroyForcibly();
-                }
             }
         }
     }

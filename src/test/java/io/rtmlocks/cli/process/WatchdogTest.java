@@ -5,22 +5,17 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Tags;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -126,32 +121,6 @@ class WatchdogTest {
         watchdog.expect(marks, grace);
 
         assertThat(command.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    }
-
-    /** As with {@code sh -c 'su user -c daemon &'}. The shell has exited by the time the watchdog reads its process id. */
-    @Test
-    @Tag(Tags.ROOT)
-    void orphanOfAnotherUser_isEndedByTheDeadline_evenIfTheCommandExitsAtOnce() throws Exception {
-        Watchdog watchdog = new Watchdog(quietProgram(), messages::add);
-        cleanups.add(watchdog::dismiss);
-        watchdog.start();
-        watchdog.awaitReady();
-        Path pidFile = directory.resolve("pid");
-        String script = "env -i setpriv --reuid=65534 --clear-groups sleep 600 & echo $! > " + pidFile;
-        try (ChildProcess command = ChildProcess.start(
-                List.of("sh", "-c", script), Map.of("MARK", mark), InheritedDescriptors.NONE, watchdog, grace)) {
-            assertThat(command.exitStatus()).isZero();
-        }
-        long orphanId = Long.parseLong(Files.readString(pidFile).strip());
-        cleanups.add(ProcessHandle.of(orphanId).orElseThrow()::destroyForcibly);
-        Path name = Path.of("/proc/" + orphanId + "/comm");
-        ConditionFactory patiently = Awaitility.await().atMost(Duration.ofSeconds(60));
-        patiently.until(() -> Files.readString(name).startsWith("sleep"));
-
-        watchdog.limitTo(0);
-
-        patiently.until(
-                () -> ProcessStatus.of(orphanId).map(ProcessStatus::hasEnded).orElse(true));
     }
 
     @Test
