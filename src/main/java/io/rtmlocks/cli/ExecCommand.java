@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import static io.rtmlocks.wire.RequestFields.NOTICE_SECONDS_MAX;
+
 import io.rtmlocks.cli.process.ChildProcess;
 import io.rtmlocks.cli.process.InheritedDescriptors;
 import io.rtmlocks.cli.process.ProcessFamily;
@@ -144,9 +146,6 @@ import picocli.CommandLine.Parameters;
         })
 final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private static final int EXIT_STATUS_MAX = 255;
-
-    /** The longest notice period of a take-over that the protocol allows. */
-    private static final int NOTICE_SECONDS_MAX = 60;
 
     /** Java reports EACCES only in the message: as "error=13" in Java 17 and 21, and as "error: 13" in Java 25. */
     private static final Pattern PERMISSION_DENIED = Pattern.compile("error(=|: )13\\b");

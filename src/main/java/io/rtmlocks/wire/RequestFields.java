@@ -43,6 +43,9 @@ import java.util.stream.Stream;
  */
 public final class RequestFields {
 
+    /** The longest notice period of a take-over. */
+    public static final int NOTICE_SECONDS_MAX = 60;
+
     private static final int TOKEN_LENGTH_MAX = 8 * 1024;
     private static final int LOGIN_ATTEMPT_MAX = 1_000;
     static final int LOCK_NAMES_MAX = 100;
@@ -168,7 +171,7 @@ public final class RequestFields {
 
     // Waiting and taking over
 
-    static final Field NOTICE_SECONDS = integer("noticeSeconds", 0, 60)
+    static final Field NOTICE_SECONDS = integer("noticeSeconds", 0, NOTICE_SECONDS_MAX)
             .byDefault(0L)
             .means("The notice period: how long the owner keeps the lock to finish its work. With a notice period,"
                     + " the caller waits at the head of the queue, so an acquire needs `retry`.");
