@@ -26,7 +26,7 @@
  * @param {string} [way.entry] absent if the browser does not name the entries of its history
  * @param {boolean} [way.isCopy] the form is a copy of an earlier one, as in Turbo's cache
  * @param {boolean} [way.isInPlace] the fields of the previous rendering are still there, as after morphing
- * @param {boolean} [way.mayFollowSubmission] the address and the referrer are those that a submission of the form would have
+ * @param {boolean} [way.mayFollowSubmission] a submission of the form, on the previous page, would have led here
  */
 export function arrive(trail, { basis, version, values }, { navigation, entry, isCopy, isInPlace, mayFollowSubmission }) {
   const { basis: previous, isMixed, submitted } = trail;

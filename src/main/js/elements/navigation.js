@@ -24,12 +24,17 @@ export const currentNavigation = () => navigation;
 /** @returns {string | undefined} */
 export const currentEntry = () => Reflect.get(globalThis, "navigation")?.currentEntry?.key;
 
-/** Whether the document's address and referrer are those that a submission of this form would have. @param {Element | undefined} form */
+/** Whether a submission of this form, on the previous page, would have led to this document. @param {Element | undefined} form */
 export function mayFollowSubmissionOf(form) {
+  /** Null if the tab is new or comes from another origin, and undefined if the browser does not say. @type {{ url?: string } | null} */
+  const previous = Reflect.get(globalThis, "navigation")?.activation?.from;
+  if (!entry || previous === null) return false;
+  const here = new URL(entry.name, location.href);
   const action = form?.getAttribute("action");
-  const { pathname } = new URL(action || document.referrer || "/", document.baseURI);
-  // A referrer policy can leave only the origin, or nothing.
-  return pathname === location.pathname || (!action && pathname === "/");
+  if (action) return new URL(action, document.baseURI).pathname === here.pathname;
+  // Such a form is sent to the address of its page. A referrer policy can leave only the origin of that address, or nothing.
+  const { pathname, search } = new URL(previous?.url || document.referrer || "/", document.baseURI);
+  return pathname === "/" || (pathname === here.pathname && (search === here.search || !!form?.querySelector("[formaction]")));
 }
 
 /** Whether the next `beforeunload` event belongs to the navigation that `loadAgain` starts. */

@@ -275,19 +275,56 @@ class LockElementTest extends FormTests {
                 .containsText(new String[] {"Item, row 1Same rowUseDiscard", "Item, row 2Deleted rowDiscard"});
     }
 
-    @Test
-    void refusedSubmission_ofAPageWithoutTheScript_isKept() {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "<meta name='referrer' content='no-referrer'>",
+                "<meta name='referrer' content='origin'>",
+                "<button formaction='?publish' value='continue'>Publish</button>"
+            })
+    void refusedSubmission_ofAPageWithoutTheScript_isKept(String markup) {
+        site.form = site.form.replace("VERSION_FIELD", markup);
         Page alice = newPage("alice");
         alice.route("**/elements.min.js", route -> route.abort(), new Page.RouteOptions().setTimes(1));
-        alice.navigate(site.url("/edit"));
+        alice.navigate(site.url("/edit?from=list"));
         alice.fill("[name=title]", "");
         alice.fill("[name=body]", "Refused");
-        alice.click("[value=continue]");
+        alice.locator("[value=continue]").last().click();
         expectState(alice, "stale");
 
         part(alice, "reload").click();
 
         assertThat(part(alice, "draft-text")).hasText(new String[] {"(empty)", "Refused"});
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void saveOfAnother_justAfterAFormWasOpened_leavesNoDraft(boolean isNewTab) {
+        site.lockAttributes = "warn-only";
+        Page alice = newPage("alice");
+        // Between the rendering and the element's first look at the server.
+        alice.route("**/record?new", route -> {
+            if (route.request().resourceType().equals("xhr")) {
+                site.record.set("title", "Changed");
+            }
+            route.fallback();
+        });
+        if (isNewTab) {
+            alice.navigate(site.url("/record?new"));
+        } else {
+            alice.navigate(site.url("/record?old"));
+            expectState(alice, "editing");
+            alice.evaluate("location.assign('/record?new')");
+        }
+        expectState(alice, "stale");
+        alice.unrouteAll();
+
+        part(alice, "reload").click();
+
+        assertThat(alice.locator("[name=title]")).hasValue("Changed");
+        expectState(alice, "editing");
+        assertThat(part(alice, "draft")).hasCount(0);
     }
 
     @Test
