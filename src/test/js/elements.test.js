@@ -311,6 +311,25 @@ test("ownReload_thatTheUserCancels_isNotConfusedWithTheirNextReload", () => {
   assert.deepEqual([cancels, open("reload")].map((page) => page.currentNavigation().type), ["button", "reload"]);
 });
 
+test("form_openedFromTheHomePage_isNoAnswerToASubmission", () => {
+  const newPage = sdkModules(["globalThis", "document", "performance", "location", "sessionStorage", "addEventListener"]);
+  const [home, edit] = ["https://app.example/", "https://app.example/edit"];
+  const mayFollowSubmission = (previousUrl) => {
+    const document = { readyState: "loading", baseURI: edit, referrer: home };
+    return newPage({
+      globalThis: { document, navigation: { activation: { from: { url: previousUrl } } } },
+      document,
+      performance: { getEntriesByType: () => [{ type: "navigate", name: edit }] },
+      location: { href: edit },
+      sessionStorage: new TabStorage(),
+      addEventListener: () => {},
+    })("elements/navigation.js").mayFollowSubmissionOf({ getAttribute: () => null });
+  };
+
+  // The URL is null if a referrer policy hides it.
+  assert.deepEqual([home, edit, null].map(mayFollowSubmission), [false, true, true]);
+});
+
 test("frame_thatHasLeftThePage_leavesNoListenerOnTheWindow", () => {
   const window = new EventTarget();
   const names = ["addEventListener", "removeEventListener"];

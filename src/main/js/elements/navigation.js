@@ -32,9 +32,11 @@ export function mayFollowSubmissionOf(form) {
   const here = new URL(entry.name, location.href);
   const action = form?.getAttribute("action");
   if (action) return new URL(action, document.baseURI).pathname === here.pathname;
-  // Such a form is sent to the address of its page. A referrer policy can leave only the origin of that address, or nothing.
   const { pathname, search } = new URL(previous?.url || document.referrer || "/", document.baseURI);
-  return pathname === "/" || (pathname === here.pathname && (search === here.search || !!form?.querySelector("[formaction]")));
+  // A referrer policy can leave only the origin, or nothing.
+  if (!previous?.url && pathname === "/") return true;
+  // The form is sent to the address of its page, unless a button names another one.
+  return pathname === here.pathname && (search === here.search || !!document.querySelector("[formaction]"));
 }
 
 /** Whether the next `beforeunload` event belongs to the navigation that `loadAgain` starts. */
