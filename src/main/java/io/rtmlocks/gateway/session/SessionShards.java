@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionShards {
 
+    /** Both parts can refer to a login and its connection, which the session must not keep in memory once the wait is over. */
+    private record Wait(IntPredicate isDispensable, Runnable onAllReplied) {}
+
     /** Includes the vacated ones. */
     private final BitSet registeredShards = new BitSet();
 
@@ -46,8 +49,7 @@ public final class SessionShards {
     private final BitSet absentShards = new BitSet();
 
     private final BitSet awaitedShards = new BitSet();
-    private IntPredicate isDispensable = shard -> false;
-    private @Nullable Runnable onAllReplied;
+    private @Nullable Wait wait;
     private boolean isWaitForLogout;
     private boolean hasLostState;
 
@@ -227,18 +229,17 @@ public final class SessionShards {
     }
 
     /** Waits for the registered shards and these, and for no others any more. Runs the action at once when there are none. */
-    private void await(BitSet moreShards, IntPredicate newIsDispensable, Runnable action) {
+    private void await(BitSet moreShards, IntPredicate isDispensable, Runnable action) {
         awaitedShards.clear();
         awaitedShards.or(registeredShards);
         awaitedShards.or(moreShards);
-        isDispensable = newIsDispensable;
-        onAllReplied = action;
+        wait = new Wait(isDispensable, action);
         finishIfComplete();
     }
 
     /** Whether the session waits for a logout, or for the reports of a login. The reports stay awaited after the login has timed out. */
     public boolean isAwaiting() {
-        return onAllReplied != null;
+        return wait != null;
     }
 
     public boolean isAwaitingLogout() {
@@ -262,17 +263,17 @@ public final class SessionShards {
 
     /** Stops waiting, if that is still for this action. */
     public void stopAwaiting(Runnable awaitingAction) {
-        if (awaitingAction == onAllReplied) {
+        if (wait != null && awaitingAction == wait.onAllReplied) {
             stopAwaiting();
         }
     }
 
     /** Runs the action if only dispensable shards are still awaited. */
     public void finishIfComplete() {
-        Runnable action = onAllReplied;
-        if (action != null && awaitedShards.stream().allMatch(isDispensable)) {
-            onAllReplied = null;
-            action.run();
+        Wait current = wait;
+        if (current != null && awaitedShards.stream().allMatch(current.isDispensable)) {
+            wait = null;
+            current.onAllReplied.run();
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.gateway.MisbehaviourScenario;
 import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -75,6 +76,19 @@ class UserFootprintTest {
 
         assertThat(cluster.metric("rtm_closed_session_bytes", 0)).isZero();
         assertThat(reachableSessionBytes()).isEqualTo(bytesBefore);
+    }
+
+    @Test
+    void closedSession_doesNotKeepTheLoginThatResumedIt() {
+        cluster = SimulatedCluster.of(1);
+        TestClient bob = closed(cluster.resume(0, owner("bob")));
+
+        cluster.runFor(20_000);
+
+        assertThat(ReachableHeap.bytesByClass(cluster.node(0).core().gateways()))
+                .containsKey(ClientSession.class.getName())
+                .doesNotContainKeys("io.rtmlocks.gateway.Login", ClientSocket.class.getName());
+        cluster.resume(0, bob);
     }
 
     @Test
