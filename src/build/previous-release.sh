@@ -5,10 +5,10 @@
 set -eu
 cd "$(dirname "$0")/../.."
 
-previous=020011f4
-[ "${1:-}" != --commit ] || exec echo "$previous"
+commit=020011f4
+[ "${1:-}" != --commit ] || exec echo "$commit"
 
-commit=${1:-$previous}
+commit=${1:-$commit}
 jar=$PWD/target/releases/$commit.jar
 
 if [ ! -f "$jar" ]; then
