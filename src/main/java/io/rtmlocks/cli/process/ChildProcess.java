@@ -26,6 +26,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
     private final Watchdog watchdog;
     private final GroupSignals groupSignals = new GroupSignals();
 
+    @SuppressWarnings("this-escape") // onStarted is final, and uses only the fields of ProcessFamily.
     protected ChildProcess(Process process, List<byte[]> environmentMarks, Watchdog watchdog) {
         super(environmentMarks);
         onStarted(process.pid());
