@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Main;
+import io.rtmlocks.OwnThread;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.rtmlocks.client.FaultyProxy;
@@ -440,7 +441,7 @@ class ExecCommandTest {
             String[] arguments = Stream.concat(
                             Stream.of(options.split(" ")), Stream.of("trap '' TERM; " + background("started")))
                     .toArray(String[]::new);
-            CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() -> run(Map.of(), arguments));
+            CompletableFuture<Integer> status = OwnThread.supply(() -> run(Map.of(), arguments));
             awaitMessage("Terminating 1 background process");
 
             proxy.disconnect();
@@ -461,8 +462,8 @@ class ExecCommandTest {
     void execUnderTheSameLock_saysThatItMayBeWaitingForItself() throws Exception {
         TestClient outer = loginAsOwner("alice");
         Map<String, String> inherited = Map.of("RTM_LOCK_CHANNEL", "c", "RTM_LOCK_NAME", "l");
-        CompletableFuture<Integer> status = CompletableFuture.supplyAsync(
-                () -> run(inherited, "exec", "--url", "ws://127.0.0.1:" + node.port(), "c/l", "true"));
+        CompletableFuture<Integer> status =
+                OwnThread.supply(() -> run(inherited, "exec", "--url", "ws://127.0.0.1:" + node.port(), "c/l", "true"));
 
         awaitMessage("started by a command that runs under the same lock");
 
@@ -494,7 +495,7 @@ class ExecCommandTest {
         try {
             ScriptedGateway gateway = new ScriptedGateway(vertx, frame -> {});
             Path file = Files.writeString(directory.resolve("token"), "first");
-            CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() -> run(
+            CompletableFuture<Integer> status = OwnThread.supply(() -> run(
                     Map.of("RTM_LOGIN_TOKEN_FILE", file + afterName), "exec", "--url", gateway.url(), "c/l", "true"));
             Duration limit = Duration.ofSeconds(60);
             assertThat(gateway.awaitConnection(limit)).isTrue();
@@ -634,7 +635,7 @@ class ExecCommandTest {
     @Test
     void unreachableServiceWithoutTimeout_isReportedAndRetried() throws Exception {
         int port = FreePorts.one();
-        CompletableFuture<Integer> status = CompletableFuture.supplyAsync(
+        CompletableFuture<Integer> status = OwnThread.supply(
                 () -> run(Map.of(), "exec", "--url", "ws://127.0.0.1:" + port, "--create", "c/l", "--", "true"));
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
@@ -674,7 +675,7 @@ class ExecCommandTest {
 
     private CompletableFuture<Integer> execAt(ScriptedGateway node, String option, String script)
             throws InterruptedException {
-        CompletableFuture<Integer> status = CompletableFuture.supplyAsync(() -> run(
+        CompletableFuture<Integer> status = OwnThread.supply(() -> run(
                 Map.of(),
                 "exec",
                 "--url",
@@ -814,7 +815,7 @@ class ExecCommandTest {
     /** Runs a script under the lock as alice, connected through the proxy. */
     private CompletableFuture<Integer> startThrough(FaultyProxy proxy, String ttl, String script) {
         String url = "ws://127.0.0.1:" + proxy.port();
-        return CompletableFuture.supplyAsync(() -> run(
+        return OwnThread.supply(() -> run(
                 Map.of(),
                 "exec",
                 "--url",
@@ -832,7 +833,7 @@ class ExecCommandTest {
     }
 
     private CompletableFuture<Integer> start(String... arguments) {
-        return CompletableFuture.supplyAsync(() -> exec(arguments));
+        return OwnThread.supply(() -> exec(arguments));
     }
 
     private int exec(String... arguments) {

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.OwnThread;
 import io.rtmlocks.cli.process.ChildProcess;
 import io.rtmlocks.cli.process.ProcessSignals;
 import io.rtmlocks.cli.process.Watchdog;
@@ -51,7 +52,7 @@ class LockedCommandTest {
         process = new ProcessBuilder("sleep", "600").start();
         Grant grant = client.acquire("c", "l", AcquireOptions.CREATE);
         command.begin();
-        status = CompletableFuture.supplyAsync(() -> {
+        status = OwnThread.supply(() -> {
             try {
                 GrantWatch watch = new GrantWatch(grant, 0, new ServiceLink(), BootClock.systemMillis());
                 return command.run(new ForeignProcess(process, watchdog), watch);

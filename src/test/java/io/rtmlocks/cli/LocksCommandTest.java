@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rtmlocks.OwnThread;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.text.SavedForm;
@@ -193,7 +194,7 @@ class LocksCommandTest {
     @Test
     void watch_printsLocksThenChanges() throws Exception {
         CompletableFuture<Integer> watching =
-                CompletableFuture.supplyAsync(() -> run("locks", "watch", "--every", "1s", "--times", "4", "--held"));
+                OwnThread.supply(() -> run("locks", "watch", "--every", "1s", "--times", "4", "--held"));
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> out.toString().contains("alice, 0 waiting"));
@@ -210,8 +211,8 @@ class LocksCommandTest {
 
     @Test
     void watchWithJson_printsLockThatIsNoLongerListed() throws Exception {
-        CompletableFuture<Integer> watching = CompletableFuture.supplyAsync(
-                () -> run("locks", "watch", "--every", "1s", "--times", "4", "--held", "--json"));
+        CompletableFuture<Integer> watching =
+                OwnThread.supply(() -> run("locks", "watch", "--every", "1s", "--times", "4", "--held", "--json"));
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> out.toString().contains("\"alice\""));

@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.rtmlocks.OwnThread;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.version.FormatVersion;
@@ -159,7 +160,7 @@ class JoinHandshakeTest {
 
     @Test
     void releaseBeforeThePreviousOne_isRefusedWithTheRoute() throws Exception {
-        CompletableFuture<Integer> requiredVersion = CompletableFuture.supplyAsync(() -> assertDoesNotThrow(() -> {
+        CompletableFuture<Integer> requiredVersion = OwnThread.supply(() -> assertDoesNotThrow(() -> {
             try (Socket socket = server.accept()) {
                 byte[] greeting = socket.getInputStream()
                         .readNBytes(JoinHandshake.HELLO.length + IDENTITY_BYTES + JoinHandshake.NONCE_BYTES);
@@ -180,7 +181,7 @@ class JoinHandshakeTest {
 
     @Test
     void acceptorWithoutProof_isRefused() throws Exception {
-        CompletableFuture<String> accepted = CompletableFuture.supplyAsync(() -> outcome(() -> {
+        CompletableFuture<String> accepted = OwnThread.supply(() -> outcome(() -> {
             try (Socket socket = server.accept()) {
                 socket.getInputStream()
                         .readNBytes(JoinHandshake.HELLO.length + IDENTITY_BYTES + JoinHandshake.NONCE_BYTES);
@@ -218,7 +219,7 @@ class JoinHandshakeTest {
         assertThat(sendToAcceptor(new byte[] {'R', 'T', 'M', 'L', 2, 1, 'c'}))
                 .isEqualTo("its release cannot share a cluster with this one: install the same release on all nodes");
 
-        CompletableFuture<String> accepted = CompletableFuture.supplyAsync(() -> outcome(() -> {
+        CompletableFuture<String> accepted = OwnThread.supply(() -> outcome(() -> {
             try (Socket socket = server.accept()) {
                 socket.getInputStream().readNBytes(JoinHandshake.HELLO.length);
                 socket.shutdownOutput();
@@ -262,7 +263,7 @@ class JoinHandshakeTest {
     }
 
     private CompletableFuture<String> accept(ClusterSettings cluster, String secret, int requiredVersion) {
-        return CompletableFuture.supplyAsync(() -> outcome(() -> {
+        return OwnThread.supply(() -> outcome(() -> {
             try (Socket socket = server.accept()) {
                 new JoinHandshake(
                                 socket,

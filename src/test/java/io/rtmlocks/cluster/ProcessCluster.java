@@ -2,6 +2,7 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.LiveHeap;
+import io.rtmlocks.OwnThread;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Vertx;
@@ -126,7 +127,7 @@ final class ProcessCluster implements AutoCloseable {
 
     private void captureReadyLine(int node) {
         Process process = processes.get(node);
-        readyLines.set(node, CompletableFuture.supplyAsync(() -> {
+        readyLines.set(node, OwnThread.supply(() -> {
             try {
                 return String.valueOf(
                         process.inputReader(StandardCharsets.UTF_8).readLine());

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.util.DefaultLocale;
 import picocli.CommandLine;
 
 /**
@@ -74,7 +75,9 @@ class GeneratedReferenceTest {
         compare("src/docs/reference/limits.md", "Times", table(rows.stream(), "time", "seconds"));
     }
 
+    /** The order of the options depends on the locale, and {@link Main#main} does not use that of the machine. */
     @Test
+    @DefaultLocale("en")
     void commands_haveTheirHelp() throws IOException {
         List<String> lines = new ArrayList<>(List.of(""));
         commands().forEach(command -> addHelp(command, "##", lines));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.OwnThread;
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.auth.FakeProvider;
@@ -87,8 +88,7 @@ class ProviderLoginTest {
     void nodeThatStartsWhileTheProviderIsDown_isNotReadyUntilItHasTheKeys() {
         provider.respond(503, "");
         String port = String.valueOf(FreePorts.some(1).get(0));
-        CompletableFuture<RunningNode> starting =
-                CompletableFuture.supplyAsync(() -> start("management.port", port), task -> new Thread(task).start());
+        CompletableFuture<RunningNode> starting = OwnThread.supply(() -> start("management.port", port));
 
         await().atMost(LIMIT)
                 .ignoreExceptions()

@@ -4,6 +4,7 @@ package io.rtmlocks.client.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.OwnThread;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
@@ -122,7 +123,7 @@ class RtmLockTest {
             assertThatThrownBy(() -> lock.tryLock(100, TimeUnit.MILLISECONDS))
                     .isInstanceOf(LocksException.class)
                     .hasMessageContaining("cannot connect to ws://127.0.0.1:" + port);
-            CompletableFuture<Boolean> isLocked = CompletableFuture.supplyAsync(() -> {
+            CompletableFuture<Boolean> isLocked = OwnThread.supply(() -> {
                 lock.lock();
                 return lock.grant().isPresent();
             });
