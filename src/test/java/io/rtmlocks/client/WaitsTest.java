@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A thread that waits for the client does nothing else meanwhile. */
+class WaitsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"interruptibly", "uninterruptibly", "forReply", "atMost"})
+    void waitingThreadOfAPool_leavesItsQueuedTasksToAnotherThread(String way) throws Exception {
+        ForkJoinPool pool = new ForkJoinPool(1);
+        // The pool stands in for the common one, which older JDKs do not use on a small machine.
+        CompletableFuture<Thread> threadOfTask = new CompletableFuture<>() {
+            @Override
+            public Executor defaultExecutor() {
+                return pool;
+            }
+        };
+        FutureTask<Thread> waiting = new FutureTask<>(() -> {
+            var unused = threadOfTask.completeAsync(Thread::currentThread, pool);
+            waitFor(threadOfTask, way);
+            return Thread.currentThread();
+        });
+        try {
+            pool.execute(waiting);
+            Thread waiter = waiting.get(60, TimeUnit.SECONDS);
+
+            assertThat(threadOfTask.getNow(waiter)).isNotSameAs(waiter);
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    private static void waitFor(CompletableFuture<Thread> result, String way) throws InterruptedException {
+        switch (way) {
+            case "interruptibly" -> Waits.interruptibly(result);
+            case "uninterruptibly" -> Waits.uninterruptibly(result);
+            case "forReply" -> Waits.forReply(result);
+            default -> Waits.atMost(Duration.ofSeconds(60), result);
+        }
+    }
+}
