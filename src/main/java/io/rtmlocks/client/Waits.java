@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -15,6 +16,7 @@ final class Waits {
     /** An interrupt cancels the call. If the result is there by then, it is returned, and the thread stays interrupted. */
     static <T> T interruptibly(CompletableFuture<T> result) throws InterruptedException {
         try {
+            phaserOf(result).awaitAdvanceInterruptibly(0);
             return result.get();
         } catch (ExecutionException e) {
             throw failure(e);
@@ -30,6 +32,7 @@ final class Waits {
     /** The thread stays interrupted. */
     static <T> T uninterruptibly(CompletableFuture<T> result) {
         try {
+            phaserOf(result).awaitAdvance(0);
             return result.join();
         } catch (CompletionException e) {
             throw failure(e);
@@ -39,6 +42,7 @@ final class Waits {
     /** For a result that has a time limit. An interrupt ends the wait with a {@link LocksException}, and the call goes on. */
     static <T> T forReply(CompletableFuture<T> result) {
         try {
+            phaserOf(result).awaitAdvanceInterruptibly(0);
             return result.get();
         } catch (ExecutionException e) {
             throw failure(e);
@@ -52,19 +56,31 @@ final class Waits {
     /** For an end, which interrupted threads wait for as well. Never throws. */
     static void atMost(Duration limit, CompletableFuture<?> end) {
         long endNanos = System.nanoTime() + limit.toNanos();
+        Phaser done = phaserOf(end);
         boolean isInterrupted = false;
         while (!end.isDone() && endNanos - System.nanoTime() > 0) {
             try {
-                var unused = end.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                done.awaitAdvanceInterruptibly(0, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 isInterrupted = true;
-            } catch (ExecutionException | TimeoutException e) {
+            } catch (TimeoutException e) {
                 break;
             }
         }
         if (isInterrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /**
+     * Returns a phaser that leaves phase 0 when the future is done. On a thread of a {@code ForkJoinPool}, {@code get} and {@code join} run
+     * other queued tasks while they wait. Such a task could enter the caller's reentrant lock, or wait forever for the caller's grant. A
+     * phaser runs no tasks, and unlike a latch it lets the pool replace the waiting thread.
+     */
+    private static Phaser phaserOf(CompletableFuture<?> future) {
+        Phaser done = new Phaser(1);
+        var unused = future.whenComplete((value, failure) -> done.arrive());
+        return done;
     }
 
     /** The failure with the stack of the caller: that of the event loop would not help. */
