@@ -8,6 +8,8 @@ import io.rtmlocks.client.LocksException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -82,8 +84,13 @@ public final class RtmSemaphore {
         }
         Map<String, Object> fields = Map.of(
                 "channel", channel, "lockName", name, "ifExists", "update", "maxHolders", permits, "temporary", true);
+        CompletableFuture<?> reply = client.request("setLock", fields);
+        // On a thread of a ForkJoinPool, get() alone would run other tasks, although the caller may hold a lock.
+        CountDownLatch replied = new CountDownLatch(1);
+        var unused = reply.whenComplete((frame, failure) -> replied.countDown());
+        replied.await();
         try {
-            var unused = client.request("setLock", fields).get();
+            var unusedFrame = reply.get();
             isNumberSet = true;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof LocksException refusal ? refusal : new IllegalStateException(e.getCause());
