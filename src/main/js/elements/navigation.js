@@ -26,7 +26,7 @@ export const currentEntry = () => Reflect.get(globalThis, "navigation")?.current
 
 /** Whether a submission of this form, on the previous page, would have led to this document. @param {Element | undefined} form */
 export function mayFollowSubmissionOf(form) {
-  /** Null if the tab is new or comes from another origin, and undefined if the browser does not say. @type {{ url?: string } | null} */
+  // Null if the tab is new or comes from another origin, and undefined if the browser does not say.
   const previous = Reflect.get(globalThis, "navigation")?.activation?.from;
   if (!entry || previous === null) return false;
   const here = new URL(entry.name, location.href);
