@@ -2,8 +2,10 @@
 package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
@@ -35,6 +37,33 @@ class WaitsTest {
             Thread waiter = waiting.get(60, TimeUnit.SECONDS);
 
             assertThat(threadOfTask.getNow(waiter)).isNotSameAs(waiter);
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    /** The common pool is in this state when 256 of its threads wait. */
+    @ParameterizedTest
+    @ValueSource(strings = {"interruptibly", "uninterruptibly", "forReply", "atMost"})
+    void threadOfAPoolThatCannotGrow_stillWaitsForItsResult(String way) throws Exception {
+        ForkJoinPool pool = new ForkJoinPool(
+                1, ForkJoinPool.defaultForkJoinWorkerThreadFactory, null, false, 1, 1, 1, null, 60, TimeUnit.SECONDS);
+        CompletableFuture<Thread> started = new CompletableFuture<>();
+        CompletableFuture<Thread> result = new CompletableFuture<>();
+        FutureTask<Boolean> waiting = new FutureTask<>(() -> {
+            started.complete(Thread.currentThread());
+            waitFor(result, way);
+            return result.isDone();
+        });
+        try {
+            pool.execute(waiting);
+            Thread waiter = started.get(60, TimeUnit.SECONDS);
+            Set<Thread.State> parked = Set.of(Thread.State.WAITING, Thread.State.TIMED_WAITING);
+            await().atMost(Duration.ofSeconds(60)).until(() -> waiting.isDone() || parked.contains(waiter.getState()));
+
+            result.complete(waiter);
+
+            assertThat(waiting.get(60, TimeUnit.SECONDS)).isTrue();
         } finally {
             pool.shutdownNow();
         }
