@@ -4,10 +4,11 @@ package io.rtmlocks.client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Phaser;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** The ways in which a thread of the user waits for a result. They differ in what an interrupt does. */
 final class Waits {
@@ -16,7 +17,7 @@ final class Waits {
     /** An interrupt cancels the call. If the result is there by then, it is returned, and the thread stays interrupted. */
     static <T> T interruptibly(CompletableFuture<T> result) throws InterruptedException {
         try {
-            phaserOf(result).awaitAdvanceInterruptibly(0);
+            new Blocker(result, Long.MAX_VALUE).await();
             return result.get();
         } catch (ExecutionException e) {
             throw failure(e);
@@ -32,7 +33,7 @@ final class Waits {
     /** The thread stays interrupted. */
     static <T> T uninterruptibly(CompletableFuture<T> result) {
         try {
-            phaserOf(result).awaitAdvance(0);
+            new Blocker(result, Long.MAX_VALUE).awaitUninterruptibly();
             return result.join();
         } catch (CompletionException e) {
             throw failure(e);
@@ -42,7 +43,7 @@ final class Waits {
     /** For a result that has a time limit. An interrupt ends the wait with a {@link LocksException}, and the call goes on. */
     static <T> T forReply(CompletableFuture<T> result) {
         try {
-            phaserOf(result).awaitAdvanceInterruptibly(0);
+            new Blocker(result, Long.MAX_VALUE).await();
             return result.get();
         } catch (ExecutionException e) {
             throw failure(e);
@@ -55,37 +56,61 @@ final class Waits {
 
     /** For an end, which interrupted threads wait for as well. Never throws. */
     static void atMost(Duration limit, CompletableFuture<?> end) {
-        long endNanos = System.nanoTime() + limit.toNanos();
-        Phaser done = phaserOf(end);
-        boolean isInterrupted = false;
-        while (!end.isDone() && endNanos - System.nanoTime() > 0) {
-            try {
-                done.awaitAdvanceInterruptibly(0, endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-            } catch (InterruptedException e) {
-                isInterrupted = true;
-            } catch (TimeoutException e) {
-                break;
-            }
-        }
-        if (isInterrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    /**
-     * Returns a phaser that leaves phase 0 when the future is done. On a thread of a {@code ForkJoinPool}, {@code get} and {@code join} run
-     * other queued tasks while they wait. Such a task could enter the caller's reentrant lock, or wait forever for the caller's grant. A
-     * phaser runs no tasks, and unlike a latch it lets the pool replace the waiting thread.
-     */
-    private static Phaser phaserOf(CompletableFuture<?> future) {
-        Phaser done = new Phaser(1);
-        var unused = future.whenComplete((value, failure) -> done.arrive());
-        return done;
+        new Blocker(end, limit.toNanos()).awaitUninterruptibly();
     }
 
     /** The failure with the stack of the caller: that of the event loop would not help. */
     private static RuntimeException failure(Exception wrapper) {
         Throwable cause = wrapper.getCause();
         return cause instanceof LocksException refusal ? refusal.copy() : new IllegalStateException(cause);
+    }
+
+    /**
+     * Waits until a future is done or the time is over. On a thread of a {@code ForkJoinPool}, {@code get} and {@code join} run other
+     * queued tasks while they wait. Such a task could enter the caller's reentrant lock, or wait forever for the caller's grant. This class
+     * runs no tasks, and lets the pool replace the waiting thread.
+     */
+    private static final class Blocker implements ForkJoinPool.ManagedBlocker {
+        private final CountDownLatch done = new CountDownLatch(1);
+        private final long endNanos;
+
+        Blocker(CompletableFuture<?> future, long limitNanos) {
+            endNanos = System.nanoTime() + limitNanos;
+            var unused = future.whenComplete((value, failure) -> done.countDown());
+        }
+
+        void await() throws InterruptedException {
+            try {
+                ForkJoinPool.managedBlock(this);
+            } catch (RejectedExecutionException e) {
+                // The pool cannot add a thread. The call continues, so its caller must still receive the result.
+                block();
+            }
+        }
+
+        void awaitUninterruptibly() {
+            boolean isInterrupted = false;
+            while (!isReleasable()) {
+                try {
+                    await();
+                } catch (InterruptedException e) {
+                    isInterrupted = true;
+                }
+            }
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        @Override
+        public boolean block() throws InterruptedException {
+            var unused = done.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            return true;
+        }
+
+        @Override
+        public boolean isReleasable() {
+            return done.getCount() == 0 || endNanos - System.nanoTime() <= 0;
+        }
     }
 }
