@@ -284,8 +284,14 @@ class FormDraftsTest extends FormTests {
         alice.fill(BODY, "By Alice");
         expectState(alice, "editing");
         Page bob = newPage("bob");
-        bob.waitForResponse(
-                response -> response.request().resourceType().equals("xhr"), () -> bob.navigate(site.url("/record")));
+        Runnable open = () -> bob.navigate(site.url("/record"));
+        if (mode.isEmpty()) {
+            // In a new tab the form cannot be the answer to a submission, so it is not fetched again before its turn.
+            open.run();
+            expectState(bob, "waiting");
+        } else {
+            bob.waitForResponse(response -> response.request().resourceType().equals("xhr"), open);
+        }
         alice.click("#save");
         alice.waitForFunction("document.querySelector('[name=body]')?.defaultValue === 'By Alice'");
         expectState(alice, "editing");
