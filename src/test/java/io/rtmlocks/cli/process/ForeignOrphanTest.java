@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.rtmlocks.PackagedJar;
+import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,17 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ForeignOrphanTest {
 
     @Test
-    void orphan_isFound_andTheWatchdogEndsItByTheDeadline(@TempDir Path directory) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    void orphan_isFound_andTheWatchdogEndsItByTheDeadline(@TempDir Path directory) {
         String classPath = System.getProperty("java.class.path");
-        Process scenarios = new ProcessBuilder(
-                        "setsid", "--wait", java, "-cp", classPath, Scenarios.class.getName(), directory.toString())
-                .redirectErrorStream(true)
-                .start();
+        String scenarios = Scenarios.class.getName();
 
-        String output = new String(scenarios.getInputStream().readAllBytes(), UTF_8);
-
-        assertThat(scenarios.waitFor()).as(output).isZero();
+        assertDoesNotThrow(() ->
+                Programs.run("setsid", "--wait", PackagedJar.JAVA, "-cp", classPath, scenarios, directory.toString()));
     }
 
     /** Exits with status 1 if an assertion fails. */
