@@ -9,6 +9,7 @@ import io.rtmlocks.harness.RunningNode;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -97,6 +98,16 @@ class ClientThreadTest {
 
         assertThat(last.getName()).isEqualTo("rtm-locks-client");
         await().atMost(Duration.ofSeconds(60)).until(() -> !last.isAlive());
+    }
+
+    /** The executors of Java 17 and 21 order their tasks by the difference of their times, which must not overflow (JDK-8338765). */
+    @Test
+    void longestTimeout_isOrderedAfterAnOverdueTask() {
+        long overdueNanos = -TimeUnit.HOURS.toNanos(1);
+
+        long timeoutNanos = Scheduler.clamp(ChronoUnit.FOREVER.getDuration()).toNanos();
+
+        assertThat(overdueNanos - timeoutNanos).isNegative();
     }
 
     @Test
