@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * That code may throw anything or call the client, because it never runs in the middle of a task of the event loop. Thread-safe.
  */
 final class Scheduler {
+    /** With a longer delay, a scheduled executor of Java 17 or 21 can put a due task behind the timer (JDK-8338765). */
+    static final long WAIT_NANOS_MAX = Long.MAX_VALUE / 2;
+
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
 
     private final EventLoop loop;
@@ -64,9 +67,9 @@ final class Scheduler {
         }
     }
 
-    /** The nearest time that a timer can wait, which is from zero to 292 years. */
+    /** The nearest time that a timer can wait, which is from zero to 146 years. */
     static Duration clamp(Duration time) {
-        return Duration.ofNanos(Math.max(0, TimeUnit.NANOSECONDS.convert(time)));
+        return Duration.ofNanos(Math.max(0, Math.min(WAIT_NANOS_MAX, TimeUnit.NANOSECONDS.convert(time))));
     }
 
     /** The failure of an earlier stage comes wrapped, and the user gets its cause. */

@@ -17,7 +17,7 @@ final class Waits {
     /** An interrupt cancels the call. If the result is there by then, it is returned, and the thread stays interrupted. */
     static <T> T interruptibly(CompletableFuture<T> result) throws InterruptedException {
         try {
-            new Blocker(result, Long.MAX_VALUE).await();
+            new Blocker(result, Scheduler.WAIT_NANOS_MAX).await();
             return result.get();
         } catch (ExecutionException e) {
             throw failure(e);
@@ -33,7 +33,7 @@ final class Waits {
     /** The thread stays interrupted. */
     static <T> T uninterruptibly(CompletableFuture<T> result) {
         try {
-            new Blocker(result, Long.MAX_VALUE).awaitUninterruptibly();
+            new Blocker(result, Scheduler.WAIT_NANOS_MAX).awaitUninterruptibly();
             return result.join();
         } catch (CompletionException e) {
             throw failure(e);
@@ -43,7 +43,7 @@ final class Waits {
     /** For a result that has a time limit. An interrupt ends the wait with a {@link LocksException}, and the call goes on. */
     static <T> T forReply(CompletableFuture<T> result) {
         try {
-            new Blocker(result, Long.MAX_VALUE).await();
+            new Blocker(result, Scheduler.WAIT_NANOS_MAX).await();
             return result.get();
         } catch (ExecutionException e) {
             throw failure(e);
