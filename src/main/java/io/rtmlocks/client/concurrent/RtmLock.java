@@ -46,7 +46,7 @@ public class RtmLock implements Lock {
     /** The threads of this process take turns here. */
     private final ReentrantLock local = new ReentrantLock(true);
 
-    /** How many times a thread had locked the lock when it was lost. */
+    /** How many holds a thread has lost and not yet unlocked. */
     private final ThreadLocal<Integer> lostHolds = new ThreadLocal<>();
 
     /** Belongs to the thread that has the local lock. */
@@ -216,7 +216,7 @@ public class RtmLock implements Lock {
         if (lost == null || !lost.validFor().isZero()) {
             return false;
         }
-        lostHolds.set(local.getHoldCount());
+        lostHolds.set(Objects.requireNonNullElse(lostHolds.get(), 0) + local.getHoldCount());
         grant = null;
         // The service may keep the lock for this client, though the client could not rely on it any more.
         var unused = lost.releaseAsync();
