@@ -63,7 +63,8 @@ public final class RtmSemaphore {
     }
 
     /**
-     * Acquires a permit if one becomes available within the given time.
+     * Acquires a permit if one becomes available within the given time. The first use of this instance begins by setting the number of
+     * permits. If the service does not reply to that, the call fails after the client's request timeout.
      *
      * @param time the maximum time to wait, or zero or null to not wait at all. The service has another second to reply
      * @return the permit, or empty if others hold all the permits
