@@ -2,8 +2,11 @@
 package io.rtmlocks.client.concurrent;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.client.Grant;
+import io.rtmlocks.client.LocksException;
 import io.rtmlocks.testing.MemoryNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +33,22 @@ class RtmSemaphoreTest {
             permits.get(1).close();
             assertThat(tryAcquire(node, 3)).isNotNull();
             assertThat(tryAcquire(node, 3)).isNull();
+        }
+    }
+
+    @Test
+    void firstAcquire_inALongOutage_fails() {
+        try (MemoryNode node = new MemoryNode()) {
+            RtmSemaphore semaphore = new RtmSemaphore(node.connect("alice"), "c", "s", 1);
+            node.disconnect("alice");
+            BlockedThread<Grant> waiter = BlockedThread.calling(semaphore::acquire);
+
+            await().atMost(Duration.ofSeconds(60)).until(() -> {
+                node.advance(Duration.ofMinutes(1));
+                return waiter.task().isDone();
+            });
+
+            assertThatThrownBy(waiter::result).hasCauseInstanceOf(LocksException.class);
         }
     }
 
