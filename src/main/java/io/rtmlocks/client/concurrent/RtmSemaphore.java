@@ -53,9 +53,10 @@ public final class RtmSemaphore {
     }
 
     /**
-     * Waits for a permit. The wait continues while the client is disconnected.
+     * Waits for a permit. The wait continues while the client is disconnected. The first use of this instance, however, begins by setting
+     * the number of permits. If the service does not reply to that, the call fails after the client's request timeout.
      *
-     * @throws LocksException if the service refuses the request
+     * @throws LocksException if the service refuses the request, or does not reply when the number is set
      */
     public Grant acquire() throws InterruptedException {
         setNumber();
