@@ -52,6 +52,21 @@ class RtmLockTest {
     }
 
     @Test
+    void lossInANestedHold_isReportedByTheOutermostUnlock() {
+        try (MemoryNode node = new MemoryNode()) {
+            RtmLock lock = new RtmLock(node.connect("alice"), "c", "l");
+            lock.lock();
+            lock.lock();
+            node.revoke("c", "l");
+
+            lock.unlock();
+
+            assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
+            assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+        }
+    }
+
+    @Test
     void longestTimeToHold_endsTheLock_alsoWithoutANetwork() {
         try (MemoryNode node = new MemoryNode()) {
             AcquireOptions options = AcquireOptions.CREATE.maxHold(Duration.ofSeconds(3));
