@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link #grant} is empty.
  *   <li>{@code tryLock} returns false. The thread then no longer holds the lock, and its next call can acquire it again.
  *   <li>{@code lock} acquires the lock again, with a new fencing token.
- *   <li>{@code unlock} throws a {@link ConcurrentModificationException} for each hold that was lost.
+ *   <li>{@code unlock} throws a {@link ConcurrentModificationException} for each hold that was lost. If the thread has not tried to
+ *       acquire the lock since the loss, only the outermost {@code unlock} throws.
  * </ul>
  *
  * <p>All methods that acquire the lock throw a {@link LocksException} if the service refuses the request. {@code tryLock} also throws it if
