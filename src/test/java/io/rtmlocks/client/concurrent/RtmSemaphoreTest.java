@@ -11,6 +11,10 @@ import io.rtmlocks.testing.MemoryNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** So many clients have a permit as the semaphore has permits. */
@@ -49,6 +53,28 @@ class RtmSemaphoreTest {
             });
 
             assertThatThrownBy(waiter::result).hasCauseInstanceOf(LocksException.class);
+        }
+    }
+
+    /** An HTTP client that reconnects needs a thread of the common pool, on which the callers may be waiting. */
+    @Test
+    void firstAcquire_onAThreadOfAPool_leavesItsQueuedTasksToAnotherThread() throws Exception {
+        ForkJoinPool pool = new ForkJoinPool(1);
+        try (MemoryNode node = new MemoryNode()) {
+            RtmSemaphore semaphore = new RtmSemaphore(node.connect("alice"), "c", "s", 1);
+            node.disconnect("alice");
+            CompletableFuture<Thread> waiter = new CompletableFuture<>();
+            CompletableFuture<Thread> threadOfTask = new CompletableFuture<>();
+
+            pool.execute(new FutureTask<>(() -> {
+                waiter.complete(Thread.currentThread());
+                var unused = threadOfTask.completeAsync(Thread::currentThread, pool);
+                return semaphore.acquire();
+            }));
+
+            assertThat(threadOfTask.get(60, TimeUnit.SECONDS)).isNotSameAs(waiter.get());
+        } finally {
+            pool.shutdownNow();
         }
     }
 
