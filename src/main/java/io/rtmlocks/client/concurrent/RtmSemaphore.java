@@ -8,8 +8,9 @@ import io.rtmlocks.client.LocksException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -88,9 +89,10 @@ public final class RtmSemaphore {
                 "channel", channel, "lockName", name, "ifExists", "update", "maxHolders", permits, "temporary", true);
         CompletableFuture<?> reply = client.request("setLock", fields);
         // On a thread of a ForkJoinPool, get() alone would run other tasks, although the caller may hold a lock.
-        CountDownLatch replied = new CountDownLatch(1);
-        var unused = reply.whenComplete((frame, failure) -> replied.countDown());
-        replied.await();
+        // Unlike a latch, a blocking queue lets the pool replace the waiting thread.
+        BlockingQueue<Boolean> replied = new ArrayBlockingQueue<>(1);
+        var unused = reply.whenComplete((frame, failure) -> replied.add(true));
+        replied.take();
         try {
             var unusedFrame = reply.get();
             isNumberSet = true;
