@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
+import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.testing.MemoryNode;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A grant that is about to expire is checked first, and then reported early enough to stop a command. */
 class GrantWatchTest {
@@ -70,6 +72,34 @@ class GrantWatchTest {
 
             assertThat(grant.endsIn().orElseThrow()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(31));
             assertThat(watch.poll(nowMillis).reason()).contains("maximum hold time");
+        }
+    }
+
+    /** A process that has survived SIGKILL keeps the lock until the grant is gone. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void endOfTheMaximumHoldTime_countsAsGone_onlyWhileConnected(boolean isConnected) {
+        try (MemoryNode node = new MemoryNode()) {
+            ServiceLink link = new ServiceLink();
+            LocksClient client = node.connect(
+                    LocksClient.builder("ws://in-memory/rtm", "alice").onLinkChange(link::onLinkChange));
+            AcquireOptions terms =
+                    AcquireOptions.CREATE.ttl(Duration.ofSeconds(60)).maxHold(Duration.ofSeconds(20));
+            Grant grant = client.acquireUninterruptibly("c", "l", terms);
+            GrantWatch watch = new GrantWatch(grant, 1_000, link, 0);
+            if (!isConnected) {
+                node.disconnect("alice");
+            }
+            long nowMillis = 0;
+
+            while (!grant.validFor().isZero()) {
+                watch.poll(nowMillis);
+                node.advance(Duration.ofMillis(50));
+                nowMillis += 50;
+            }
+
+            assertThat(watch.poll(nowMillis).isLost(nowMillis)).isTrue();
+            assertThat(watch.poll(nowMillis).isGone()).isEqualTo(isConnected);
         }
     }
 }

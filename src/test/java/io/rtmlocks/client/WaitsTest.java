@@ -11,6 +11,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -66,6 +68,49 @@ class WaitsTest {
             assertThat(waiting.get(60, TimeUnit.SECONDS)).isTrue();
         } finally {
             pool.shutdownNow();
+        }
+    }
+
+    /** A wait that ended with the error would leave its call running, and nobody would close the grant. */
+    @Test
+    void threadOfAPoolThatCannotStartAThread_stillWaitsForItsResult() throws Exception {
+        CompletableFuture<Thread> result = new CompletableFuture<>();
+        AtomicBoolean hasThread = new AtomicBoolean();
+        ForkJoinPool.ForkJoinWorkerThreadFactory scarce = owner -> {
+            if (hasThread.getAndSet(true)) {
+                result.complete(Thread.currentThread());
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(owner);
+        };
+        ForkJoinPool pool = new ForkJoinPool(1, scarce, null, false);
+        FutureTask<Thread> waiting = new FutureTask<>(() -> Waits.uninterruptibly(result));
+        try {
+            pool.execute(waiting);
+
+            assertThat(waiting.get(60, TimeUnit.SECONDS)).isSameAs(result.get());
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    /** On Java 25, such a pool answers every attempt to block with an interrupt. */
+    @Test
+    void threadOfAStoppedPool_waitsWithoutSpinning() throws Exception {
+        ForkJoinPool pool = new ForkJoinPool(1);
+        CompletableFuture<Thread> stopped = new CompletableFuture<>();
+        CompletableFuture<Thread> result = new CompletableFuture<>();
+        try {
+            pool.execute(() -> {
+                pool.shutdownNow();
+                stopped.complete(Thread.currentThread());
+                Waits.uninterruptibly(result);
+            });
+            Thread waiter = stopped.get(60, TimeUnit.SECONDS);
+
+            await().atMost(Duration.ofSeconds(60)).until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
+        } finally {
+            result.complete(Thread.currentThread());
         }
     }
 
