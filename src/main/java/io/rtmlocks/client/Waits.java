@@ -7,6 +7,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
@@ -80,6 +81,12 @@ final class Waits {
         }
 
         void await() throws InterruptedException {
+            ForkJoinPool pool = ForkJoinTask.getPool();
+            if (pool != null && pool.isTerminating()) {
+                // On Java 25, such a pool would throw an InterruptedException at every attempt to block.
+                block();
+                return;
+            }
             try {
                 ForkJoinPool.managedBlock(this);
             } catch (RejectedExecutionException e) {
