@@ -89,7 +89,7 @@ final class Waits {
             }
             try {
                 ForkJoinPool.managedBlock(this);
-            } catch (RejectedExecutionException e) {
+            } catch (RejectedExecutionException | OutOfMemoryError e) {
                 // The pool cannot add a thread. The call continues, so its caller must still receive the result.
                 block();
             }
