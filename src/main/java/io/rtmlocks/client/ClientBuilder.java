@@ -118,8 +118,9 @@ public final class ClientBuilder {
 
     /**
      * Makes the client connect through the given {@code HttpClient}, for example to use a proxy that requires a password. The JDK completes
-     * that client's handshakes on the common pool, so a program that keeps the pool busy delays them. By default, the client uses its own
-     * threads and the proxy configured in the system properties.
+     * that client's handshakes on the common pool, so the client cannot reconnect while all of the pool's threads are busy or
+     * blocked. Run tasks that wait for an {@code RtmLock} on another executor. By default, the client uses its own threads and the proxy
+     * configured in the system properties.
      */
     public ClientBuilder httpClient(@Nullable HttpClient client) {
         http = client;
