@@ -49,6 +49,9 @@ final class GrantWatch {
     /** Why the grant has ended. The client reports this shortly after the grant has become invalid. */
     private volatile String cause = UNCERTAIN;
 
+    /** An offline client reports the end of a maximum hold time or a take-over notice by its own clock, before the service ends it. */
+    private boolean wasOfflineAfterDeadline;
+
     private Status status;
     private long polledMillis;
 
@@ -113,9 +116,10 @@ final class GrantWatch {
      */
     private Status afterEnd(long nowMillis) {
         String ended = cause;
-        boolean isGone = !ended.equals(UNCERTAIN);
         long deadlineMillis = status.deadlineMillis;
         boolean isOver = nowMillis >= deadlineMillis;
+        wasOfflineAfterDeadline |= isOver && !link.isConnected();
+        boolean isGone = status.isGone || (!ended.equals(UNCERTAIN) && !wasOfflineAfterDeadline);
         String reason = status.reason;
         if (isOver && polledMillis < deadlineMillis && nowMillis - polledMillis > POLL_GAP_MILLIS_MAX) {
             reason = "it expired while exec was suspended or the machine was asleep";
