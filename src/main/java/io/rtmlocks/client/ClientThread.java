@@ -3,6 +3,8 @@ package io.rtmlocks.client;
 
 import io.rtmlocks.time.BootClock;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executor;
@@ -11,6 +13,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ final class ClientThread implements EventLoop {
     private static final System.Logger LOG = System.getLogger(ClientThread.class.getName());
 
     private static final long IDLE_SECONDS = 10;
+    private static final long RETRY_MILLIS = 50;
 
     private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
 
@@ -29,19 +33,30 @@ final class ClientThread implements EventLoop {
 
     /**
      * Code of the user may wait for other code of the user, so there is a thread for each that runs. The limits of the service for requests
-     * without a reply limit their number. Idle threads end by themselves.
+     * without a reply limit their number. Idle threads end by themselves, but one stays, so that a process at its limit of threads can
+     * still be told of a lost lock.
      */
     private final ThreadPoolExecutor users = new ThreadPoolExecutor(
-            0,
+            1,
             Integer.MAX_VALUE,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             task -> thread("rtm-locks-user", task));
 
+    /** Tasks of the user for which the system has refused a thread. */
+    private final Queue<Runnable> unstarted = new ArrayDeque<>();
+
+    private final BiFunction<String, Runnable, Thread> threads;
     private boolean isStopped;
 
     ClientThread() {
+        this(ClientThread::daemon);
+    }
+
+    /** @param threads makes a thread from its name and its task */
+    ClientThread(BiFunction<String, Runnable, Thread> threads) {
+        this.threads = threads;
         executor.setRemoveOnCancelPolicy(true);
     }
 
@@ -64,7 +79,7 @@ final class ClientThread implements EventLoop {
     }
 
     private Thread thread(String name, Runnable task) {
-        Thread thread = daemon(name, task);
+        Thread thread = threads.apply(name, task);
         thread.setContextClassLoader(classLoader);
         return thread;
     }
@@ -90,7 +105,24 @@ final class ClientThread implements EventLoop {
 
     @Override
     public Executor users() {
-        return users;
+        return this::runForUser;
+    }
+
+    private synchronized void runForUser(Runnable task) {
+        unstarted.add(task);
+        if (unstarted.size() == 1) {
+            startTasksOfUser();
+        }
+    }
+
+    private synchronized void startTasksOfUser() {
+        try {
+            for (; !unstarted.isEmpty(); unstarted.remove()) {
+                users.execute(unstarted.element());
+            }
+        } catch (OutOfMemoryError e) {
+            var unused = executor.schedule(this::startTasksOfUser, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** The threads end as soon as they are idle. A later call gets new ones, which tell it that the client has ended. */
@@ -101,6 +133,9 @@ final class ClientThread implements EventLoop {
         executor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         executor.allowCoreThreadTimeOut(true);
         users.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        users.allowCoreThreadTimeOut(true);
+        // The timer for the next attempt at these tasks has just been dropped.
+        startTasksOfUser();
     }
 
     private static Runnable logged(Runnable task) {

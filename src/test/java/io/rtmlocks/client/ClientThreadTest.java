@@ -2,6 +2,7 @@
 package io.rtmlocks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.PackagedJar;
@@ -16,8 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client does its work whatever other code of the program does. */
 class ClientThreadTest {
@@ -98,6 +102,42 @@ class ClientThreadTest {
 
         assertThat(last.getName()).isEqualTo("rtm-locks-client");
         await().atMost(Duration.ofSeconds(60)).until(() -> !last.isAlive());
+    }
+
+    /** A task that was dropped could be the one that delivers a grant, or reports its loss. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void taskOfTheUser_forWhichNoThreadCanStart_runsOnTheNextFreeOne(boolean isStopped) throws Exception {
+        Semaphore room = new Semaphore(1);
+        ClientThread loop = new ClientThread((name, task) -> {
+            if (name.equals("rtm-locks-client")) {
+                return ClientThread.daemon(name, task);
+            }
+            if (!room.tryAcquire()) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return ClientThread.daemon(name, () -> {
+                task.run();
+                room.release();
+            });
+        });
+        CountDownLatch end = new CountDownLatch(1);
+        CountDownLatch waiting = new CountDownLatch(2);
+        try {
+            loop.users().execute(() -> awaitUninterruptibly(end));
+
+            assertThatNoException().isThrownBy(() -> loop.users().execute(waiting::countDown));
+            loop.users().execute(waiting::countDown);
+            if (isStopped) {
+                loop.stop();
+            }
+            end.countDown();
+
+            assertThat(waiting.await(60, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            end.countDown();
+            loop.stop();
+        }
     }
 
     /** The executors of Java 17 and 21 order their tasks by the difference of their times, which must not overflow (JDK-8338765). */
