@@ -51,10 +51,10 @@ class LockedCommandTest {
     void start() throws Exception {
         process = new ProcessBuilder("sleep", "600").start();
         Grant grant = client.acquire("c", "l", AcquireOptions.CREATE);
+        GrantWatch watch = new GrantWatch(grant, 0, new ServiceLink(), BootClock.systemMillis());
         command.begin();
         status = OwnThread.supply(() -> {
             try {
-                GrantWatch watch = new GrantWatch(grant, 0, new ServiceLink(), BootClock.systemMillis());
                 return command.run(new ForeignProcess(process, watchdog), watch);
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
