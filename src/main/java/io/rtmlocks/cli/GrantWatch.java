@@ -20,7 +20,7 @@ final class GrantWatch {
      * @param deadlineMillis when to kill the command, so that it has ended before the lock can pass on. If the lock was taken away without
      *     notice, it is too late for that, so there is no deadline and the command gets its whole grace period
      * @param isEnding whether it is time to terminate the command
-     * @param isGone whether the service has ended the grant
+     * @param isGone whether the service is known to have ended the grant
      * @param reason why the grant is ending, for the user
      * @param keptUntilMillis until when the service keeps the lock after a release. If the minimum hold time ends by then, {@code exec}
      *     need not wait for it
