@@ -13,7 +13,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,16 +46,9 @@ final class ClientThread implements EventLoop {
     /** Tasks of the user for which the system has refused a thread. */
     private final Queue<Runnable> unstarted = new ArrayDeque<>();
 
-    private final BiFunction<String, Runnable, Thread> threads;
     private boolean isStopped;
 
     ClientThread() {
-        this(ClientThread::daemon);
-    }
-
-    /** @param threads makes a thread from its name and its task */
-    ClientThread(BiFunction<String, Runnable, Thread> threads) {
-        this.threads = threads;
         executor.setRemoveOnCancelPolicy(true);
     }
 
@@ -71,15 +63,20 @@ final class ClientThread implements EventLoop {
      * ends, and keeps the class loader of whoever uses it first.
      */
     static void runAfter(CompletableFuture<?> end, Duration limit, Runnable task) {
-        daemon("rtm-locks-closer", () -> {
-                    Waits.atMost(limit, end);
-                    task.run();
-                })
-                .start();
+        try {
+            daemon("rtm-locks-closer", () -> {
+                        Waits.atMost(limit, end);
+                        task.run();
+                    })
+                    .start();
+        } catch (OutOfMemoryError e) {
+            // The system refuses a thread that could wait.
+            task.run();
+        }
     }
 
     private Thread thread(String name, Runnable task) {
-        Thread thread = threads.apply(name, task);
+        Thread thread = daemon(name, task);
         thread.setContextClassLoader(classLoader);
         return thread;
     }

@@ -239,6 +239,9 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
             writer.execute(() -> writeFrame(opcode, payload));
         } catch (RejectedExecutionException e) {
             // The reader has reported the end of the connection.
+        } catch (OutOfMemoryError e) {
+            // The system refuses a thread for the writer. The reader will report the end of the connection.
+            disconnect();
         }
     }
 

@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.harness.RunningNode;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
@@ -17,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,27 +110,19 @@ class ClientThreadTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void taskOfTheUser_forWhichNoThreadCanStart_runsOnTheNextFreeOne(boolean isStopped) throws Exception {
-        Semaphore room = new Semaphore(1);
-        ClientThread loop = new ClientThread((name, task) -> {
-            if (name.equals("rtm-locks-client")) {
-                return ClientThread.daemon(name, task);
-            }
-            if (!room.tryAcquire()) {
-                throw new OutOfMemoryError("unable to create native thread");
-            }
-            return ClientThread.daemon(name, () -> {
-                task.run();
-                room.release();
-            });
-        });
+        ClientThread loop = new ClientThread();
         CountDownLatch end = new CountDownLatch(1);
         CountDownLatch waiting = new CountDownLatch(2);
-        try {
+        try (ThreadLimit limit = new ThreadLimit()) {
+            loop.execute(() -> {});
             loop.users().execute(() -> awaitUninterruptibly(end));
+            limit.setReached(true);
 
             assertThatNoException().isThrownBy(() -> loop.users().execute(waiting::countDown));
             loop.users().execute(waiting::countDown);
             if (isStopped) {
+                // A stopped loop keeps no idle thread.
+                limit.setReached(false);
                 loop.stop();
             }
             end.countDown();
@@ -137,6 +131,22 @@ class ClientThreadTest {
         } finally {
             end.countDown();
             loop.stop();
+        }
+    }
+
+    /** An exception would keep the client from scheduling its next attempt to connect. */
+    @Test
+    void socketForWhichNoThreadCanStart_closesWithoutAnException() throws Exception {
+        try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket tcp = new Socket(node.getInetAddress(), node.getLocalPort());
+                WebSocketStream stream = new WebSocketStream(tcp, tcp);
+                ThreadLimit limit = new ThreadLimit()) {
+            limit.setReached(true);
+
+            assertThatNoException().isThrownBy(() -> stream.send("login"));
+            assertThatNoException().isThrownBy(() -> stream.close(Connection.ABNORMAL_CLOSURE));
+
+            assertThat(tcp.isClosed()).isTrue();
         }
     }
 
