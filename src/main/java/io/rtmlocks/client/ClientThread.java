@@ -122,6 +122,12 @@ final class ClientThread implements EventLoop {
         }
     }
 
+    @Override
+    public void endIdleUserThreads() {
+        users.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        users.allowCoreThreadTimeOut(true);
+    }
+
     /** The threads end as soon as they are idle. A later call gets new ones, which tell it that the client has ended. */
     @Override
     public synchronized void stop() {
@@ -129,8 +135,7 @@ final class ClientThread implements EventLoop {
         executor.getQueue().removeIf(task -> task instanceof Delayed timer && timer.getDelay(TimeUnit.NANOSECONDS) > 0);
         executor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         executor.allowCoreThreadTimeOut(true);
-        users.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
-        users.allowCoreThreadTimeOut(true);
+        endIdleUserThreads();
         // The timer for the next attempt at these tasks has just been dropped.
         startTasksOfUser();
     }

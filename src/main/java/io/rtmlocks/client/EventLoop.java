@@ -24,6 +24,9 @@ public interface EventLoop {
      */
     Runnable schedule(long delayMillis, Runnable task);
 
+    /** Lets idle threads of {@link #users} end. A client that is closing waits for such a thread if it has left a lock locked. */
+    default void endIdleUserThreads() {}
+
     /**
      * Lets the thread end once the tasks already submitted have run. After that, {@link #execute} still runs a task, and
      * {@link #schedule} has no effect.

@@ -193,6 +193,7 @@ final class SessionProtocol {
         Thread closer = Thread.currentThread();
         return scheduler.submit(() -> {
             if (!locks.isClosed()) {
+                scheduler.loop().endIdleUserThreads();
                 var unused = locks.close(closer)
                         .thenCompose(nothing -> logOut())
                         .whenComplete((reply, failure) -> end(reply != null));

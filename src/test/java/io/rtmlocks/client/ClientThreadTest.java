@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.PackagedJar;
+import io.rtmlocks.client.concurrent.RtmLock;
 import io.rtmlocks.harness.RunningNode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -131,6 +132,30 @@ class ClientThreadTest {
         } finally {
             end.countDown();
             loop.stop();
+        }
+    }
+
+    /** A closed client keeps a lock for as long as the thread that uses it lives, and here that is a thread of the client itself. */
+    @Test
+    void lockThatAListenerNeverUnlocked_isFreedByTheClose() throws Exception {
+        try (RunningNode node = RunningNode.with("session.heartbeatMs", "200");
+                LocksClient bob = LocksClient.connect("ws://127.0.0.1:" + node.port(), "bob", null)) {
+            LocksClient alice = LocksClient.connect("ws://127.0.0.1:" + node.port(), "alice", null);
+            CompletableFuture<Void> locked = new CompletableFuture<>();
+            CountDownLatch end = new CountDownLatch(1);
+            alice.subscribe("events", event -> {
+                new RtmLock(alice, "c", "l").lock();
+                locked.complete(null);
+                awaitUninterruptibly(end);
+            });
+            locked.get(60, TimeUnit.SECONDS);
+
+            CompletableFuture<Void> closed = alice.closeAsync();
+            assertThat(bob.tryAcquire("c", "l", AcquireOptions.CREATE)).isEmpty();
+            end.countDown();
+
+            assertThat(closed).succeedsWithin(Duration.ofSeconds(60));
+            assertThat(bob.tryAcquire("c", "l", AcquireOptions.CREATE)).isPresent();
         }
     }
 
