@@ -103,13 +103,14 @@ public final class MisbehaviourSimulation {
         return scenario.mallory().counts();
     }
 
-    /** A connection over HTTP stays for a while after its client has gone. */
+    /** What the budgets count. A connection over HTTP stays for a while after its client has gone, with its unconfirmed frames. */
     private long countedBytes() {
         Counts counts = IntStream.of(nodes)
                 .mapToObj(node -> cluster.resultOf(cluster.node(node).core().counts()))
                 .reduce(Counts::plus)
                 .orElseThrow();
         return counts.leftoverBytes()
+                + (long) cluster.metric("rtm_buffer_bytes", nodes)
                 + (long) ConnectionMemory.SESSION_BYTES * (counts.connections() - MisbehaviourScenario.HONEST_USERS);
     }
 
