@@ -2,6 +2,7 @@
 package io.rtmlocks.sim;
 
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.sim.runtime.FailurePoints;
 import io.rtmlocks.sim.runtime.FailurePoints.Site;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ final class ExceptionInjector {
     private final Simulation simulation;
     private final VirtualScheduler scheduler;
     private final SplittableRandom random;
-    private final Set<SimulatedNode> nodesWithFailedEntry = new HashSet<>();
+    private final Set<SimulatedNode> nodesWithStoppedReplica = new HashSet<>();
     private boolean isStopped;
 
     ExceptionInjector(Simulation simulation, VirtualScheduler scheduler, long seed) {
@@ -45,13 +46,14 @@ final class ExceptionInjector {
         });
     }
 
-    /** A failed entry stops a replica, so like a crash it must leave a majority. */
+    /** Like a crash, an exception that stops a replica must leave a majority. */
     private boolean isFailing(SimulatedNode node, Site site) {
-        if (random.nextInt(POINTS_PER_FAILURE) != 0 || (site == Site.ENTRY && !simulation.isHealthy())) {
+        boolean stopsReplica = site == Site.ENTRY || FailurePoints.isInScopeOfReplica();
+        if (random.nextInt(POINTS_PER_FAILURE) != 0 || (stopsReplica && !simulation.isHealthy())) {
             return false;
         }
-        if (site == Site.ENTRY) {
-            nodesWithFailedEntry.add(node);
+        if (stopsReplica) {
+            nodesWithStoppedReplica.add(node);
         }
         simulation.trace(() -> node.process().name() + " throws at " + site);
         simulation.count(countOf(site));
@@ -60,9 +62,9 @@ final class ExceptionInjector {
 
     /** Whether a replica that an exception has stopped has yet to be replaced. */
     boolean hasStoppedReplica() {
-        nodesWithFailedEntry.removeIf(node -> !simulation.isRunning(node)
+        nodesWithStoppedReplica.removeIf(node -> !simulation.isRunning(node)
                 || node.logsByShard().values().stream().noneMatch(ShardLog::isCatchingUp));
-        return !nodesWithFailedEntry.isEmpty();
+        return !nodesWithStoppedReplica.isEmpty();
     }
 
     void stop() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.runtime;
 
+import io.rtmlocks.telemetry.FailureScope;
+import java.lang.StackWalker.StackFrame;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -63,6 +65,19 @@ public final class FailurePoints {
                 .walk(frames -> frames.map(frame -> frame.getClassName() + "." + frame.getMethodName())
                         .anyMatch(name ->
                                 Stream.of(methods).anyMatch(method -> name.startsWith("io.rtmlocks." + method))));
+    }
+
+    /** Whether the innermost {@link FailureScope} on the stack is that of a replica, so that an exception stops the replica. */
+    public static boolean isInScopeOfReplica() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.dropWhile(frame -> !isScope(frame))
+                        .dropWhile(FailurePoints::isScope)
+                        .limit(1)
+                        .anyMatch(frame -> frame.getMethodName().equals("runOrHalt")));
+    }
+
+    private static boolean isScope(StackFrame frame) {
+        return frame.getClassName().equals(FailureScope.class.getName());
     }
 
     /** Called between two commands of an entry. */
