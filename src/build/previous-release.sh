@@ -13,7 +13,7 @@ jar=$PWD/target/releases/$commit.jar
 
 if [ ! -f "$jar" ]; then
   if ! git cat-file -e "$commit" 2> /dev/null; then
-    echo "WARNING: The Git history lacks the release $commit, so tests can only imitate it, or fail." >&2
+    echo "WARNING: The Git history lacks the release $commit, so the tests that need it cannot run." >&2
     exit 0
   fi
   sources=$(mktemp -d)

@@ -19,6 +19,9 @@ public final class PackagedJar {
 
     public static final String JAVA = ProcessHandle.current().info().command().orElse("java");
 
+    public static final String NO_PREVIOUS_RELEASE =
+            "The previous release is missing. Fetch the whole Git history, or pass -Drtm.earlier.jar=FILE.";
+
     /** For short runs. */
     private static final List<String> JVM_ARGUMENTS =
             List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m");
@@ -56,10 +59,7 @@ public final class PackagedJar {
     }
 
     public static Path previousRelease() throws IOException, InterruptedException {
-        return findPreviousRelease()
-                .orElseThrow(
-                        () -> new AssertionError(
-                                "The previous release is missing. Fetch the whole Git history, or pass -Drtm.earlier.jar=FILE."));
+        return findPreviousRelease().orElseThrow(() -> new AssertionError(NO_PREVIOUS_RELEASE));
     }
 
     /** The command that runs the jar of any release. */

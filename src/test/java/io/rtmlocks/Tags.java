@@ -3,8 +3,8 @@ package io.rtmlocks;
 
 /**
  * The JUnit tags of this project. {@code mvn verify} runs the tests without a tag, which need only a JDK, Maven and a POSIX shell.
- * {@code mvn verify -Pall} runs every test, and needs Linux. No test skips itself there: if something is missing, it fails and says
- * what to install.
+ * {@code mvn verify -Pall} runs every test, and needs Linux. If a program is missing there, the test fails and says what
+ * to install. Only {@code RollingUpgradeIT} skips itself, if the sources have no Git history.
  *
  * <p>A test without a tag that needs Linux has {@code @EnabledOnOs} with the reason, and is skipped elsewhere. {@code .ci/install} installs
  * the programs that the tagged tests need.

@@ -24,7 +24,7 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
 
     /** All nodes of a cluster whose nodes have the version of this one. */
     public LiveNodes(Set<String> addresses, int quorumSize) {
-        this(addresses.stream().collect(Collectors.toMap(each -> each, each -> FormatVersion.OWN)), quorumSize, true);
+        this(addresses.stream().collect(Collectors.toMap(each -> each, each -> FormatVersion.CURRENT)), quorumSize, true);
     }
 
     public Set<String> addresses() {
@@ -51,12 +51,12 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
      * it cannot read it.
      */
     public int versionFor(String address) {
-        return Math.min(FormatVersion.OWN, versions.getOrDefault(NodeBus.nodeOf(address), FormatVersion.OWN));
+        return Math.min(FormatVersion.CURRENT, versions.getOrDefault(NodeBus.nodeOf(address), FormatVersion.CURRENT));
     }
 
     /** The version for messages to several nodes: the highest that all nodes know that are up. */
     public int commonVersion() {
-        return versions.values().stream().reduce(FormatVersion.OWN, Math::min);
+        return versions.values().stream().reduce(FormatVersion.CURRENT, Math::min);
     }
 
     /** The highest version that every node of the cluster knows. One that is down may come back with the previous release. */

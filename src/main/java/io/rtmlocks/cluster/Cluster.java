@@ -211,7 +211,7 @@ public final class Cluster extends VerticleBase {
         int version = bus.shared().usedVersion();
         return version > 0
                         && version < FormatVersion.PREVIOUS
-                        && bus.liveNodes().commonVersion() < FormatVersion.OWN
+                        && bus.liveNodes().commonVersion() < FormatVersion.CURRENT
                 ? "the shards"
                 : "";
     }

@@ -76,7 +76,7 @@ final class HazelcastConfig {
                 .setAttribute(NAME, self.name())
                 .setAttribute(INCARNATION, self.incarnation())
                 .setAttribute(BUS_PORT, String.valueOf(busPort))
-                .setAttribute(VERSION, String.valueOf(FormatVersion.OWN));
+                .setAttribute(VERSION, String.valueOf(FormatVersion.CURRENT));
         configureNetwork(config.getNetworkConfig(), settings);
         return config;
     }

@@ -182,7 +182,7 @@ final class JoinHandshake {
                 .put(name)
                 .putInt(cluster.size())
                 .putInt(cluster.shards())
-                .putInt(FormatVersion.OWN)
+                .putInt(FormatVersion.CURRENT)
                 .putInt(requiredVersion)
                 .put(nonce)
                 .array();
@@ -220,7 +220,7 @@ final class JoinHandshake {
         if (otherVersion < requiredVersion) {
             return "its release is too old for this cluster: upgrade it to the release that this node runs";
         }
-        return otherRequiredVersion > FormatVersion.OWN
+        return otherRequiredVersion > FormatVersion.CURRENT
                 ? "its cluster uses features that this release does not support: install the release that the other nodes run"
                 : null;
     }

@@ -278,9 +278,9 @@ public final class LockTable {
 
     /** @throws IllegalStateException if the cluster or the stored data uses a format that is newer than this release */
     void raiseVersion(int newVersion) {
-        if (newVersion > FormatVersion.OWN) {
+        if (newVersion > FormatVersion.CURRENT) {
             throw new IllegalStateException("this state was written by a newer release (version " + newVersion
-                    + ", but this release supports up to " + FormatVersion.OWN + "): install that release again");
+                    + ", but this release supports up to " + FormatVersion.CURRENT + "): install that release again");
         }
         version = Math.max(version, newVersion);
     }

@@ -54,9 +54,9 @@ record NodeState(
         }
         try {
             NodeState state = CODEC.decode(new BinaryReader(found));
-            if (state.usedVersion > FormatVersion.OWN) {
+            if (state.usedVersion > FormatVersion.CURRENT) {
                 throw new BadMessageException(
-                        "version " + state.usedVersion + ", but this release supports up to " + FormatVersion.OWN);
+                        "version " + state.usedVersion + ", but this release supports up to " + FormatVersion.CURRENT);
             }
             return state;
         } catch (BadMessageException e) {

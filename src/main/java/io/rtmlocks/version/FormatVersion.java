@@ -18,7 +18,7 @@ public final class FormatVersion {
     public static final int CURRENT = 18;
 
     /**
-     * The format of the previous release, and the oldest that shares a cluster with this build. A leader raises an older table to it before
+     * The format before {@link #CURRENT}, and the oldest that shares a cluster with this build. A leader raises an older table to it before
      * it serves, so only the table itself and its log need to know earlier formats.
      */
     public static final int PREVIOUS = 17;
@@ -77,9 +77,6 @@ public final class FormatVersion {
 
     /** The version since which a user at {@code limits.locksPerUser} can move a lock, and reclaim a list of kept locks. */
     public static final int OWN_LOCKS_COUNT_ONCE = 18;
-
-    /** The version that this process uses. Tests make a node behave like one of an earlier release. */
-    public static final int OWN = Integer.getInteger("rtm.format.version", CURRENT);
 
     private FormatVersion() {}
 

@@ -10,7 +10,7 @@ import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.node.LaterRelease;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -303,10 +303,9 @@ class NodeProcessIT {
         sendSignal(node, "TERM");
         assertThat(node.waitFor()).isEqualTo(ExitStatus.OK);
 
-        Map<String, String> earlier = new HashMap<>(settings);
-        earlier.put("JAVA_TOOL_OPTIONS", "-Drtm.format.version=" + FormatVersion.PREVIOUS);
+        LaterRelease.markFolder(Map.of("data.dir", settings.get("RTM_DATA_DIR")));
 
-        assertThat(start(earlier, "serve").waitFor()).isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(start(settings, "serve").waitFor()).isEqualTo(ExitStatus.BAD_CONFIGURATION);
         assertThat(Files.readString(logFile())).contains("the folder was written by a newer release: run that release");
     }
 

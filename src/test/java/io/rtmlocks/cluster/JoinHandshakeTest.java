@@ -149,7 +149,7 @@ class JoinHandshakeTest {
     /** The node of the earlier release would lose what it does not know. */
     @Test
     void clusterUsesNewerVersion_bothSidesReportIt() throws Exception {
-        CompletableFuture<String> accepted = accept(CLUSTER, "secret", FormatVersion.OWN + 1);
+        CompletableFuture<String> accepted = accept(CLUSTER, "secret", FormatVersion.CURRENT + 1);
 
         assertThat(connect(CLUSTER, "secret"))
                 .isEqualTo(

@@ -132,7 +132,7 @@ class MemberDirectoryTest {
 
         join(nodes.remove(0).vertx().close());
 
-        assertThat(membership.versionOf(members.get(0))).isEqualTo(FormatVersion.OWN);
+        assertThat(membership.versionOf(members.get(0))).isEqualTo(FormatVersion.CURRENT);
     }
 
     @Test

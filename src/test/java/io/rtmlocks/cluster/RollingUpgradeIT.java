@@ -2,18 +2,17 @@
 package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
 import io.rtmlocks.TestSize;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -26,14 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
  * shards in turn.
  *
  * <p>The earlier release is built from the Git history, or is the jar that {@code -Drtm.earlier.jar=FILE} names (releasing.md). Without
- * either, this build imitates it by using the previous {@link FormatVersion}. The test then says so, and fails in the deep run.
+ * either, the test is skipped, except in the deep run, where it fails. The two releases may have the same format.
  */
 @Tag(Tags.PROCESS)
 class RollingUpgradeIT {
 
     private static final int CHANNELS = 12;
-    private static final String OPTIONS = "JAVA_TOOL_OPTIONS";
-    private static final String ADVICE = "Fetch the whole Git history, or pass -Drtm.earlier.jar=FILE.";
 
     @TempDir
     private Path directory;
@@ -41,20 +38,14 @@ class RollingUpgradeIT {
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void nodesUpgradedInTurn_locksAreKept() throws Exception {
-        // Nodes of the previous release can fail if they create the parent of their folders at the same time.
+        assumeTrue(
+                TestSize.CURRENT == TestSize.DEEP || PackagedJar.findPreviousRelease().isPresent(),
+                PackagedJar.NO_PREVIOUS_RELEASE);
+        // Nodes of release 1.0.0 can fail if they create the parent of their folders at the same time.
         Path data = Files.createDirectory(directory.resolve("data"));
         Map<String, String> settings =
                 new TreeMap<>(Map.of("RTM_DATA_DIR", data.toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
-        Optional<Path> earlierJar = PackagedJar.findPreviousRelease();
-        if (earlierJar.isEmpty()) {
-            assertThat(TestSize.CURRENT)
-                    .withFailMessage("The deep run needs the previous release. " + ADVICE)
-                    .isNotEqualTo(TestSize.DEEP);
-            System.out.println("WARNING: This build only imitates the previous release. " + ADVICE);
-            settings.put(OPTIONS, "-Drtm.format.version=" + FormatVersion.PREVIOUS);
-        } else {
-            settings.put(ProcessCluster.JAR, earlierJar.get().toString());
-        }
+        settings.put(ProcessCluster.JAR, PackagedJar.previousRelease().toString());
         try (ProcessCluster cluster = new ProcessCluster(3, directory, settings)) {
             TestClient alice = cluster.login(1, "alice");
             Map<String, Long> tokens = new TreeMap<>();
@@ -63,7 +54,6 @@ class RollingUpgradeIT {
             }
             for (int node = 0; node < cluster.size(); node++) {
                 cluster.drain(node);
-                cluster.configure(node, OPTIONS, "");
                 cluster.configure(node, ProcessCluster.JAR, "");
                 cluster.restart(node);
                 cluster.awaitReady(node);

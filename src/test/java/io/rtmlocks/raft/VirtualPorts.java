@@ -60,7 +60,7 @@ final class VirtualPorts {
 
             @Override
             public int version() {
-                return FormatVersion.OWN;
+                return FormatVersion.CURRENT;
             }
 
             @Override

@@ -24,10 +24,10 @@ public final class MessageHeader {
     /** @return the reader, positioned after the header of a message of this kind */
     public static BinaryReader readerFor(BinaryReader in, int kind) throws BadMessageException {
         long version = in.number();
-        if (version < FormatVersion.OLDEST || version > FormatVersion.OWN) {
+        if (version < FormatVersion.OLDEST || version > FormatVersion.CURRENT) {
             throw new BadMessageException(
                     "version " + version + " is outside the supported range " + FormatVersion.OLDEST + " to "
-                            + FormatVersion.OWN + ": install the release that the other nodes run");
+                            + FormatVersion.CURRENT + ": install the release that the other nodes run");
         }
         long actualKind = in.number();
         if (actualKind != kind) {
