@@ -44,11 +44,16 @@ public final class FreePorts {
 
     /** @return distinct ports; the bus port of a node with such a {@code cluster.port} is free also */
     public static List<Integer> some(int count) {
-        return IntStream.generate(FreePorts::next)
+        List<Integer> ports = IntStream.generate(FreePorts::next)
+                .limit(COUNT)
                 .filter(port -> isFree(port) && isFree(port + BUS_PORT_OFFSET))
                 .limit(count)
                 .boxed()
                 .toList();
+        if (ports.size() < count) {
+            throw tooFewPorts();
+        }
+        return ports;
     }
 
     /** Leaves out every second hundred, for the bus ports. */
@@ -66,7 +71,11 @@ public final class FreePorts {
                         .flatMapToInt(offset -> IntStream.range(first + offset, first + offset + nodes))
                         .allMatch(FreePorts::isFree))
                 .findFirst()
-                .orElseThrow();
+                .orElseThrow(FreePorts::tooFewPorts);
+    }
+
+    private static IllegalStateException tooFewPorts() {
+        return new IllegalStateException("Too few ports from " + PORT_MIN + " up are free. Is another build running?");
     }
 
     private static boolean isFree(int port) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.hazelcast.core.Hazelcast;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.io.File;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -105,7 +106,7 @@ class JarIT {
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        String classPath = "target/rtm-locks-testing.jar:target/rtm-locks-client.jar:" + jackson;
+        String classPath = String.join(File.pathSeparator, "target/rtm-locks-testing.jar", "target/rtm-locks-client.jar", jackson.toString());
 
         assertThat(Programs.run(PackagedJar.JAVA, "-cp", classPath, program.toString()))
                 .contains("granted seat");

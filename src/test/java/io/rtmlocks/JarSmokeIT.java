@@ -14,9 +14,12 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged jar works as a new user starts it: it serves the demo page, the SDK and metrics, grants a lock, and stops cleanly. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "stops the node with SIGTERM")
 class JarSmokeIT {
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -27,7 +30,7 @@ class JarSmokeIT {
         String address = "127.0.0.1:" + port;
         Path log = directory.resolve("standard-error.log");
         ProcessBuilder builder = new ProcessBuilder(
-                        PackagedJar.JAVA, "-jar", PackagedJar.PATH.toString(), "dev", "--port", port)
+                        PackagedJar.JAVA, "-Xmx512m", "-jar", PackagedJar.PATH.toString(), "dev", "--port", port)
                 .directory(directory.toFile())
                 .redirectError(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));

@@ -22,9 +22,9 @@ public final class PackagedJar {
     public static final String NO_PREVIOUS_RELEASE =
             "The previous release is missing. Fetch the whole Git history, or pass -Drtm.earlier.jar=FILE.";
 
-    /** For short runs. */
+    /** For short runs. A node derives its limits from the heap, so that is fixed too; a later {@code -Xmx} overrides it. */
     private static final List<String> JVM_ARGUMENTS =
-            List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m");
+            List.of("-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m");
 
     private PackagedJar() {}
 

@@ -6,8 +6,8 @@ package io.rtmlocks;
  * {@code mvn verify -Pall} runs every test, and needs Linux. If a program is missing there, the test fails and says what
  * to install. Only {@code RollingUpgradeIT} skips itself, if the sources have no Git history.
  *
- * <p>A test without a tag that needs Linux has {@code @EnabledOnOs} with the reason, and is skipped elsewhere. {@code .ci/install} installs
- * the programs that the tagged tests need.
+ * <p>A test without a tag that needs Linux or a POSIX system has {@code @EnabledOnOs} or {@code @DisabledOnOs} with the reason, and is
+ * skipped elsewhere. {@code .ci/install} installs the programs that the tagged tests need.
  *
  * <p>Real nodes give up a leader that is silent for 750 ms, so they must not compete with browsers and simulations for the processors. The
  * tests of real clusters are therefore integration tests, which run after all others, three at a time ({@code -Dit.jvm.count}).

@@ -22,8 +22,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The lock is kept for processes that cannot be ended, such as those of sudo, and the user learns of them. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "runs sleep and false")
 class LockedCommandTest {
     /** Signals do not reach the processes of other users. */
     private static final class ForeignProcess extends ChildProcess {

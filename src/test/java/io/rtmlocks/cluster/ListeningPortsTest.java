@@ -20,9 +20,12 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** A node listens only on the addresses and ports in its settings. */
 @Tag(Tags.SLOW)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
 class ListeningPortsTest {
 
     private static final String CLUSTER_HOST = "127.0.0.1";

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A crowd, or the loss of a node, lowers the priority of the optimizing compiler, and of no other thread. */
 @Tag(Tags.SLOW)
-@EnabledOnOs(OS.LINUX)
+@EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
 class CompilerPriorityTest {
 
     private static final int NICENESS_FIELD = 16;

@@ -17,11 +17,13 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A watchdog runs whenever a command does, or else {@code exec} learns that there is none. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs a POSIX shell and signals")
 class WatchdogTest {
     private static final String REPORT = "echo " + WatchdogProcess.READY + ";";
     private static final int TERMINATED = 128 + 15;
