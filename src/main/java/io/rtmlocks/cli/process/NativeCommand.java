@@ -16,6 +16,8 @@ import java.util.stream.Stream;
  * <p>Java gets in the way twice. It leaves SIGQUIT blocked in its child processes, so the program is started through {@code env}, which
  * unblocks the signal if it has an option for that. Java also encodes arguments in the charset of the locale, so text that is not ASCII is
  * passed in octal escapes to a shell, which decodes it. That shell also opens the {@link InheritedDescriptors}.
+ *
+ * <p>Windows has neither problem, and no such shell, so there the program is started directly.
  */
 public final class NativeCommand {
     private static final List<String> UNBLOCKING = List.of("env", "--default-signal=QUIT", "--");
@@ -36,15 +38,21 @@ public final class NativeCommand {
      */
     public static ProcessBuilder builder(
             List<String> command, Map<String, String> variables, InheritedDescriptors descriptors) {
+        return builder(command, variables, descriptors, System.getProperty("os.name", ""));
+    }
+
+    static ProcessBuilder builder(
+            List<String> command, Map<String, String> variables, InheritedDescriptors descriptors, String osName) {
+        boolean isPosix = !osName.startsWith("Windows");
         boolean isAscii = Stream.concat(command.stream(), variables.values().stream())
                 .allMatch(text -> text.chars().allMatch(c -> c < 0x80));
         ProcessBuilder builder = new ProcessBuilder();
-        if (!isAscii || !descriptors.isEmpty()) {
+        if (isPosix && (!isAscii || !descriptors.isEmpty())) {
             return builder.command(throughShell(command, variables, builder.environment(), descriptors));
         }
         builder.environment().putAll(variables);
         // Where a program's name has an equals sign, env would take it for a variable.
-        boolean canUnblock = !command.get(0).contains("=") && isUnblockingSupported();
+        boolean canUnblock = isPosix && !command.get(0).contains("=") && isUnblockingSupported();
         return builder.command(canUnblock ? unblocked(command) : command);
     }
 
