@@ -106,10 +106,21 @@
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-stack-depchain</artifactId>
-        <version>5.2.3</version>
+        <artifactId>vertx-dependencies</artifactId>
+        <version>5.2.5</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- Remove these two once they resolve in the version above. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-web</artifactId>
+        <version>5.2.3</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-auth-common</artifactId>
+        <version>5.2.4</version>
       </dependency>
       <!-- Another minor version rules out a rolling upgrade: see src/docs/internals/contributing.md. -->
       <dependency>
