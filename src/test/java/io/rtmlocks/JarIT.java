@@ -106,7 +106,8 @@ class JarIT {
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        String classPath = String.join(File.pathSeparator, "target/rtm-locks-testing.jar", "target/rtm-locks-client.jar", jackson.toString());
+        String classPath = String.join(
+                File.pathSeparator, "target/rtm-locks-testing.jar", "target/rtm-locks-client.jar", jackson.toString());
 
         assertThat(Programs.run(PackagedJar.JAVA, "-cp", classPath, program.toString()))
                 .contains("granted seat");

@@ -24,7 +24,10 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
 
     /** All nodes of a cluster whose nodes have the version of this one. */
     public LiveNodes(Set<String> addresses, int quorumSize) {
-        this(addresses.stream().collect(Collectors.toMap(each -> each, each -> FormatVersion.CURRENT)), quorumSize, true);
+        this(
+                addresses.stream().collect(Collectors.toMap(each -> each, each -> FormatVersion.CURRENT)),
+                quorumSize,
+                true);
     }
 
     public Set<String> addresses() {

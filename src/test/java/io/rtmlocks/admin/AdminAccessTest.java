@@ -4,6 +4,7 @@ package io.rtmlocks.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -189,6 +191,7 @@ class AdminAccessTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void concurrentRequestsOverLimit_areRefusedUntilBodiesTimeOut() throws IOException {
         List<Socket> slow = new ArrayList<>();
         try {

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.telemetry.LogEvent;
 import io.vertx.core.MultiMap;
@@ -14,6 +15,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +54,7 @@ class AuditLogTest {
 
     /** The action itself is logged by the node that got the request, which may be another one. */
     @Test
+    @Tag(Tags.SLOW)
     void nodeThatOperatorDrains_logsIt() {
         try (RunningNode node = RunningNode.withoutRateLimits()) {
             AdminClient operator = new AdminClient(node.node().managementPort());

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Tags;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -104,6 +106,7 @@ class InvalidMessagesTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void invalidMessage_isDroppedAndCounted() throws Exception {
         double droppedBefore = dropped("node");
         for (int i = 0; i < ROUNDS; i++) {
@@ -135,6 +138,7 @@ class InvalidMessagesTest {
 
     /** Damage so small that the result may be a valid message of an unknown node. */
     @Test
+    @Tag(Tags.SLOW)
     void flippedBit_nodeStillServes() throws Exception {
         for (int i = 0; i < ROUNDS; i++) {
             byte[] bytes = NodeMessages.encode(validMessages.get(i % validMessages.size()));

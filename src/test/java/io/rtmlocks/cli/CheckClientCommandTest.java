@@ -37,6 +37,7 @@ class CheckClientCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void browserSdk_passes() {
         int status = check(NodeRuntime.executable().toString(), "src/test/js/package/lock-keeper.mjs");
         assertThat(status).as(out.toString()).isZero();

@@ -4,6 +4,7 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +81,7 @@ class DataCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void unfinishedWrite_isNamedAndNoDamage() throws IOException {
         writeFolder();
         changeByte(lastRecordEnd() + 20);
@@ -123,6 +126,7 @@ class DataCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void restore_namesTheRiskOfTwoOwners() {
         writeFolder();
 
@@ -138,6 +142,7 @@ class DataCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void restore_acceptsANewVolume_butNoFolderWithData() throws IOException {
         writeFolder();
         Path volume = temporary.resolve("volume");
@@ -192,6 +197,7 @@ class DataCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void backup_deletesOnlyWhatAKilledBackupHasLeft() throws IOException {
         writeFolder();
         Path neighbour = temporary.resolve("today.new");

@@ -4,6 +4,7 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.OwnThread;
+import io.rtmlocks.Tags;
 import io.rtmlocks.cli.process.ChildProcess;
 import io.rtmlocks.cli.process.ProcessSignals;
 import io.rtmlocks.cli.process.Watchdog;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -90,6 +92,7 @@ class LockedCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void failedWatchdog_endsTheCommandLikeSigterm_withItsOwnStatus() throws Exception {
         watchdog.start();
         awaitMessage("The watchdog could not be replaced (Java exited with status 1). Terminating the command.");
@@ -101,6 +104,7 @@ class LockedCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void lockRevoked_userLearnsThatTheProcessGoesOn() throws Exception {
         node.login("bob").callLock("revokeLock", "l");
 
@@ -110,6 +114,7 @@ class LockedCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void terminatedThenRevoked_userLearnsThatTheProcessHasNoLockAnyMore() throws Exception {
         command.onSignal(new ProcessSignals.Received(ProcessSignals.Kind.TERM, false), client::close);
         awaitMessage("keeping c/l");

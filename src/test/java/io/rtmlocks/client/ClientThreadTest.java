@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.PackagedJar;
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.concurrent.RtmLock;
 import io.rtmlocks.harness.RunningNode;
 import java.net.InetAddress;
@@ -22,6 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClientThreadTest {
     /** In a process of its own, whose common pool has two threads whatever the machine has. */
     @Test
+    @Tag(Tags.SLOW)
     void busyCommonPool_delaysNothing_andClassesAreThoseOfTheApplication() throws Exception {
         try (RunningNode node = RunningNode.with()) {
             Process program = new ProcessBuilder(

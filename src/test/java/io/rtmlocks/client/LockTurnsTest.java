@@ -4,6 +4,7 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Tags;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -348,6 +350,7 @@ class LockTurnsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tags.SLOW)
     void thousandsOfWaitingCalls_failWhenTheClientEnds(boolean isClosedByApp) {
         List<CompletableFuture<?>> calls = new ArrayList<>();
         for (int i = 0; i < 5_000; i++) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.Stopwatch;
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
 import java.net.http.HttpClient;
@@ -22,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Programs share locks, events and storage of a real node. */
@@ -264,6 +266,7 @@ class LocksClientTest {
 
     /** More than the service allows at once. */
     @Test
+    @Tag(Tags.SLOW)
     void busyClient_getsAllItsLocks() throws Exception {
         try (RunningNode limited = RunningNode.with(
                         "limits.acquirePerSecond", "50", "limits.opsPerSecond", "100", "limits.requestBurst", "50");

@@ -39,7 +39,8 @@ class RollingUpgradeIT {
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void nodesUpgradedInTurn_locksAreKept() throws Exception {
         assumeTrue(
-                TestSize.CURRENT == TestSize.DEEP || PackagedJar.findPreviousRelease().isPresent(),
+                TestSize.CURRENT == TestSize.DEEP
+                        || PackagedJar.findPreviousRelease().isPresent(),
                 PackagedJar.NO_PREVIOUS_RELEASE);
         // Nodes of release 1.0.0 can fail if they create the parent of their folders at the same time.
         Path data = Files.createDirectory(directory.resolve("data"));

@@ -40,6 +40,7 @@ class AsyncApiTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
+    @Tag(Tags.SLOW)
     void scenario_runsAsDescribed(AsyncApi.Scenario scenario) {
         ScenarioPlayer replay = new ScenarioPlayer(API, scenario, false);
 

@@ -4,6 +4,7 @@ package io.rtmlocks.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
 import io.vertx.core.json.JsonArray;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -76,6 +78,7 @@ class ServiceInMemoryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void randomRequests_haveEveryField_andTheSameFramesAsOnANode(@TempDir Path directory) throws Exception {
         List<String> settings = new ArrayList<>(List.of("cluster.shards", "1", "limits.badFramesPerMinute", "100000"));
         SETTINGS_OF_BOTH.forEach((key, value) -> settings.addAll(List.of(key, value.toString())));

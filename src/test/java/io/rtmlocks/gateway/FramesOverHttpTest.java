@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.ops.Scrape;
@@ -23,6 +24,7 @@ import java.util.Base64;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +109,7 @@ class FramesOverHttpTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tags.SLOW)
     void pong_countsOnlyForAVisiblePage(boolean isVisible) {
         restartWith("session.heartbeatMs", "200", "session.offlineAfterMs", "1500");
         TestClient bob = node.login("bob");
@@ -302,6 +305,7 @@ class FramesOverHttpTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void responseMayTakeLonger_thanARequest() {
         restartWith("limits.handshakeWithinMs", "3000", "session.heartbeatMs", "3500");
         TestClient alice = node.login("alice");

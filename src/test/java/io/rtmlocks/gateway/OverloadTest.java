@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import static io.rtmlocks.harness.RawClient.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.zip.Deflater;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -47,6 +49,7 @@ class OverloadTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void slowHandshake_isClosedAndCountedIfBytesArrive() {
         node = RunningNode.with("limits.handshakeWithinMs", "3000", "limits.idleConnectionMs", "3000");
         TestClient alice = node.login("alice");
@@ -166,6 +169,7 @@ class OverloadTest {
 
     /** Vert.x answers pings by itself, also when the client does not read the pongs. */
     @Test
+    @Tag(Tags.SLOW)
     void unreadPongs_closeTheConnection() {
         node = RunningNode.withoutRateLimits("session.heartbeatMs", "200");
         TestClient alice = node.login("alice");

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.session.FrameDelivery;
 import io.rtmlocks.harness.RawClient;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -147,6 +149,7 @@ class SessionResumeTest {
 
     /** The shard's first answer, that it does not know the session, was lost. By the second one it knows the session. */
     @Test
+    @Tag(Tags.SLOW)
     void shardStartsOverWithoutAGrant_endsTheConnection() {
         TestClient alice = gateway.login("alice");
         long epoch = grantAndBootstrap(alice);

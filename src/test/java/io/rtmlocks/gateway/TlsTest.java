@@ -125,6 +125,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void expiredCertificate_isNotLoaded() throws Exception {
         installCertificate(new TestCertificate(directory, "expired", "-3d", 2));
 

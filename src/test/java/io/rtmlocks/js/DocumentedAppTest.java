@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -429,6 +431,7 @@ class DocumentedAppTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void code_compiles() throws Exception {
         files.add(Files.writeString(app.resolve("surroundings.d.ts"), SURROUNDINGS));
         Path options = Files.writeString(app.resolve("tsconfig.json"), TYPESCRIPT_OPTIONS);
@@ -442,6 +445,7 @@ class DocumentedAppTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"locks.test.js", "outage.test.js", "own-client.test.js"})
+    @Tag(Tags.SLOW)
     void testOfAnApp_passes(String file) throws Exception {
         NodeRuntime.Outcome outcome =
                 NodeRuntime.run(List.of("--test", app.resolve(file).toString()));

@@ -61,6 +61,7 @@ class JavaScriptTest {
     @ParameterizedTest
     @MethodSource("randomizedSdkTests")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    @Tag(Tags.SLOW)
     void randomizedSdkTest_passes(Path file) throws Exception {
         sdkTest_passes(file);
     }

@@ -119,6 +119,7 @@ class SdkPackageTest {
 
     /** migrate-from-agora.md shows it. */
     @Test
+    @Tag(Tags.SLOW)
     void appThatUsedAgora_compilesAndRuns() throws Exception {
         Path program = copyToApp("agora-after.ts");
 

@@ -4,6 +4,7 @@ package io.rtmlocks.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import io.rtmlocks.lock.journal.JournalEntry;
 import io.rtmlocks.lock.journal.WebhookBacklog;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -33,9 +34,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Under random commands and settings, whoever reads a journal or gets its webhooks has every hold, or is told what may be missing. */
+@Tag(Tags.SLOW)
 class JournalPropertyTest {
 
     private static final Seeds SEEDS = new Seeds(20, 80, 300);

@@ -4,6 +4,7 @@ package io.rtmlocks.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.lock.journal.JournalEntry;
 import io.rtmlocks.lock.model.CallRecord;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever commands a table applies while it is scanned, the scan has the state of its beginning, and the table's counts stay right. */
@@ -57,6 +59,7 @@ class SnapshotScanTest {
 
     /** Each command meets a scan that has read nothing, so that it must announce everything that it changes. */
     @Test
+    @Tag(Tags.SLOW)
     void anyCommand_leavesANewScanUnchanged() {
         SEEDS.forEach(seed -> {
             RandomTable random = new RandomTable(seed);

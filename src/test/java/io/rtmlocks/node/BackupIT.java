@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A backup is made while the node runs. After it is restored, channels and storage are as they were, and all numbers are above those that
  * clients have seen since.
  */
+@Tag(Tags.SLOW)
 class BackupIT {
 
     @TempDir
@@ -130,7 +131,6 @@ class BackupIT {
     }
 
     @Test
-    @Tag(Tags.SLOW)
     void cluster_isRestoredFromTheBackupOfOneNode() throws StorageException {
         Numbers lost;
         try (RunningCluster cluster = startCluster(3, "data")) {
@@ -151,7 +151,6 @@ class BackupIT {
 
     /** Each of the five has a part of the shards, so a backup of all five is needed. */
     @Test
-    @Tag(Tags.SLOW)
     void singleNode_becomesClusterOfFive() throws StorageException {
         try (RunningNode node = startNode("data")) {
             write(node.login("alice"), "c", "saved");
@@ -175,7 +174,6 @@ class BackupIT {
 
     /** A node that starts first, and has no replica of a shard, must not begin it anew. */
     @Test
-    @Tag(Tags.SLOW)
     void nodeOfRestoredCluster_knowsTheBootstrapOfEveryShard() throws StorageException {
         startNode("data").close();
         FolderBackup.create(path("data"), path("backup"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Tags;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
@@ -30,6 +31,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +108,7 @@ class FailingPartsTest {
     /** Without a set of shards, the failure comes before any replica is deployed. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag(Tags.SLOW)
     void replicaFailsToStart_processEnds(boolean hasShards) throws IOException {
         String port = String.valueOf(FreePorts.one());
         Config alone = Config.of(Map.of("cluster.port", port, "cluster.members", "127.0.0.1:" + port));

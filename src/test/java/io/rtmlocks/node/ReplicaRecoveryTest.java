@@ -102,6 +102,7 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void copyOfThisNode_isRestoredAndKeptAsABackup() throws Exception {
         DataFolder data = open(folder, new SmallDisk(folder));
         ShardBootstrap next = recovered(bootstrapOf(data), data.newMember("n0"));
@@ -118,6 +119,7 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void copyOfAnotherNode_keepsTheStateAsABackup() throws Exception {
         DataFolder data = open(folder, new SmallDisk(folder));
 
@@ -143,6 +145,7 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void stateThatIsNotSetAside_isNotReplaced() throws Exception {
         DataFolder data = open(folder, new SmallDisk(folder));
         byte[] next = recovered(bootstrapOf(data), new Member("n1", "other")).encode();
@@ -155,6 +158,7 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void diskFailsAfterTheBackup_retriesMakeNoFurtherBackup() throws Exception {
         SmallDisk disk = new SmallDisk(folder);
         DataFolder data = open(folder, disk);
@@ -172,6 +176,7 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void restore_prefersARecoveryToTheStateBeforeIt() throws Exception {
         DataFolder data = open(folder, new SmallDisk(folder));
         data.recovery().prepare(recovered(bootstrapOf(data), data.newMember("n0")), allShards());
@@ -187,6 +192,7 @@ class ReplicaRecoveryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void restore_warnsIfItHasOnlyTheStateBeforeARecovery() throws Exception {
         DataFolder data = open(folder, new SmallDisk(folder));
         data.recovery().prepare(recovered(bootstrapOf(data), new Member("n1", "other")), allShards());
@@ -204,6 +210,7 @@ class ReplicaRecoveryTest {
 
     /** A leader that was cut off can have more entries than those that the others have committed since. */
     @Test
+    @Tag(Tags.SLOW)
     void restore_prefersTheHigherTermToTheLongerLog() throws Exception {
         appendEntries("n0", 2, 5);
         appendEntries("n1", 3, 1);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.FreePorts;
+import io.rtmlocks.Tags;
 import io.rtmlocks.admin.AdminClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +61,7 @@ class RestartInMemoryTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void restartWithOwnedLock_grantsWhenItsTtlHasPassed() {
         acquire(node.login("alice"));
         long stoppedNanos = System.nanoTime();

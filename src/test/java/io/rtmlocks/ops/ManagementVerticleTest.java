@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rtmlocks.Tags;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.vertx.core.Context;
@@ -27,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +82,7 @@ class ManagementVerticleTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void blockedEventLoop_failsLiveness() throws Exception {
         management = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics, 1_000);
         await(vertx.deployVerticle(management));
@@ -97,6 +100,7 @@ class ManagementVerticleTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void blockedEventLoop_setsStuckMetric() {
         CountDownLatch release = new CountDownLatch(1);
         assertThat(stuckSeconds()).isZero();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.rtmlocks.Tags;
 import io.rtmlocks.config.ResolvedSettings;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.node.Node;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -96,6 +98,7 @@ class FileWatcherTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void managementTokenIsReloaded_andAnotherLoginSecretIsReported() throws Exception {
         Path token = Files.writeString(directory.resolve("token"), "a".repeat(32));
         Path secret = Files.writeString(directory.resolve("secret"), "s".repeat(32));

@@ -4,15 +4,18 @@ package io.rtmlocks.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import io.rtmlocks.sim.runtime.FailurePoints.Site;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The nodes throw exceptions in the middle of their steps, among all other faults: every invariant holds, and the cluster recovers. */
+@Tag(Tags.SLOW)
 class ExceptionSimulationTest {
 
     private static final Seeds SEEDS = new Seeds(1, 6, 24);

@@ -4,10 +4,12 @@ package io.rtmlocks.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import io.rtmlocks.sim.replica.GroupSimulation;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -15,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Nodes join, leave, die and return beside all other faults of {@link SimulationTest}, in memory and with disks.
  */
+@Tag(Tags.SLOW)
 class MembershipSimulationTest {
 
     static final Seeds REPLICA_SEEDS = new Seeds(1, 20, 20);

@@ -6,6 +6,7 @@ import static io.rtmlocks.client.AcquireOptions.EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.Frame;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
@@ -19,12 +20,14 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A loose value acts like its clean form, or is refused without any effect. Two services get the same calls, one with {@link LooseValues}
  * and one with their clean forms and without the calls that have none. They and their clients must agree after each call.
  */
+@Tag(Tags.SLOW)
 class LooseValuesPropertyTest {
     private static final Seeds SEEDS = new Seeds(10, 30, 200);
     private static final int CALLS = 200;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.rtmlocks.Main;
+import io.rtmlocks.Tags;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,12 +15,14 @@ import net.bytebuddy.jar.asm.ClassReader;
 import net.bytebuddy.jar.asm.ClassVisitor;
 import net.bytebuddy.jar.asm.MethodVisitor;
 import net.bytebuddy.jar.asm.Opcodes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * No future of Vert.x is dropped before somebody handles its failure, which includes what a step of its chain has thrown. Error Prone
  * checks this only for the futures of Java.
  */
+@Tag(Tags.SLOW)
 class IgnoredFuturesTest {
 
     private static final Pattern RETURNS_FUTURE = Pattern.compile(".*\\)Lio/vertx/core/(Composite)?Future;");

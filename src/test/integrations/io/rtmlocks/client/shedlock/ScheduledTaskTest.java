@@ -3,6 +3,7 @@ package io.rtmlocks.client.shedlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.testing.MemoryNode;
@@ -22,6 +23,7 @@ import net.javacrumbs.shedlock.core.LockingTaskExecutor;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.KeepAliveLockProvider;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -80,6 +82,7 @@ class ScheduledTaskTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void extendedTask_isKeptForTheNewTime_alsoOffline() {
         LockingTaskExecutor executor = new DefaultLockingTaskExecutor(firstProvider);
         executor.executeWithLock(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.PackagedJar;
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
@@ -17,6 +18,7 @@ import java.util.List;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.DefaultCandidate;
@@ -116,6 +118,7 @@ class LeaderInitiatorTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void cutLine_movesTheLeadership_afterTheFirstHasGivenItUp() {
         first.line.disconnect();
         eventually(() -> assertThat(news).contains("second leads"));
@@ -126,6 +129,7 @@ class LeaderInitiatorTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void silentLine_endsTheLeadership_beforeAnybodyElseLeads() {
         first.line.stopForwarding();
         eventually(() -> assertThat(news).hasSizeGreaterThan(2));
@@ -136,6 +140,7 @@ class LeaderInitiatorTest {
 
     /** It has no data, so it has forgotten the leader. */
     @Test
+    @Tag(Tags.SLOW)
     void restartedNode_hasOneLeader() {
         int port = node.port();
         node.close();
@@ -148,6 +153,7 @@ class LeaderInitiatorTest {
 
     /** The process wakes up in the belief that it leads. */
     @Test
+    @Tag(Tags.SLOW)
     void pausedProcess_learnsThatItDoesNotLead() throws Exception {
         // The follower stops first, or it could take the lock that the leader releases.
         second.initiator.stop();

@@ -84,6 +84,7 @@ class ProcessFamilyTest {
 
     /** The script must start its child and exit while a search is under way, so the test is repeated. */
     @Test
+    @Tag(Tags.SLOW)
     void processThatStartsAnotherAndExits_isNeverTakenForTheEndOfTheCommand() throws Exception {
         for (int round = 0; round < 10; round++) {
             ProcessBuilder builder = new ProcessBuilder("sh", "-c", "sleep 0.05; (sleep 600; :) &");

@@ -4,6 +4,7 @@ package io.rtmlocks.sim.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.sim.Simulation;
@@ -11,9 +12,11 @@ import io.rtmlocks.sim.runtime.Latencies;
 import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A shard gets a leader in time although its nodes are far apart and their disks are slow. */
+@Tag(Tags.SLOW)
 class ElectionSimulationTest {
 
     private static final Seeds SEEDS = new Seeds(30, 150, 5_000);

@@ -4,9 +4,11 @@ package io.rtmlocks.sim.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Commands throw on all replicas or on one, while nodes lose their power, join, leave and take snapshots; see {@link PlantedFailures}.
  */
+@Tag(Tags.SLOW)
 class FailingCommandSimulationTest {
 
     private static final Seeds SEEDS = new Seeds(1, 2, 4);

@@ -4,10 +4,12 @@ package io.rtmlocks.sim.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import io.rtmlocks.sim.Simulation;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -16,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The power of one node, of several and of all fails at any moment, above all right after they promised something, on disks that lose or
  * tear what was not synced: no acknowledged change is lost, no number goes back, no lock has two holders, and no replica votes twice.
  */
+@Tag(Tags.SLOW)
 class PowerCutSimulationTest {
 
     static final Seeds SHARD_SEEDS = new Seeds(2, 24, 24);

@@ -3,6 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.log.ReplicaStatus;
@@ -11,6 +12,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +55,7 @@ class BrokenLinksTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1, true", "1, 2, true", "0, 2, false", "2, 1, false"})
+    @Tag(Tags.SLOW)
     void oneLinkBreaks_allNodesServeAllShardsWithoutAnElection(int from, int to, boolean isBothWays) {
         List<Integer> terms = terms();
         cluster.breakLink(from, to, FAULT_MILLIS);
@@ -97,6 +100,7 @@ class BrokenLinksTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1, true", "1, 2, true", "0, 2, false", "2, 1, false"})
+    @Tag(Tags.SLOW)
     void linkDropsLargePackets_itIsBypassedUntilItIsRepaired(int from, int to, boolean isBothWays) {
         cluster.runFor(10_000);
         List<Integer> terms = terms();
@@ -119,6 +123,7 @@ class BrokenLinksTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void allLinksOfANodeDropLargePackets_itStaysOutAndTheOthersServe() {
         cluster.runFor(10_000);
         for (int other : List.of(1, 2)) {

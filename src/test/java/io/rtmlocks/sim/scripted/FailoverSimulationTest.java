@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Availability: the failure of one node costs no client its lock or its place. {@code -Drtm.trace=true} prints the frames. */
+@Tag(Tags.SLOW)
 class FailoverSimulationTest {
     private static final Seeds SEEDS = new Seeds(3, 12, 300);
 

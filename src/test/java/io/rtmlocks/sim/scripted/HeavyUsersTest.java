@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.client.Frames;
 import io.rtmlocks.sim.runtime.SimulatedConnection;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who gives way on a node with default limits, and what bounds the requests that keep or free a lock; in virtual time. */
@@ -45,6 +47,7 @@ class HeavyUsersTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void backlog_refusesTheHeaviestUser_andOnlyWhileItLasts() {
         cluster = SimulatedCluster.of(3, "cluster.shards", "1");
         TestClient service = cluster.login(0, "service");

@@ -3,6 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
@@ -31,6 +32,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an idle node sends to one other node does not depend on the size of the cluster, so its traffic grows linearly at most. */
@@ -46,6 +48,7 @@ class IdleTrafficTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void memberReports_doNotGrowWithNodesOrShards() throws BadMessageException {
         assertThat(idleReportBytes(LARGE)).isLessThan(idleReportBytes(SMALL) + 10);
     }

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.MetadataItems;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.client.Frames;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -28,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * before it, and after it unless the freed locks have made room. The user is {@code backend}, as which a node without tokens takes the
  * callers of the HTTP API.
  */
+@Tag(Tags.SLOW)
 class LocksUnderPressureTest {
 
     private static final String USER = "backend";

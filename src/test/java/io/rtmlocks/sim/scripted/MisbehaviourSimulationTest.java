@@ -4,12 +4,15 @@ package io.rtmlocks.sim.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
+import io.rtmlocks.Tags;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A user who misbehaves gains nothing, and costs the others nothing. {@link Simulation} has such a user too, amid faults. */
+@Tag(Tags.SLOW)
 class MisbehaviourSimulationTest {
 
     /** {@link MisbehaviourMutationTest} shows that the fixed ones find the faults that it plants. */

@@ -3,6 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodePulses;
 import io.vertx.core.Future;
@@ -10,9 +11,11 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A link that is slow, but carries its messages, does not count as broken. */
+@Tag(Tags.SLOW)
 class SlowLinkTest {
 
     /** 10 Mbit/s. */

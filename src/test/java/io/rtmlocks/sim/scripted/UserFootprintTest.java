@@ -4,6 +4,7 @@ package io.rtmlocks.sim.scripted;
 import static io.rtmlocks.gateway.MisbehaviourScenario.tokenOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.MisbehaviourScenario;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.socket.ClientSocket;
@@ -17,6 +18,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,6 +146,7 @@ class UserFootprintTest {
 
     @ParameterizedTest
     @CsvSource({"0, true", "0, false", "1, true", "1, false"})
+    @Tag(Tags.SLOW)
     void resume_reportsThePositionOfAWaitThatIsNotSentAgain(int node, boolean wasClosed) {
         cluster = SimulatedCluster.of(3);
         owner("alice");
