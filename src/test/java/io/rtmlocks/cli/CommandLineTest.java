@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rtmlocks.Tags;
 import io.rtmlocks.auth.ClaimRules;
 import io.rtmlocks.auth.KeyPairs;
 import io.rtmlocks.auth.Rights;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -390,6 +392,7 @@ class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"health", "nodes list --json"})
+    @Tag(Tags.SLOW)
     void nodeBehindTls_isAskedUnderItsName(String command, @TempDir Path folder) throws Exception {
         TestCertificate certificate = new TestCertificate(folder, "localhost");
         HttpServerOptions options = new HttpServerOptions()

@@ -65,6 +65,7 @@ class DataCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void backup_isDescribedWithTheTimeOfItsLastChange() {
         Instant before = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         writeFolder();
@@ -157,6 +158,7 @@ class DataCommandTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void restore_namesItsSourceAndTheTimeOfItsLastChange() {
         writeFolder();
 

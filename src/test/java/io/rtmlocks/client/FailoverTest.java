@@ -4,11 +4,13 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.ScriptedNode.Connected;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,6 +126,7 @@ class FailoverTest {
 
     @ParameterizedTest
     @CsvSource({"10, 0, 660", "10, 2, 380", "10, 3, 180", "10, 4, 80", "15, 0, 800", "15, 2, 800"})
+    @Tag(Tags.SLOW)
     void firstSparesMeetADeadNode_ownerKeepsItsGrantUpToARoundTrip(int ttl, int deadSpares, int roundTripMillisMax) {
         for (int roundTripMillis = 20; roundTripMillis <= roundTripMillisMax; roundTripMillis += 20) {
             assertThat(new FailoverTest().keepsGrant(ttl, deadSpares, roundTripMillis))

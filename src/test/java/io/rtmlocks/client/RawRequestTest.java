@@ -4,6 +4,7 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.RequestFields;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -77,6 +79,7 @@ class RawRequestTest {
 
     @ParameterizedTest
     @MethodSource("operations")
+    @Tag(Tags.SLOW)
     void value_hasTheVerdictOfTheServiceAndNeverMakesAMalformedFrame(String operation) {
         List<String> known = RawRequest.FIELDS.get(operation);
         for (String field : known) {

@@ -7,6 +7,7 @@ import static io.rtmlocks.lock.RecordedCommands.MOMENT;
 import static io.rtmlocks.lock.RecordedCommands.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
@@ -29,6 +30,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -53,6 +55,7 @@ class EarlierReleaseTest {
 
     @ParameterizedTest
     @MethodSource("releasedFormats")
+    @Tag(Tags.SLOW)
     void commandsOfEarlierRelease_giveTheSameState(int version) throws IOException, BadMessageException {
         String advice = "Guard new behaviour and new values with context.knows(%1$d). %2$s"
                 .formatted(FROZEN.next(), FROZEN.advice());

@@ -157,6 +157,7 @@ class OutboundClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"example", "shop_web"})
+    @Tag(Tags.SLOW)
     void privateAuthority_isTrustedOnlyIfItIsSet_andOnlyForItsHost(String host) throws Exception {
         TestCertificate certificate = new TestCertificate(directory, host);
         String authority = host + ':' + serveTls(certificate);

@@ -34,6 +34,7 @@ class SimulationTest {
 
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
+    @Tag(Tags.SLOW)
     void randomFaults_allInvariantsHold() throws IOException {
         Map<String, Long> counts = new TreeMap<>();
         Set<String> unsentFields = ProtocolFields.ofProtocol();

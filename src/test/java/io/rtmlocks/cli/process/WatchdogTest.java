@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -96,6 +98,7 @@ class WatchdogTest {
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "reads /proc")
+    @Tag(Tags.SLOW)
     void execThatDiesBeforeItKnowsTheProcessId_stillTakesTheCommandWithIt() throws Exception {
         ProcessBuilder marked = new ProcessBuilder("sleep", "600");
         marked.environment().put("MARK", mark);
@@ -139,6 +142,7 @@ class WatchdogTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void fullPipeForStandardError_doesNotKeepTheCommandAlive() throws Exception {
         ProcessBuilder program = WatchdogProcess.program().redirectError(ProcessBuilder.Redirect.PIPE);
         // Nobody reads the pipe, and head ends when this test closes it.

@@ -4,6 +4,7 @@ package io.rtmlocks.client.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
@@ -19,6 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One process leads at a time, and each learns when it does not any more. */
@@ -146,6 +148,7 @@ class LeaderElectionTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void leaderThatThrowsAnything_remainsACandidate() throws Exception {
         Iterator<Throwable> failures =
                 List.of(new IOException("once"), new StackOverflowError("once")).iterator();
@@ -162,6 +165,7 @@ class LeaderElectionTest {
     }
 
     @Test
+    @Tag(Tags.SLOW)
     void removedLockAndPassingRefusal_endNoCandidacy() throws Exception {
         LocksClient operator = node.connect("operator");
         operator.acquire("c", "leader", AcquireOptions.CREATE);
