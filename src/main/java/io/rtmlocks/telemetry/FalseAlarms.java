@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The filter recognizes the error by its message and its stack: it is thrown in the connection to the other node, or without a frame of
  * this project. A promise that this project completes twice is still logged.
  *
- * <p>Vert.x does so up to version 5.2.3. Do not rename or move this class: users name it in their own {@code logback.xml}.
+ * <p>Vert.x does so up to version 5.2.5. Do not rename or move this class: users name it in their own {@code logback.xml}.
  */
 public final class FalseAlarms extends Filter<ILoggingEvent> {
 
