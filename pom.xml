@@ -35,7 +35,7 @@
     <react.version>19.3.0</react.version>
     <surefire.version>3.6.1</surefire.version>
 
-    <!-- The Node.js that bundles the SDK and runs its tests. To use an installed one instead of downloading it, pass -Dnode=/path/to/node. -->
+    <!-- The Node.js that bundles the SDK and runs its tests. To use an installed one, pass -Dnode=/path/to/node. -->
     <node>${project.basedir}/target/node/node</node>
 
     <!-- The profiles change these. A compiler argument cannot be empty, so -proc:none stands for "no analysis". -->
