@@ -165,11 +165,16 @@ final class Presence {
         }
     }
 
-    /** The shard turns out to know a session that came from another gateway. */
+    /**
+     * The shard turns out to know a session that came from another gateway. If the client has left during that login, the shard still has
+     * to confirm the connection, or {@link #applyLastClosure} would never run.
+     */
     void register(ClientSession session, int shard) {
         session.shards().register(shard);
         if (session.isOnline()) {
             shardSender.announceOnline(session, shard);
+        } else if (session.pendingLogin() != null && session.lastClosure().isLeaving()) {
+            shardSender.announceClosedConnection(session, shard, returnMillis(session, session.lastClosure()));
         } else {
             session.shards().onReply(shard);
         }

@@ -51,6 +51,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
                 default -> OTHER;
             };
         }
+
+        /** Whether the close code says that the client is leaving. */
+        public boolean isLeaving() {
+            return this == NORMAL || this == GOING_AWAY || this == ANNOUNCED;
+        }
     }
 
     /** What the socket reports, on the gateway's context. */

@@ -162,8 +162,8 @@ public final class ShardSender {
 
     public void announceOnline(ClientSession session, int shard) {
         long blockMillis = sendBlockOf(session.userId(), shard);
-        // The sessions that a block has ended are offline, and stay so.
-        long stampMillis = session.isOnline() ? blockMillis : 0;
+        // The sessions that a block has ended are offline and have no pending login, and stay so.
+        long stampMillis = session.isOnline() || session.pendingLogin() != null ? blockMillis : 0;
         addRights(shard, session);
         add(
                 shard,
@@ -186,6 +186,12 @@ public final class ShardSender {
         announceDeparture(session, new Command.SessionOffline(session.id(), session.epoch(), returnMillis));
     }
 
+    /** Tells a shard about both the start and the end of a connection. */
+    public void announceClosedConnection(ClientSession session, int shard, long returnMillis) {
+        announceOnline(session, shard);
+        announceDeparture(session, shard, new Command.SessionOffline(session.id(), session.epoch(), returnMillis));
+    }
+
     public void announceLogout(ClientSession session) {
         announceLogout(session, null);
     }
@@ -196,10 +202,12 @@ public final class ShardSender {
     }
 
     private void announceDeparture(ClientSession session, Command departure) {
-        for (int shard : session.shards().registered()) {
-            stream(shard).addDeparture(session.id(), session.epoch(), departure);
-            add(shard, departure, null);
-        }
+        session.shards().registered().forEach(shard -> announceDeparture(session, shard, departure));
+    }
+
+    private void announceDeparture(ClientSession session, int shard, Command departure) {
+        stream(shard).addDeparture(session.id(), session.epoch(), departure);
+        add(shard, departure, null);
     }
 
     /**
