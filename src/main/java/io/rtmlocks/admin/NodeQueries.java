@@ -157,8 +157,9 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
         return reply.getJsonArray(name, new JsonArray()).stream().map(JsonObject.class::cast);
     }
 
-    /** The name of the node in an address {@code node.NAME.INCARNATION}; empty for another text. */
-    static String nameOf(String address) {
+    /** The name in the address {@code node.NAME.INCARNATION} of a node, or in that of one of its gateways; empty for another text. */
+    static String nameOf(String gateway) {
+        String address = NodeBus.nodeOf(gateway);
         int end = address.lastIndexOf('.');
         int start = address.indexOf('.') + 1;
         return end < start ? "" : address.substring(start, end);

@@ -22,6 +22,8 @@ import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,9 @@ final class MemberDirectory extends HazelcastClusterManager {
 
     private static final String PULSE_SUFFIX = "/pulse";
     private static final int LEAVE_TIMEOUT_SECONDS = 3;
+
+    /** The addresses whose node Vert.x has cached, such as those of a member's gateways. */
+    private final Set<String> resolvedAddresses = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Context busContext;
     private volatile @Nullable Context pulseContext;
@@ -119,9 +124,12 @@ final class MemberDirectory extends HazelcastClusterManager {
     /** An address with the bus address of a node as its suffix belongs to that node. All other addresses are local. */
     @Override
     public void getRegistrations(String address, Completable<List<RegistrationInfo>> found) {
-        found.succeed(find(member -> address.endsWith(addressOf(member)))
-                .map(member -> List.of(new RegistrationInfo(nodeIdOf(member, address), 0, false)))
-                .orElse(List.of()));
+        Optional<RegistrationInfo> registration = find(member -> address.endsWith(addressOf(member)))
+                .map(member -> new RegistrationInfo(nodeIdOf(member, address), 0, false));
+        if (registration.isPresent()) {
+            resolvedAddresses.add(address);
+        }
+        found.succeed(registration.stream().toList());
     }
 
     private static String nodeIdOf(com.hazelcast.cluster.Member member, String address) {
@@ -160,10 +168,11 @@ final class MemberDirectory extends HazelcastClusterManager {
     /** Makes Vert.x look the member up again for its next message. */
     private void unregister(com.hazelcast.cluster.Member member) {
         RegistrationListener listener = registrations;
-        if (listener != null) {
-            String address = addressOf(member);
-            listener.registrationsUpdated(new RegistrationUpdateEvent(address, List.of()));
-            listener.registrationsUpdated(new RegistrationUpdateEvent(NodePulses.addressOf(address), List.of()));
+        String suffix = addressOf(member);
+        for (String address : resolvedAddresses) {
+            if (listener != null && address.endsWith(suffix) && resolvedAddresses.remove(address)) {
+                listener.registrationsUpdated(new RegistrationUpdateEvent(address, List.of()));
+            }
         }
     }
 

@@ -75,7 +75,7 @@ class MemberDirectoryTest {
     }
 
     @Test
-    void addressWithNodeSuffix_isReachable() {
+    void addressWithNodeSuffix_isReachableUntilItsNodeLeaves() {
         String address = "more." + NodeBus.addressOf("n1.first");
         join(nodes.get(1)
                 .vertx()
@@ -86,6 +86,14 @@ class MemberDirectoryTest {
         assertThat(join(nodes.get(0).vertx().eventBus().request(address, "hello"))
                         .body())
                 .isEqualTo("more");
+
+        join(nodes.remove(1).vertx().close());
+
+        DeliveryOptions brief = new DeliveryOptions().setSendTimeout(ATTEMPT_TIMEOUT.toMillis());
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThatThrownBy(
+                                () -> join(nodes.get(0).vertx().eventBus().request(address, "hello", brief)))
+                        .hasMessageContaining("No handlers for address"));
     }
 
     @Test
