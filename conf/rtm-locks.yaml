@@ -94,8 +94,8 @@ http:
   # nodes, so they can reconnect even if the nodes that their page was configured with are gone. If it is empty, clients use only their
   # configured URLs, which is what you need behind a load balancer.
   publicUrl: ""
-  # The number of threads that serve clients. 0 means one per core, or a single thread on a machine with fewer than 4 cores, where passing
-  # messages between threads would cost more than another thread gains.
+  # The number of threads that serve clients (gateways). 0 means one per core, but at most one per 256 MiB of heap, and at most 8. With
+  # fewer than 4 cores it means a single thread, because passing messages between threads would cost more than another thread gains.
   threads: 0
   # The maximum size of a frame from a client, in bytes. A larger frame, such as a large storage write, closes the connection (1009). Each
   # connection can make the node buffer this much memory.

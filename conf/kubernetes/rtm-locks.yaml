@@ -202,8 +202,7 @@ spec:
               exec:
                 command: [timeout, "125", sh, -c,
                   "unset JAVA_OPTS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS; sleep 5; until rtm-locks health --stoppable; do sleep 2; done"]
-          # Java takes the number of processors from a limit, not from a request. Without a limit it counts those of the machine, and starts a
-          # thread for each: then set the variable JAVA_OPTS to -XX:ActiveProcessorCount=2.
+          # A node needs no CPU limit, because it starts only a few event loops even on a machine with many cores.
           resources:
             requests: {cpu: 500m, memory: 1Gi}
             limits: {memory: 1Gi}

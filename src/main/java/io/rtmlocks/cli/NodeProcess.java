@@ -5,6 +5,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.node.PortDiagnosis;
+import io.rtmlocks.node.ProcessLimits;
 import io.rtmlocks.ops.BlockedLoopWatchdog;
 import io.rtmlocks.ops.CompilerPriority;
 import io.rtmlocks.ops.IdleMemory;
@@ -45,7 +46,6 @@ record NodeProcess(
     private static final int START_TIMEOUT_SECONDS = 60;
     private static final int DRAIN_TIMEOUT_SECONDS = 15;
     private static final int CLOSE_TIMEOUT_SECONDS = 5;
-    private static final int CORES_PER_EVENT_LOOP = 2;
 
     /** How long Java caches a DNS lookup. It is short because a node that restarts in a new container gets a new address. */
     private static final String NAME_CACHE_SECONDS = "3";
@@ -245,14 +245,8 @@ record NodeProcess(
         return future.toCompletionStage().toCompletableFuture().get(timeoutSeconds, TimeUnit.SECONDS);
     }
 
-    /**
-     * Uses few event loops, which reduces the messages between them. A single node needs at least one for each gateway, whereas the
-     * gateways of a cluster node have event loops of their own.
-     */
     private static VertxOptions vertxOptions(Config config) {
-        int cores = Runtime.getRuntime().availableProcessors();
-        int gateways = config.cluster().isSingleNode() ? config.http().threadsFor(cores) : 1;
-        return vertxOptions(Math.max(cores / CORES_PER_EVENT_LOOP, gateways));
+        return vertxOptions(ProcessLimits.current().shardLoops(config));
     }
 
     /** Vert.x must not resolve files in the jar: it would copy them to a temporary folder, which a killed node leaves behind. */

@@ -47,6 +47,6 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
         resolved.secretWarnings().forEach(warning -> LogEvent.SECRET_AMBIGUOUS.log(LOG, "why", warning));
         boolean isDefault =
                 settings.limits().connections() == HeapShares.current().connections();
-        ProcessLimits.current().check(settings.limits(), isDefault);
+        ProcessLimits.current().check(settings, isDefault);
     }
 }

@@ -74,17 +74,9 @@ public record Config(
             int threads,
             boolean demo) {
 
-        /** On a machine with fewer cores, passing messages between threads costs more than a second thread gains. */
-        private static final int CORES_MIN = 4;
-
         public HttpSettings {
             allowedOrigins = List.copyOf(allowedOrigins);
             trustedProxies = List.copyOf(trustedProxies);
-        }
-
-        /** How many threads serve clients on a machine with this number of cores. */
-        public int threadsFor(int cores) {
-            return threads > 0 ? threads : cores < CORES_MIN ? 1 : cores;
         }
 
         /** The root URL with this port, for a browser or program on this machine. Ends with a slash. */

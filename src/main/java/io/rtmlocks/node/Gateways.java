@@ -48,14 +48,13 @@ final class Gateways {
     Gateways(Vertx vertx, Config config, NodeKeys keys, NodeBus bus, NodeClocks clocks, Meters meters) {
         this.vertx = vertx;
         this.http = config.http();
-        int connectionsMax =
-                ProcessLimits.current().connectionsMax(config.limits().connections());
-        GatewaySettings settings = new GatewaySettings(config, connectionsMax, keys.resumeSecrets());
+        ProcessLimits process = ProcessLimits.current();
+        GatewaySettings settings = new GatewaySettings(config, process.connectionsMax(config), keys.resumeSecrets());
         TicketSigner tickets = keys.ticketSigner();
         this.authenticator = keys.authenticator(vertx);
         this.first = new GatewayVerticle(settings, authenticator, tickets, bus, clocks, meters);
         all.add(first);
-        for (int number = 1; number < http.threadsFor(Runtime.getRuntime().availableProcessors()); number++) {
+        for (int number = 1; number < process.gateways(config); number++) {
             all.add(first.another(number));
         }
         keys.tls().ifPresent(tls -> all.forEach(each -> each.setTls(tls)));

@@ -31,7 +31,7 @@ record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
     }
 
     static Future<NodeThreads> ofMember(Membership.JoinedNode joined, VertxOptions options, Config config) {
-        int gateways = config.http().threadsFor(Runtime.getRuntime().availableProcessors());
+        int gateways = ProcessLimits.current().gateways(config);
         VertxOptions gatewayOptions = new VertxOptions(options).setEventLoopPoolSize(gateways);
         // Vert.x logs a warning if it is created on a thread of another instance.
         CompletableFuture<Vertx> created =

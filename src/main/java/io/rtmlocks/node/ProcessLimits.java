@@ -2,6 +2,7 @@
 package io.rtmlocks.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.telemetry.LogEvent;
@@ -10,15 +11,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The limits of this process for files and memory.
+ * What the machine gives this process, and how many threads and connections a node has as a result.
  *
  * @param fileDescriptors {@code Long.MAX_VALUE} if the system does not say
  */
-public record ProcessLimits(long fileDescriptors, long heapBytes) {
+public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessLimits.class);
 
     /** Reserved for health checks, operators, other nodes, the data folder and the jar, so that clients cannot exhaust them. */
     private static final int RESERVED_DESCRIPTORS = 150;
+
+    /** For its selector, its wake-ups and its timer. The reserve already covers the two loops of a node on a small machine. */
+    private static final int DESCRIPTORS_PER_EVENT_LOOP = 3;
+
+    /** On a machine with fewer cores, passing messages between threads costs more than a second gateway gains. */
+    private static final int SEVERAL_GATEWAYS_FROM_CORES = 4;
+
+    private static final long HEAP_BYTES_PER_GATEWAY = 256L << 20;
+    private static final int CORES_PER_SHARD_LOOP = 2;
+
+    /** For the gateways, and again for the shards. Each further loop means more and smaller messages between them. */
+    private static final int EVENT_LOOPS_MAX = 8;
 
     /** If the operator has not chosen a limit, a node should be able to serve this many. */
     private static final int EXPECTED_CONNECTIONS = 4_000;
@@ -27,14 +40,39 @@ public record ProcessLimits(long fileDescriptors, long heapBytes) {
         long fileDescriptors = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 ? unix.getMaxFileDescriptorCount()
                 : Long.MAX_VALUE;
-        return new ProcessLimits(fileDescriptors, Runtime.getRuntime().maxMemory());
+        Runtime runtime = Runtime.getRuntime();
+        return new ProcessLimits(fileDescriptors, runtime.maxMemory(), runtime.availableProcessors());
+    }
+
+    /** The number of gateways, each of which has an event loop of its own. */
+    int gateways(Config config) {
+        if (config.http().threads() > 0) {
+            return config.http().threads();
+        }
+        // Rounded, because some collectors report a little less than -Xmx.
+        long fitting = Math.round((double) heapBytes / HEAP_BYTES_PER_GATEWAY);
+        return cores < SEVERAL_GATEWAYS_FROM_CORES ? 1 : withinCap(Math.min(cores, fitting));
+    }
+
+    /** The number of event loops that run shards. The gateways of a single node run on them too, see {@link NodeThreads}. */
+    public int shardLoops(Config config) {
+        int loops = withinCap(cores / CORES_PER_SHARD_LOOP);
+        return config.cluster().isSingleNode() ? Math.max(loops, gateways(config)) : loops;
+    }
+
+    private static int withinCap(long loops) {
+        return (int) Math.max(1, Math.min(loops, EVENT_LOOPS_MAX));
     }
 
     /** The limit for connections of clients: the configured one, or a lower one if descriptors are short. */
-    int connectionsMax(int configured) {
-        long free = fileDescriptors - RESERVED_DESCRIPTORS;
-        long withoutRefusedOnes = free - free / 9; // a gateway accepts an eighth more, to refuse them with a reason
-        return (int) Math.max(1, Math.min(configured, withoutRefusedOnes));
+    int connectionsMax(Config config) {
+        return (int) Math.min(config.limits().connections(), connectionsForDescriptors(config));
+    }
+
+    private long connectionsForDescriptors(Config config) {
+        long loops = shardLoops(config) + (config.cluster().isSingleNode() ? 0L : gateways(config));
+        long free = fileDescriptors - RESERVED_DESCRIPTORS - DESCRIPTORS_PER_EVENT_LOOP * Math.max(0, loops - 2);
+        return Math.max(1, free - free / 9); // a gateway accepts an eighth more, to refuse them with a reason
     }
 
     /**
@@ -42,9 +80,10 @@ public record ProcessLimits(long fileDescriptors, long heapBytes) {
      *
      * @param isDefault whether the operator has not chosen the number
      */
-    public void check(GatewayLimits limits, boolean isDefault) {
+    public void check(Config config, boolean isDefault) {
+        GatewayLimits limits = config.limits();
         int expected = isDefault ? EXPECTED_CONNECTIONS : limits.connections();
-        if (connectionsMax(expected) < expected) {
+        if (connectionsForDescriptors(config) < expected) {
             LogEvent.FEW_DESCRIPTORS.log(LOG, "descriptors", fileDescriptors, "connections", limits.connections());
         }
         if (!isDefault && limits.connections() > new HeapShares(heapBytes).connections()) {
