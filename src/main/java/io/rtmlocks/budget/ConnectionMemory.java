@@ -13,6 +13,8 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>A closed session takes about 4 KiB, and more if it has grants, waits or undelivered replies. Unless {@code limits.closedSessionBytes}
  * is set, closed sessions may use half of the memory that is still free in the connections' share of the heap, and at least an eighth of
  * that share. With a heap of 256 MiB, that is 58 MiB on an idle node and 14 MiB on a full one.
+ *
+ * <p>The copies of large channels that the gateways keep for new subscribers may together use an eighth of the share.
  */
 public final class ConnectionMemory {
 
@@ -24,17 +26,22 @@ public final class ConnectionMemory {
 
     public static final int SUBSCRIPTION_BYTES = 512;
 
-    /** The memory that all subscribers of a channel share. */
+    /** The memory that all subscribers of a channel at one gateway share. */
     public static final int CHANNEL_BYTES = 1_280;
 
     /** A rule of a login token, with names of ordinary length. */
     public static final int RULE_BYTES = 256;
 
+    /** Each gateway after the first, with its streams, timers and the buffers of its thread. */
+    public static final int GATEWAY_BYTES = 512 << 10;
+
     private static final int LEFTOVERS_MIN_DIVISOR = 8;
+    private static final int COPIES_DIVISOR = 8;
 
     private final long shareBytes;
     private final long bytesPerConnection;
     private final LongAdder addedBytes = new LongAdder();
+    private long copyBytes;
 
     /** @param ordinaryConnections the number of typical connections that the heap is sized for */
     public ConnectionMemory(int ordinaryConnections, boolean isTls) {
@@ -42,9 +49,24 @@ public final class ConnectionMemory {
         bytesPerConnection = SESSION_BYTES + (isTls ? TLS_BYTES : 0L);
     }
 
-    /** @param bytes the memory used by new subscriptions, channels or rules; negative when they are removed */
+    /** @param bytes the memory used by new gateways, subscriptions, channels or rules; negative when they are removed */
     public void add(long bytes) {
         addedBytes.add(bytes);
+    }
+
+    /**
+     * Changes the memory that is reserved for a copy of a channel.
+     *
+     * @return false, and changes nothing, if the copies of the node would exceed their part of the share
+     */
+    public synchronized boolean resizeCopy(long fromBytes, long toBytes) {
+        long change = toBytes - fromBytes;
+        if (copyBytes + change > shareBytes / COPIES_DIVISOR) {
+            return false;
+        }
+        copyBytes += change;
+        add(change);
+        return true;
     }
 
     /**

@@ -3,11 +3,12 @@ package io.rtmlocks.budget;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -17,21 +18,22 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * resource              | is overloaded while
  * ----------------------+---------------------------------------------------------------------------------------
- * the queues of shards  | the backlog (admitted work that is not finished) exceeds a limit, called the room
+ * the queues of shards  | the node's backlog (admitted work that is not finished) exceeds a limit, called the room
  * the gateway's thread  | its last two ticks both came more than a tenth of a second late
  * </pre>
  *
  * <p>The room is large enough for any ordinary burst. A flood would keep it full, however, and delay everybody. For ten seconds after an
- * overload the gateway is therefore <em>strained</em>, which means that work beyond users' allowances may fill only an eighth of the room.
+ * overload the node is therefore <em>strained</em>, which means that work beyond users' allowances may fill only an eighth of the room.
  *
  * <p>Latency is not used as a signal, because a slow disk or a distant node also raises it, and refusing work helps with neither. Nor is
  * the utilization of the thread, because a thread that is never idle does no harm as long as its turns are short.
  *
  * <p>In figures, the room is 6,000 units, or about 3,000 plain requests, and an eighth of it is 750. A user who has spent the allowance is
- * refused if, in about the last second, they asked for at least half as much work as the gateway's heaviest user. They are then held to the
- * allowance for a second, so that the backlog can drain.
+ * refused if, in about the last second, they asked for at least half as much work as the heaviest user of the overloaded resource.
+ * They are then held to the allowance for a second, so that the backlog can drain.
  *
- * <p>Confined to the gateway's context.
+ * <p>Only the thread is a gateway's own. Everything else is counted in one {@link NodeLoad}, so that the limits do not depend on the
+ * number of gateways. Confined to the gateway's context.
  */
 public final class GatewayLoad {
 
@@ -45,6 +47,48 @@ public final class GatewayLoad {
 
     private static final int STRAINED_MILLIS = 10_000;
     private static final int STRAINED_DIVISOR = 8;
+
+    /** The load that the gateways of a node have in common. Thread-safe. */
+    public static final class NodeLoad {
+        private final int room;
+        private final LongSupplier monotonicMillis;
+        private final List<GatewayLoad> gateways = new CopyOnWriteArrayList<>();
+        private final Set<ChannelKey> channelsOfTick = ConcurrentHashMap.newKeySet();
+        private final Map<String, Integer> repeatsByUser = new ConcurrentHashMap<>();
+        private final AtomicLong backlog = new AtomicLong();
+
+        /** The part of the backlog that was admitted while the node was strained, for users who had spent their allowance. */
+        private final AtomicLong excessBacklog = new AtomicLong();
+
+        private volatile long strainedUntilMillis = Long.MIN_VALUE;
+
+        /** @param room the backlog, in units of {@link Cost}, beyond which the node is overloaded */
+        public NodeLoad(int room, LongSupplier monotonicMillis) {
+            this.room = room;
+            this.monotonicMillis = monotonicMillis;
+        }
+
+        public GatewayLoad addGateway() {
+            GatewayLoad gateway = new GatewayLoad(this);
+            gateways.add(gateway);
+            return gateway;
+        }
+
+        private void addBacklog(int cost, boolean isExcess) {
+            backlog.addAndGet(cost);
+            if (isExcess) {
+                excessBacklog.addAndGet(cost);
+            }
+        }
+
+        private boolean isBacklogFull() {
+            return backlog.get() > room || excessBacklog.get() > room / STRAINED_DIVISOR;
+        }
+
+        private boolean isHeavy(Allowance user) {
+            return gateways.stream().allMatch(gateway -> gateway.isHeavy(user));
+        }
+    }
 
     /** Admitted work. It counts as backlog until it is {@linkplain #finish finished} or times out. */
     public final class Work {
@@ -64,42 +108,35 @@ public final class GatewayLoad {
         public void finish() {
             if (!isOver) {
                 isOver = true;
-                backlog -= cost;
-                excessBacklog -= isExcess ? cost : 0;
+                node.addBacklog(-cost, isExcess);
                 if (repeatingUser != null) {
-                    repeatsByUser.computeIfPresent(repeatingUser, (user, count) -> count == 1 ? null : count - 1);
+                    node.repeatsByUser.computeIfPresent(repeatingUser, (user, count) -> count == 1 ? null : count - 1);
                 }
             }
         }
     }
 
-    private final int room;
+    private final NodeLoad node;
     private final LongSupplier monotonicMillis;
     private final List<Work> admitted = new ArrayList<>();
 
-    /** The weight of the heaviest user. */
+    /** The weight of this gateway's heaviest user. Guarded by this object, because the other gateways read it during an overload. */
     private final FadingSum heaviest;
 
-    private final Set<ChannelKey> channelsOfTick = new HashSet<>();
-    private final Map<String, Integer> repeatsByUser = new HashMap<>();
-    private long backlog;
-
-    /** The part of the backlog that was admitted while the gateway was strained, for users who had spent their allowance. */
-    private long excessBacklog;
-
     private int lateTicks;
-    private boolean isStrained;
-    private long overloadedAtMillis;
 
-    /** @param room the backlog, in units of {@link Cost}, beyond which the gateway is overloaded */
-    public GatewayLoad(int room, LongSupplier monotonicMillis) {
-        this.room = room;
-        this.monotonicMillis = monotonicMillis;
+    private GatewayLoad(NodeLoad node) {
+        this.node = node;
+        this.monotonicMillis = node.monotonicMillis;
         this.heaviest = new FadingSum(Allowance.WEIGHT_MILLIS, monotonicMillis.getAsLong());
     }
 
     public boolean isOverloaded() {
-        return backlog > room || excessBacklog > room / STRAINED_DIVISOR || lateTicks >= LATE_TICKS_MIN;
+        return isLate() || node.isBacklogFull();
+    }
+
+    private boolean isLate() {
+        return lateTicks >= LATE_TICKS_MIN;
     }
 
     /**
@@ -107,7 +144,7 @@ public final class GatewayLoad {
      * heaviest, and for a second afterwards.
      */
     public boolean enforces(Allowance user) {
-        if (isOverloaded() && isHeavy(user)) {
+        if (isLate() ? isHeavy(user) : node.isBacklogFull() && node.isHeavy(user)) {
             user.enforce();
             strain();
         }
@@ -115,30 +152,34 @@ public final class GatewayLoad {
     }
 
     private void strain() {
-        isStrained = true;
-        overloadedAtMillis = monotonicMillis.getAsLong();
+        node.strainedUntilMillis = monotonicMillis.getAsLong() + STRAINED_MILLIS;
     }
 
-    /** Whether the user has lately asked for at least half as much work as the heaviest one. */
-    private boolean isHeavy(Allowance user) {
+    /** Whether the user has lately asked for at least half as much work as this gateway's heaviest one. */
+    private synchronized boolean isHeavy(Allowance user) {
         return 2 * user.weight() >= heaviest.at(monotonicMillis.getAsLong());
     }
 
-    /** @return how much of another budget this user may use: all of it, or an eighth for a heavy user while the gateway is strained */
+    private synchronized void weigh(Allowance user) {
+        heaviest.raiseTo(user.weight(), monotonicMillis.getAsLong());
+    }
+
+    /** @return how much of another budget this user may use: all of it, or an eighth for a heavy user while the node is strained */
     public long shareOf(long otherRoom, Allowance user) {
-        return isStrained && isHeavy(user) ? otherRoom / STRAINED_DIVISOR : otherRoom;
+        boolean isStrained = monotonicMillis.getAsLong() < node.strainedUntilMillis;
+        return isStrained && node.isHeavy(user) ? otherRoom / STRAINED_DIVISOR : otherRoom;
     }
 
     public void onRefused(Allowance user) {
         user.onRefused();
-        heaviest.raiseTo(user.weight(), monotonicMillis.getAsLong());
+        weigh(user);
     }
 
     /** Counts work that is done already, such as a large reply. */
     public void charge(Allowance user, int cost) {
         if (cost > 0) {
             user.charge(cost);
-            heaviest.raiseTo(user.weight(), monotonicMillis.getAsLong());
+            weigh(user);
         }
     }
 
@@ -148,11 +189,12 @@ public final class GatewayLoad {
      * @param millisMax the work times out at the first tick after this time, unless it has been finished
      */
     public Work begin(Allowance user, int cost, long millisMax) {
-        Work work = new Work(cost, isStrained && user.waitMillis() > 0, monotonicMillis.getAsLong() + millisMax);
+        long nowMillis = monotonicMillis.getAsLong();
+        Work work =
+                new Work(cost, nowMillis < node.strainedUntilMillis && user.waitMillis() > 0, nowMillis + millisMax);
         charge(user, cost);
         admitted.add(work);
-        backlog += cost;
-        excessBacklog += work.isExcess ? cost : 0;
+        node.addBacklog(cost, work.isExcess);
         return work;
     }
 
@@ -163,22 +205,22 @@ public final class GatewayLoad {
      * @return the number of the user's pending repeats, including this one; 0 if this is not a repeat
      */
     public int countRepeats(Work work, String userId, ChannelKey channel) {
-        if (channelsOfTick.add(channel)) {
+        if (node.channelsOfTick.add(channel)) {
             return 0;
         }
         work.repeatingUser = userId;
-        return repeatsByUser.merge(userId, 1, Integer::sum);
+        return node.repeatsByUser.merge(userId, 1, Integer::sum);
     }
 
     /** @param lateMillis how late this tick is, because it had to wait for the gateway's thread */
     public void onTick(long lateMillis) {
         lateTicks = lateMillis > LATE_MILLIS ? Math.min(LATE_TICKS_MIN, lateTicks + 1) : 0;
-        channelsOfTick.clear();
+        if (node.gateways.get(0) == this) {
+            node.channelsOfTick.clear();
+        }
         long nowMillis = monotonicMillis.getAsLong();
         if (isOverloaded()) {
             strain();
-        } else if (nowMillis - overloadedAtMillis >= STRAINED_MILLIS) {
-            isStrained = false;
         }
         admitted.stream().filter(work -> work.endMillis <= nowMillis).forEach(Work::finish);
         admitted.removeIf(work -> work.isOver);

@@ -3,6 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Profile;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -76,6 +77,26 @@ public final class LockListSync {
         /** For the next read; 0 while the copy is empty. */
         public long revision() {
             return revision;
+        }
+
+        /** Estimates the heap that the copy takes. */
+        public long bytes() {
+            long bytes = 0;
+            for (LockView lock : locks.values()) {
+                bytes += 2L * lock.lockName().length() + bytesOf(lock.owner());
+                for (LockView.OwnerView holder : lock.holders()) {
+                    bytes += bytesOf(holder);
+                }
+            }
+            return bytes;
+        }
+
+        private static long bytesOf(LockView.OwnerView owner) {
+            Profile profile = owner.profile();
+            int profileLength = profile == null
+                    ? 0
+                    : profile.name().length() + profile.picture().length();
+            return LockView.BYTES + 2L * (owner.userId().length() + owner.note().length() + profileLength);
         }
 
         /** @return the snapshot with all its locks */

@@ -267,9 +267,8 @@ final class Admission {
     }
 
     /** @param lateMillis see {@link GatewayLoad#onTick} */
-    void onTick(long nowMillis, long lateMillis) {
+    void onTick(long lateMillis) {
         load.onTick(lateMillis);
-        exemptions.sweep(nowMillis);
     }
 
     boolean isOverloaded() {

@@ -39,13 +39,30 @@ final class Exemptions {
     /** @param holding identifies a grant, a wait or a lease of the sender */
     private record Exemption(String sender, Operation operation, Object holding) {}
 
-    private final ShardSender shardSender;
-    private Map<Exemption, Integer> uses = new HashMap<>();
-    private long periodStartMillis;
+    /** How often each exemption has been used in this second, at any gateway of the node. Thread-safe. */
+    static final class Uses {
+        private Map<Exemption, Integer> counts = new HashMap<>();
+        private long periodEndMillis = Long.MIN_VALUE;
 
-    Exemptions(ShardSender shardSender, long nowMillis) {
+        private synchronized boolean add(Exemption exemption) {
+            return counts.merge(exemption, 1, Integer::sum) <= USES_MAX;
+        }
+
+        /** Every gateway calls this, so that a busy one cannot delay the next period for the others. */
+        synchronized void sweep(long nowMillis) {
+            if (nowMillis >= periodEndMillis) {
+                periodEndMillis = nowMillis + PERIOD_MILLIS;
+                counts = counts.isEmpty() ? counts : new HashMap<>();
+            }
+        }
+    }
+
+    private final ShardSender shardSender;
+    private final Uses uses;
+
+    Exemptions(ShardSender shardSender, Uses uses) {
         this.shardSender = shardSender;
-        this.periodStartMillis = nowMillis;
+        this.uses = uses;
     }
 
     /** Uses an exemption, if the session has one for this request. */
@@ -69,14 +86,7 @@ final class Exemptions {
     }
 
     private boolean use(String sender, Operation operation, Object holding) {
-        return uses.merge(new Exemption(sender, operation, holding), 1, Integer::sum) <= USES_MAX;
-    }
-
-    void sweep(long nowMillis) {
-        if (nowMillis - periodStartMillis >= PERIOD_MILLIS) {
-            periodStartMillis = nowMillis;
-            uses = uses.isEmpty() ? uses : new HashMap<>();
-        }
+        return uses.add(new Exemption(sender, operation, holding));
     }
 
     private final class SessionHoldings implements Demand.Holdings {

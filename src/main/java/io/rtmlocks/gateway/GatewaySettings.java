@@ -7,7 +7,7 @@ import io.rtmlocks.lock.model.Times;
 import java.util.List;
 
 /**
- * The settings of a gateway.
+ * The settings of a node's gateways. Their limits apply to all of them together.
  *
  * @param config that of the node
  * @param connectionsMax fewer than {@code limits.connections} if the process may open fewer files
@@ -15,7 +15,7 @@ import java.util.List;
  * @param deliveryTimeoutMs after which a request fails that no shard has taken
  * @param replyTimeoutMs after which the outcome of a request that does not wait is unknown
  * @param resumesMax how many logins may be resuming their sessions at a time
- * @param backlogMax the units of work that may be under way before the gateway counts as overloaded
+ * @param backlogMax the units of work that may be under way before the node counts as overloaded
  * @param fanOut how subscribers share the gateway's time
  */
 public record GatewaySettings(

@@ -7,11 +7,13 @@ import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.BufferBudget;
+import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.fanout.ChannelFeeds;
+import io.rtmlocks.gateway.fanout.NodeFeeds;
 import io.rtmlocks.gateway.fanout.SubscriptionLimits;
 import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -95,7 +97,7 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /**
-     * What the gateways of a node have in common: its settings, what its limits count, and where its sessions are.
+     * What the gateways of a node have in common: its settings, its caches, what its limits count, and where its sessions are.
      *
      * @param clients the connections that are open for clients
      */
@@ -104,7 +106,12 @@ public final class GatewayVerticle extends VerticleBase {
             Authenticator authenticator,
             NodeClocks clocks,
             Meters meters,
+            SocketMeters socketMeters,
             NodeLimits limits,
+            GatewayLoad.NodeLoad load,
+            Exemptions.Uses exemptions,
+            NodeFeeds feeds,
+            StaticFiles files,
             AtomicInteger gateways,
             AtomicInteger clients,
             NodeSessions sessions) {
@@ -115,10 +122,20 @@ public final class GatewayVerticle extends VerticleBase {
                     authenticator,
                     clocks,
                     meters,
+                    new SocketMeters(meters, clocks.nanos()),
                     NodeLimits.of(settings.config(), settings.connectionsMax(), clocks),
+                    new GatewayLoad.NodeLoad(settings.backlogMax(), clocks::monotonicMillis),
+                    new Exemptions.Uses(),
+                    new NodeFeeds(),
+                    new StaticFiles(),
                     new AtomicInteger(),
                     new AtomicInteger(),
                     new NodeSessions());
+        }
+
+        /** Connections are spread evenly over the gateways, so each gateway can take an equal part of a limit of the node. */
+        long partOf(long ofNode) {
+            return Math.max(1, ofNode / gateways.get());
         }
     }
 
@@ -129,7 +146,7 @@ public final class GatewayVerticle extends VerticleBase {
     private final TicketSigner tickets;
     private final NodeBus bus;
     private final GatewayMeters meters;
-    private final SocketMeters socketMeters;
+
     private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
     // Created when the verticle starts
@@ -173,16 +190,17 @@ public final class GatewayVerticle extends VerticleBase {
         this.config = shared.settings.config();
         this.tickets = tickets;
         this.bus = bus;
-        socketMeters = new SocketMeters(shared.meters, shared.clocks.nanos());
-        meters = new GatewayMeters(shared.meters, socketMeters.limits(), shared.clocks.nanos());
+
+        meters = new GatewayMeters(shared.meters, shared.socketMeters.limits(), shared.clocks.nanos());
     }
 
     /**
-     * One more gateway of the same node.
+     * One more gateway of the same node. Create all of them before the first one starts.
      *
      * @param number from 1
      */
     public GatewayVerticle another(int number) {
+        shared.limits.memory().add(ConnectionMemory.GATEWAY_BYTES);
         return new GatewayVerticle(shared, tickets, bus.ofGateway(number));
     }
 
@@ -215,26 +233,19 @@ public final class GatewayVerticle extends VerticleBase {
                 command -> effects.onNotSent(
                         command, shardSender.streamOf(command.request().channel())));
         timeouts = new RequestTimeouts(shardSender, settings.deliveryTimeoutMs(), settings.replyTimeoutMs());
-        GatewayLoad load = new GatewayLoad(settings.backlogMax(), clocks::monotonicMillis);
-        Exemptions exemptions = new Exemptions(shardSender, timers.millis());
+        GatewayLoad load = shared.load.addGateway();
+        Exemptions exemptions = new Exemptions(shardSender, shared.exemptions);
         admission = new Admission(
                 settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
         ChannelFeeds feeds = new ChannelFeeds(
-                shardSender,
-                meters,
-                timers,
-                context,
-                settings.fanOut(),
-                load,
-                shared.limits.memory(),
-                bus.isFirstGateway());
+                shardSender, meters, timers, context, settings.fanOut(), load, shared.limits.memory(), shared.feeds);
         subscriptions =
                 new Subscriptions(feeds, new SubscriptionLimits(config.limits(), meters), shardSender, meters, timers);
         calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, timers, meters);
         presence = new Presence(sessions, subscriptions, shardSender, timers, settings);
         locator = new SessionLocator(bus, sessions, shardSender, presence, timers);
         signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
-        logins = new LoginQueue(context, timers, settings.resumesMax());
+        logins = new LoginQueue(context, timers, (int) shared.partOf(settings.resumesMax()));
         heartbeats = new Heartbeats(shardSender, timers, config.session().heartbeatMs(), shared.clients::get);
         publicUrls = new PublicUrls(bus, config.node().name(), config.http().publicUrl());
         requestForwarder = new RequestForwarder(
@@ -285,7 +296,7 @@ public final class GatewayVerticle extends VerticleBase {
                 heartbeats,
                 subscriptions,
                 shared.limits.memory(),
-                socketMeters.refusalLog(),
+                shared.socketMeters.refusalLog(),
                 timers,
                 meters);
         return new ClientServer(
@@ -293,7 +304,7 @@ public final class GatewayVerticle extends VerticleBase {
                 timers,
                 config,
                 shared.limits,
-                socketMeters,
+                shared.socketMeters,
                 requestForwarder,
                 new HttpApi(backend, shared.clocks.random()),
                 (socket, isOriginAllowed) -> onConnection(services, socket, isOriginAllowed));
@@ -309,7 +320,8 @@ public final class GatewayVerticle extends VerticleBase {
 
     private void sweep(long lateMillis) {
         long nowMillis = timers.millis();
-        admission.onTick(nowMillis, lateMillis);
+        admission.onTick(lateMillis);
+        shared.exemptions.sweep(shared.clocks.monotonicMillis());
         shardSender.onTick(nowMillis);
         timeouts.sweep(nowMillis);
         shared.limits.connections().forgetIdleAddresses(shared.clocks.monotonicMillis());
@@ -324,11 +336,10 @@ public final class GatewayVerticle extends VerticleBase {
         }
     }
 
-    /** Connections are spread evenly over the gateways of a node, so each gateway gets an equal part of the node's budget. */
     private void shedLeftovers() {
         int configured = config.limits().closedSessionBytes();
         long ofNode = configured > 0 ? configured : shared.limits.memory().leftoverBytesMax(shared.clients.get());
-        List<ClientSession> shed = sessions.leftovers().shedBeyond(ofNode / shared.gateways.get());
+        List<ClientSession> shed = sessions.leftovers().shedBeyond(shared.partOf(ofNode));
         shed.forEach(presence::forget);
         meters.limits()
                 .sessionsForgotten(shed.stream().map(ClientSession::userId).toList());
@@ -346,7 +357,7 @@ public final class GatewayVerticle extends VerticleBase {
                 return Future.succeededFuture();
             }
             Buffer nodesJson = config.http().demo() ? demoNodes.toJson(config.openHosts()) : null;
-            Router files = StaticFiles.router(vertx, nodesJson, tickets::keySet, service);
+            Router files = shared.files.router(vertx, nodesJson, tickets::keySet, service);
             return server.listen(port, tls, files);
         });
     }

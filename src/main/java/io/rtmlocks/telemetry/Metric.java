@@ -71,7 +71,7 @@ public enum Metric {
     EVENT_DELIVERY_SECONDS(
             Kind.HISTOGRAM,
             "rtm_event_delivery_seconds",
-            "Time from a commit to the last write of its events, for subscribers on the node that leads the shard"),
+            "Time from a commit to the last write of its events by a gateway, on the node that leads the shard"),
     ANONYMOUS(Kind.GAUGE, "rtm_anonymous", "1 if clients can log in as any user (insecure.anonymous)"),
 
     LOCK_EVENTS(Kind.COUNTER, "rtm_lock_events_total", "Lock events by type", Label.EVENT_TYPE),

@@ -20,6 +20,21 @@ class ConnectionMemoryTest {
     }
 
     @Test
+    void copiesOfChannels_takeAtMostAnEighthOfTheShare_untilTheyAreDropped() {
+        ConnectionMemory memory = new ConnectionMemory(800, false);
+        long eighth = 100L * HeapShares.CONNECTION_BYTES;
+
+        assertThat(memory.resizeCopy(0, eighth - 10)).isTrue();
+        assertThat(memory.resizeCopy(0, 11)).isFalse();
+        assertThat(memory.resizeCopy(eighth - 10, eighth)).isTrue();
+        assertThat(memory.hasRoomFor(900, 0)).isFalse();
+
+        memory.resizeCopy(eighth, 0);
+        assertThat(memory.hasRoomFor(900, 0)).isTrue();
+        assertThat(memory.resizeCopy(0, eighth)).isTrue();
+    }
+
+    @Test
     void pagesOverTls_getTheRoomThatTheStateLeaves_andNoMore() {
         ConnectionMemory memory = new ConnectionMemory(SHARES.connections(), true);
 

@@ -8,13 +8,15 @@ import io.rtmlocks.lock.model.ChannelType;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When a gateway with room for 100 units is overloaded, and by whom. */
+/** When a gateway of a node with room for 100 units is overloaded, and by whom. */
 class GatewayLoadTest {
 
     private static final ChannelKey HALL = new ChannelKey(ChannelType.MESSAGE, "hall");
 
     private long nowMillis;
-    private final GatewayLoad load = new GatewayLoad(100, () -> nowMillis);
+    private final GatewayLoad.NodeLoad node = new GatewayLoad.NodeLoad(100, () -> nowMillis);
+    private final GatewayLoad load = node.addGateway();
+    private final GatewayLoad other = node.addGateway();
     private final Allowance alice = new Allowance(10, 0, () -> nowMillis);
     private final Allowance mallory = new Allowance(10, 0, () -> nowMillis);
 
@@ -104,6 +106,39 @@ class GatewayLoadTest {
         IntStream.range(0, 1_000).forEach(i -> load.onRefused(mallory));
         load.begin(alice, 1_000, 60_000);
         assertThat(load.enforces(alice)).isFalse();
+    }
+
+    @Test
+    void backlog_countsForTheNode_whoseHeaviestUserIsRefusedFirst() {
+        load.begin(mallory, 90, 5_000);
+        other.begin(alice, 11, 5_000);
+
+        assertThat(other.isOverloaded()).isTrue();
+        assertThat(other.enforces(alice)).isFalse();
+        assertThat(load.enforces(mallory)).isTrue();
+        assertThat(other.shareOf(800, mallory)).isEqualTo(100);
+    }
+
+    @Test
+    void lateThread_refusesItsOwnHeaviestUser_andNobodyAtAnotherGateway() {
+        other.charge(alice, 1_000);
+        load.charge(mallory, 100);
+        tick(101);
+        tick(101);
+
+        assertThat(load.enforces(mallory)).isTrue();
+        assertThat(other.enforces(alice)).isFalse();
+    }
+
+    @Test
+    void repeats_addUpOverTheGateways_andOnlyOneGatewayEndsATick() {
+        load.countRepeats(load.begin(mallory, 1, 5_000), "mallory", HALL);
+        other.onTick(0);
+
+        assertThat(other.countRepeats(other.begin(mallory, 1, 5_000), "mallory", HALL))
+                .isEqualTo(1);
+        assertThat(load.countRepeats(load.begin(mallory, 1, 5_000), "mallory", HALL))
+                .isEqualTo(2);
     }
 
     @Test

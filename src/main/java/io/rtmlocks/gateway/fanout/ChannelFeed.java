@@ -2,7 +2,6 @@
 package io.rtmlocks.gateway.fanout;
 
 import io.rtmlocks.budget.ConnectionMemory;
-import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -21,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A subscriber that needs a snapshot waits for the next read of the channel. The read is answered in its place among the shard's
  * commands, so the snapshot has every change that was complete before the subscriber asked, and the events after it follow in the stream.
  * One read is under way at a time, and serves all who waited when it was sent. Reads of a large channel are spaced out, and carry only what
- * the gateway's {@linkplain LockListSync copy} lacks.
+ * the gateway's {@linkplain LockListSync copy} lacks. If the node has no memory left for copies, each read carries all locks.
  *
  * <p>The copy alone cannot serve a snapshot, because waiters, notes and absent owners change without a numbered event.
  */
@@ -48,7 +48,6 @@ final class ChannelFeed {
      * What the feeds of a gateway have in common.
      *
      * @param readNumbers gives a new number above 0 each time
-     * @param countsReceivers true for only one gateway of a node, so that an event does not cost more on a node with more threads
      */
     record Services(
             ShardSender shardSender,
@@ -59,7 +58,7 @@ final class ChannelFeed {
             LongSupplier readNumbers,
             GatewayLoad load,
             ConnectionMemory memory,
-            boolean countsReceivers) {}
+            NodeFeeds nodeFeeds) {}
 
     private final ChannelKey channel;
     private final int shard;
@@ -67,6 +66,9 @@ final class ChannelFeed {
     private final Runnable onClosed;
     private final Set<Subscriber> subscribers = new LinkedHashSet<>(2);
     private final Map<Subscriber.Options, FanOut> fanOuts = new LinkedHashMap<>(2);
+
+    /** How many subscribers get each kind of event. The other gateways of the node read it. */
+    private final AtomicIntegerArray receiversByKind = new AtomicIntegerArray(EventKind.values().length);
 
     /** The subscribers that the pending read serves. Those that arrive after it was sent are in {@link #waiting}. */
     private final Set<Subscriber> asked = new LinkedHashSet<>(2);
@@ -76,6 +78,7 @@ final class ChannelFeed {
     private boolean isPausing;
     private int lockCount;
     private LockListSync.@Nullable Copy copy;
+    private long copyBytes;
     private Timer copyTimer = Timer.NONE;
 
     /** @param onClosed run when the last subscriber has left */
@@ -103,6 +106,9 @@ final class ChannelFeed {
     Subscriber add(ClientSession session, Subscriber.Options options) {
         Subscriber subscriber = new Subscriber(session, this, services, options);
         services.memory.add(bytesOfOneMore());
+        if (subscribers.isEmpty()) {
+            services.nodeFeeds.add(channel, this);
+        }
         subscribers.add(subscriber);
         return subscriber;
     }
@@ -113,7 +119,8 @@ final class ChannelFeed {
         }
         services.memory.add(-bytesOfOneMore());
         if (subscribers.isEmpty()) {
-            copyTimer.cancel();
+            dropCopy();
+            services.nodeFeeds.remove(channel, this);
             onClosed.run();
         }
     }
@@ -130,14 +137,29 @@ final class ChannelFeed {
         fanOuts.remove(options);
     }
 
-    /** @return what the event costs its publisher */
+    @SuppressWarnings("EnumOrdinal")
+    void countReceivers(Subscriber.Options options, int change) {
+        for (EventKind kind : EventKind.values()) {
+            if (options.includes(kind)) {
+                receiversByKind.addAndGet(kind.ordinal(), change);
+            }
+        }
+    }
+
+    /** Any thread may ask. */
+    @SuppressWarnings("EnumOrdinal")
+    int receiversOf(EventKind kind) {
+        return receiversByKind.get(kind.ordinal());
+    }
+
+    /** @return what this gateway charges the event's publisher */
     int onEvent(Effect.Published event, long committedNanos) {
         String text = FrameWriter.event(event);
-        int receivers = 0;
+
         for (FanOut fanOut : fanOuts.values()) {
-            receivers += fanOut.publish(event, text, committedNanos);
+            fanOut.publish(event, text, committedNanos);
         }
-        return Cost.ofEvent(text.length(), services.countsReceivers ? receivers : 1);
+        return services.nodeFeeds.costAt(this, event, text.length());
     }
 
     // Snapshots
@@ -154,7 +176,7 @@ final class ChannelFeed {
 
     /** Events and the read under way may be lost, and the new leader does not know the copy. One read serves all subscribers again. */
     void onStreamStarted() {
-        copy = null;
+        dropCopy();
         readUnderWay = services.readNumbers.getAsLong();
         List.copyOf(subscribers).forEach(Subscriber::renew);
         readUnderWay = NO_READ;
@@ -170,7 +192,7 @@ final class ChannelFeed {
         readUnderWay = services.readNumbers.getAsLong();
         copyTimer.cancel();
         if (lockCount < services.limits.largeFrom()) {
-            copy = null;
+            dropCopy();
         } else if (copy == null) {
             copy = new LockListSync.Copy();
         }
@@ -207,7 +229,7 @@ final class ChannelFeed {
         Effect.SubscriptionStarted snapshot = answer.snapshot();
         if (copy != null) {
             snapshot = snapshot.locks() == null ? snapshot : copy.complete(answer);
-            copyTimer = services.timers.after(COPY_KEPT_MILLIS, () -> copy = null);
+            keepCopyIfItFits(copy.bytes());
         }
         List<Subscriber> served = List.copyOf(asked);
         try (SnapshotFrames frames = framesOf(snapshot)) {
@@ -220,6 +242,22 @@ final class ChannelFeed {
         services.scheduler.catchUp(served);
         readUnderWay = NO_READ;
         readIfDue();
+    }
+
+    private void keepCopyIfItFits(long bytes) {
+        if (services.memory.resizeCopy(copyBytes, bytes)) {
+            copyBytes = bytes;
+            copyTimer = services.timers.after(COPY_KEPT_MILLIS, this::dropCopy);
+        } else {
+            dropCopy();
+        }
+    }
+
+    private void dropCopy() {
+        services.memory.resizeCopy(copyBytes, 0);
+        copyBytes = 0;
+        copy = null;
+        copyTimer.cancel();
     }
 
     void onOwnSnapshot(Subscriber subscriber, Effect.SubscriptionStarted snapshot) {

@@ -33,11 +33,11 @@ public final class ChannelFeeds {
             FanOutLimits limits,
             GatewayLoad load,
             ConnectionMemory memory,
-            boolean isFirstGateway) {
+            NodeFeeds nodeFeeds) {
         this.shardSender = shardSender;
         this.scheduler = new FanOutScheduler(context, limits.writesPerTurn());
         this.services = new ChannelFeed.Services(
-                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, memory, isFirstGateway);
+                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, memory, nodeFeeds);
     }
 
     private Map<ChannelKey, ChannelFeed> feedsOf(int shard) {
@@ -68,7 +68,7 @@ public final class ChannelFeeds {
 
     /**
      * @param committedNanos see {@link io.rtmlocks.bus.EffectBatch}
-     * @return what the event costs its publisher, 0 if nobody is subscribed
+     * @return what this gateway charges the event's publisher, see {@link NodeFeeds}
      */
     public int onEvent(Effect.Published event, long committedNanos) {
         ChannelFeed feed = receiverOf(event.channel());

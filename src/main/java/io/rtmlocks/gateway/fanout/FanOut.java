@@ -59,16 +59,14 @@ final class FanOut implements FanOutScheduler.Job {
     Cursor join(Subscriber subscriber, TextFrame snapshot, long seq) {
         Cursor cursor = new Cursor(subscriber, snapshot.retain(), seq);
         cursors.add(cursor);
+        feed.countReceivers(options, 1);
         return cursor;
     }
 
-    /**
-     * @param text the event as a frame
-     * @return the number of subscribers that will get it
-     */
-    int publish(Effect.Published event, String text, long committedNanos) {
+    /** @param text the event as a frame */
+    void publish(Effect.Published event, String text, long committedNanos) {
         if (!options.includes(event.kind())) {
-            return 0;
+            return;
         }
         if (!latest.takes(event)) {
             latest = latest.end();
@@ -78,7 +76,6 @@ final class FanOut implements FanOutScheduler.Job {
         }
         latest.add(event, text);
         scheduleRound();
-        return cursors.size();
     }
 
     private void scheduleRound() {
@@ -254,8 +251,11 @@ final class FanOut implements FanOutScheduler.Job {
                 snapshot.close();
                 snapshot = null;
             }
-            if (cursors.remove(this) && cursors.isEmpty()) {
-                FanOut.this.close();
+            if (cursors.remove(this)) {
+                feed.countReceivers(options, -1);
+                if (cursors.isEmpty()) {
+                    FanOut.this.close();
+                }
             }
         }
     }

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Counts connections and frames, and has the reports about refused clients. */
+/** Counts connections and frames, and has the reports about refused clients. The gateways of a node share it. Thread-safe. */
 public final class SocketMeters {
 
     private final Counter connectionsOpened;

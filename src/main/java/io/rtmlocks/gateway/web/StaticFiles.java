@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves files from the jar: the demo at {@code /}, the manual under {@code /manual}, and the SDK under {@code /sdk}
- * (protocol/http-transport.md). Also serves the keys that verify tickets, and whether the node is ready. Reads each file once and keeps it:
- * they are few and small.
+ * (protocol/http-transport.md). Also serves the keys that verify tickets, and whether the node is ready. Reads each file once, and keeps it
+ * for all gateways of the node. Thread-safe.
  *
  * <p>The static handler of Vert.x Web is not used, because it unpacks files to disk in order to serve them.
  */
@@ -67,27 +67,22 @@ public final class StaticFiles {
             Map.entry("png", "image/png"),
             Map.entry("svg", "image/svg+xml"));
 
-    private final Vertx vertx;
     private final Map<String, StaticFile> files = new ConcurrentHashMap<>();
-
-    private StaticFiles(Vertx vertx) {
-        this.vertx = vertx;
-    }
 
     /**
      * @param nodesJson see {@link DemoNodes}; null to serve neither the demo nor the manual
      * @param ticketKeys the present keys, as a JSON Web Key Set
      * @param service tells a load balancer whether it may send clients to this node
      */
-    public static Router router(
+    public Router router(
             Vertx vertx, @Nullable Buffer nodesJson, Supplier<JsonObject> ticketKeys, Supplier<ServiceState> service) {
-        StaticFiles files = new StaticFiles(vertx);
+
         Router router = Router.router(vertx);
         router.errorHandler(HttpURLConnection.HTTP_INTERNAL_ERROR, StaticFiles::sendBadRequest);
         readRoute(router, "/*").handler(StaticFiles::addSecurityHeaders);
         readRoute(router, "/sdk/*").handler(StaticFiles::allowAnyOrigin).handler(routing -> {
             routing.response().putHeader(HttpHeaders.CACHE_CONTROL, SDK_CACHE_CONTROL);
-            files.serve(routing, "");
+            serve(routing, "");
         });
         readRoute(router, TICKET_KEYS).handler(StaticFiles::allowAnyOrigin).handler(routing -> {
             routing.response().putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"));
@@ -98,8 +93,8 @@ public final class StaticFiles {
         readRoute(router, SERVING)
                 .handler(routing -> sendHealth(routing.response(), service.get(), ServiceState::isServing));
         if (nodesJson != null) {
-            files.files.put(DEMO_ROOT + "/nodes.json", new StaticFile(nodesJson));
-            readRoute(router, "/*").handler(routing -> files.serve(routing, DEMO_ROOT));
+            files.put(DEMO_ROOT + "/nodes.json", new StaticFile(nodesJson));
+            readRoute(router, "/*").handler(routing -> serve(routing, DEMO_ROOT));
         }
         return router;
     }
@@ -145,7 +140,7 @@ public final class StaticFiles {
             return;
         }
         routing.response().putHeader(HttpHeaders.CONTENT_TYPE, type);
-        content(name)
+        content(routing.vertx(), name)
                 .onSuccess(found ->
                         found.ifPresentOrElse(file -> file.send(routing.request()), () -> sendNotFound(routing, name)))
                 .onFailure(e -> routing.fail(HttpURLConnection.HTTP_UNAVAILABLE, e));
@@ -168,7 +163,7 @@ public final class StaticFiles {
                 .end(new JsonObject().put("error", error).toBuffer());
     }
 
-    private Future<Optional<StaticFile>> content(String name) {
+    private Future<Optional<StaticFile>> content(Vertx vertx, String name) {
         StaticFile cached = files.get(name);
         return cached != null ? Future.succeededFuture(Optional.of(cached)) : vertx.executeBlocking(() -> load(name));
     }

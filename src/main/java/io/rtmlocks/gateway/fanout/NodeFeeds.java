@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.fanout;
+
+import io.rtmlocks.budget.Cost;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Effect;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** The feeds of each channel at all gateways of a node, so that an event costs the same wherever its receivers are. Thread-safe. */
+public final class NodeFeeds {
+    private final Map<ChannelKey, List<ChannelFeed>> byChannel = new ConcurrentHashMap<>();
+
+    void add(ChannelKey channel, ChannelFeed feed) {
+        byChannel.merge(
+                channel,
+                List.of(feed),
+                (feeds, added) -> Stream.concat(feeds.stream(), added.stream()).toList());
+    }
+
+    void remove(ChannelKey channel, ChannelFeed feed) {
+        byChannel.computeIfPresent(channel, (key, feeds) -> {
+            List<ChannelFeed> others =
+                    feeds.stream().filter(each -> each != feed).toList();
+            return others.isEmpty() ? null : others;
+        });
+    }
+
+    /**
+     * What this feed charges an event's publisher. Every feed with receivers gets the event, and the first of them charges for all.
+     *
+     * @param bytes the length of the event's frame
+     */
+    int costAt(ChannelFeed feed, Effect.Published event, int bytes) {
+        int receivers = 0;
+        for (ChannelFeed each : byChannel.getOrDefault(event.channel(), List.of())) {
+            int ofFeed = each.receiversOf(event.kind());
+            if (receivers == 0 && ofFeed > 0 && each != feed) {
+                return 0;
+            }
+            receivers += ofFeed;
+        }
+        return Cost.ofEvent(bytes, receivers);
+    }
+}
