@@ -3,11 +3,11 @@ package io.rtmlocks;
 
 import static io.rtmlocks.harness.RunningCluster.await;
 
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.node.DevNodes;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -23,14 +23,15 @@ public final class DevCluster implements AutoCloseable {
 
     /** @param environment alternating names and values, such as {@code "RTM_LOCK_TTL_MIN_SECONDS", "1"} */
     public DevCluster(String... environment) {
-        Map<String, String> variables = new HashMap<>();
+        Map<String, String> variables = new HashMap<>(Map.of("RTM_HTTP_THREADS", NodeShape.THREADS));
         for (int i = 0; i < environment.length; i += 2) {
             variables.put(environment[i], environment[i + 1]);
         }
         DevNodes devNodes = new DevNodes(NODES, firstPort, variables);
         List<Future<Node>> starting = new ArrayList<>();
         devNodes.configs()
-                .forEach(config -> starting.add(Node.start(new VertxOptions(), config, devNodes.demoNodes(), null)));
+                .forEach(config ->
+                        starting.add(Node.start(NodeShape.vertxOptions(), config, devNodes.demoNodes(), null)));
         nodes = await(Future.all(starting)).list();
     }
 

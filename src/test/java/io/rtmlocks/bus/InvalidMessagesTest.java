@@ -12,12 +12,12 @@ import io.rtmlocks.Tags;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.ops.Scrape;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;
@@ -63,18 +63,26 @@ class InvalidMessagesTest {
         int port = FreePorts.one();
         String member = "127.0.0.1:" + port;
         node = await(Node.start(
-                new VertxOptions(),
+                NodeShape.vertxOptions(),
                 Config.of(Map.of(
-                        "http.port", "0",
-                        "management.port", "0",
-                        "cluster.port", Integer.toString(port),
-                        "cluster.members", member,
-                        "limits.acquirePerSecond", "0",
-                        "limits.opsPerSecond", "0"))));
+                        "http.port",
+                        "0",
+                        "http.threads",
+                        NodeShape.THREADS,
+                        "management.port",
+                        "0",
+                        "cluster.port",
+                        Integer.toString(port),
+                        "cluster.members",
+                        member,
+                        "limits.acquirePerSecond",
+                        "0",
+                        "limits.opsPerSecond",
+                        "0"))));
         int senderPort = FreePorts.one();
         Config stranger = Config.of(Map.of("cluster.port", Integer.toString(senderPort), "cluster.members", member));
         Membership.JoinedNode joined =
-                await(Membership.join(new Member("stranger", "1"), stranger.cluster(), new VertxOptions()));
+                await(Membership.join(new Member("stranger", "1"), stranger.cluster(), NodeShape.vertxOptions()));
         senderVertx = joined.vertx();
         joined.membership()
                 .listen(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Tags;
+import io.rtmlocks.harness.NodeShape;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -88,6 +89,7 @@ class LogIT {
         if (List.of(arguments).contains("serve")) {
             builder.environment().putAll(Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_PORT", "0"));
         }
+        builder.environment().put("RTM_HTTP_THREADS", NodeShape.THREADS);
         builder.environment().putAll(environment);
         Process process = builder.start();
         processes.add(process);

@@ -10,6 +10,7 @@ import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.node.LaterRelease;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -381,6 +382,7 @@ class NodeProcessIT {
                 .directory(directory.toFile())
                 .redirectError(logFile().toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
+        builder.environment().put("RTM_HTTP_THREADS", NodeShape.THREADS);
         builder.environment().putAll(environment);
         Process process = builder.start();
         processes.add(process);

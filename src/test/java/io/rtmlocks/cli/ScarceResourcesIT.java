@@ -9,6 +9,7 @@ import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.webhook.Receiver;
 import io.vertx.core.json.JsonArray;
@@ -62,11 +63,18 @@ class ScarceResourcesIT {
         log = Redirect.appendTo(directory.resolve("log").toFile());
         shop = new ApiClient(port, ApiClient.token("shop", "*=*", "*=signOut"));
         settings.putAll(Map.of(
-                "RTM_HTTP_PORT", String.valueOf(port),
-                "RTM_MANAGEMENT_PORT", String.valueOf(managementPort),
-                "RTM_AUTH_MODE", "jwt",
-                "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET,
-                "RTM_DATA_DIR", directory.resolve("data").toString()));
+                "RTM_HTTP_PORT",
+                String.valueOf(port),
+                "RTM_MANAGEMENT_PORT",
+                String.valueOf(managementPort),
+                "RTM_HTTP_THREADS",
+                NodeShape.THREADS,
+                "RTM_AUTH_MODE",
+                "jwt",
+                "RTM_AUTH_HMAC_SECRET",
+                ApiClient.SECRET,
+                "RTM_DATA_DIR",
+                directory.resolve("data").toString()));
     }
 
     @AfterEach

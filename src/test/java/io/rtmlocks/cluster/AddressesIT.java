@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,9 +90,10 @@ class AddressesIT {
 
     private static Future<Node> start(int number, int address) {
         return Node.start(
-                new VertxOptions(),
+                NodeShape.vertxOptions(),
                 Config.of(Map.ofEntries(
                         Map.entry("node.name", "n" + number),
+                        Map.entry("http.threads", NodeShape.THREADS),
                         Map.entry("http.host", "fd00::" + address),
                         Map.entry("management.host", "fd00::" + address),
                         Map.entry("insecure.anonymous", "true"),

@@ -33,6 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag(Tags.PROCESS)
 class ConnectionMemoryIT {
     private static final int CONNECTIONS = 100;
+    private static final int MANY_GATEWAYS = 32;
+    private static final int SEATS = 2_000;
+    private static final long SHARE_BYTES =
+            (long) new HeapShares(256L << 20).connections() * HeapShares.CONNECTION_BYTES;
     private static final String LONG = "x".repeat(28_000);
     private static final String COOKIE = "Cookie: a=" + LONG + "\r\n";
 
@@ -46,7 +50,7 @@ class ConnectionMemoryIT {
     private void start(Map<String, String> more) throws IOException {
         Map<String, String> settings = new HashMap<>(more);
         settings.put("RTM_LIMITS_HANDSHAKES_PER_SECOND_PER_ADDRESS", "0");
-        settings.put("RTM_HTTP_THREADS", "1");
+
         settings.put("RTM_LIMITS_HANDSHAKE_WITHIN_MS", "10m");
         settings.put("RTM_LIMITS_BYTES_PER_SECOND", "0");
         settings.put("RTM_LIMITS_WORK_PER_SECOND", "0");
@@ -112,11 +116,50 @@ class ConnectionMemoryIT {
     }
 
     @Test
+    void furtherGateways_stayWithinTheirEstimate_andShareTheStaticFiles() throws Exception {
+        long withOne = heapAfterVisitsWith(1);
+        stop();
+
+        assertThat(heapAfterVisitsWith(MANY_GATEWAYS) - withOne)
+                .isLessThan((MANY_GATEWAYS - 1L) * ConnectionMemory.GATEWAY_BYTES);
+    }
+
+    private long heapAfterVisitsWith(int gateways) throws Exception {
+        start(Map.of("RTM_HTTP_THREADS", String.valueOf(gateways)));
+        IntStream.range(0, MANY_GATEWAYS).forEach(i -> send("HEAD /sdk/rtm-locks.tgz HTTP/1.1\r\nHost: x\r\n\r\n"));
+        IntStream.range(0, MANY_GATEWAYS)
+                .forEach(i -> node.login(0, "page-" + i).subscribe());
+        return node.liveHeapBytes(0);
+    }
+
+    @Test
+    void copiesOfLargeChannels_stayWithinOneLimitForAllGateways() throws Exception {
+        start(Map.of("RTM_HTTP_THREADS", String.valueOf(MANY_GATEWAYS), "RTM_LIMITS_OPS_PER_SECOND", "0"));
+        List<String> halls = List.of("a", "b", "c", "d");
+        for (String hall : halls) {
+            TestClient clerk = node.login(0, "clerk-" + hall);
+            IntStream.range(0, SEATS)
+                    .forEach(i -> clerk.callSuccessfully("setLock", "channel", hall, "lockName", "s" + i));
+        }
+        long before = node.liveHeapBytes(0);
+
+        // A gateway keeps a copy from its second read on.
+        for (int i = 0; i < 2 * MANY_GATEWAYS; i++) {
+            TestClient page = node.login(0, "page-" + i);
+            for (String hall : halls) {
+                page.callSuccessfully("subscribe", "channel", hall);
+                assertThat(page.lockEvent("SNAPSHOT").getJsonArray("snapshot")).hasSize(SEATS);
+            }
+        }
+
+        assertThat(node.liveHeapBytes(0) - before).isLessThan(SHARE_BYTES / 8);
+    }
+
+    @Test
     void tokensWithManyRules_fillTheNodeEarlier_untilTheirPagesLeave() throws Exception {
         start(Map.of(
                 "RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET, "RTM_LIMITS_STATE_BYTES", "4194304"));
         String[] rules = IntStream.range(0, 500).mapToObj(i -> i + "/a=*").toArray(String[]::new);
-        long shareBytes = (long) new HeapShares(256L << 20).connections() * HeapShares.CONNECTION_BYTES;
 
         boolean hasRoom = true;
         while (hasRoom && clients.size() < 1_200) {
@@ -124,7 +167,7 @@ class ConnectionMemoryIT {
         }
 
         assertThat(hasRoom).isFalse();
-        assertThat(node.liveHeapBytes(0)).isBetween(shareBytes / 2, HeapShares.PROCESS_BYTES + shareBytes);
+        assertThat(node.liveHeapBytes(0)).isBetween(SHARE_BYTES / 2, HeapShares.PROCESS_BYTES + SHARE_BYTES);
         clients.get(0).write(RawClient.text("{\"id\":2,\"op\":\"logout\"}"));
         Awaitility.await().until(() -> logsIn(rules));
     }

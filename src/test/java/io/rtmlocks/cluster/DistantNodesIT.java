@@ -4,12 +4,12 @@ package io.rtmlocks.cluster;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
@@ -70,9 +70,10 @@ class DistantNodesIT {
                 SocketAddress.inetSocketAddress(port, listenHost),
                 DELAY_MILLIS));
         return Node.start(
-                new VertxOptions(),
+                NodeShape.vertxOptions(),
                 Config.of(Map.ofEntries(
                         Map.entry("node.name", "n" + number),
+                        Map.entry("http.threads", NodeShape.THREADS),
                         Map.entry("http.port", "0"),
                         Map.entry("management.port", "0"),
                         Map.entry("cluster.host", foundAt(number)),

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
-import io.vertx.core.VertxOptions;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -78,8 +78,8 @@ class ListeningPortsTest {
     private static Set<String> openedBy(Map<String, String> settings) throws Exception {
         Set<String> before = ListeningSockets.ofThisProcess();
         Map<String, String> all = new HashMap<>(settings);
-        all.putAll(Map.of("http.port", "0", "management.port", "0"));
-        Node node = await(Node.start(new VertxOptions(), Config.of(all)));
+        all.putAll(Map.of("http.port", "0", "management.port", "0", "http.threads", NodeShape.THREADS));
+        Node node = await(Node.start(NodeShape.vertxOptions(), Config.of(all)));
         try {
             Set<String> opened = new TreeSet<>(ListeningSockets.ofThisProcess());
             opened.removeAll(before);

@@ -79,7 +79,7 @@ class MemoryBudgetIT {
 
     @Test
     void pageThatWatchesTwoChannels_staysWithinTheBytesOfAConnection(@TempDir Path directory) throws Exception {
-        try (ProcessCluster cluster = new ProcessCluster(1, directory, Map.of("RTM_HTTP_THREADS", "1"))) {
+        try (ProcessCluster cluster = new ProcessCluster(1, directory, Map.of())) {
             openPages(cluster, 0, PAGES / 10);
             long bytesBefore = cluster.liveHeapBytes(0);
 

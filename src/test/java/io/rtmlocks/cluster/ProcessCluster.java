@@ -4,6 +4,7 @@ package io.rtmlocks.cluster;
 import io.rtmlocks.LiveHeap;
 import io.rtmlocks.OwnThread;
 import io.rtmlocks.PackagedJar;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
@@ -75,6 +76,7 @@ final class ProcessCluster implements AutoCloseable {
         Map<String, String> environment = new HashMap<>(settings);
         String name = "n" + node;
         environment.putIfAbsent("RTM_CLUSTER_SHARDS", String.valueOf(SHARDS));
+        environment.putIfAbsent("RTM_HTTP_THREADS", NodeShape.THREADS);
         environment.put("RTM_NODE_NAME", name);
         environment.computeIfPresent("RTM_DATA_DIR", (key, folder) -> folder + "/" + name);
         environment.put("RTM_CLUSTER_HOST", address.clusterHost());

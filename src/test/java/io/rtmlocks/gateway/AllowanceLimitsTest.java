@@ -105,7 +105,7 @@ class AllowanceLimitsTest {
 
     @Test
     void writes_costByTheirItems_andByTheEventsThatTheyMake() {
-        node = RunningNode.with("http.threads", "1");
+        node = RunningNode.with();
         node.login("bob").subscribe("withStorage", true);
         JsonArray items = new JsonArray(IntStream.range(0, 400)
                 .mapToObj(i -> JsonObject.of("key", "k" + i, "value", ""))
@@ -123,7 +123,7 @@ class AllowanceLimitsTest {
 
     @Test
     void event_costsItsPublisherForEachSubscriber_upToSixtyFour() {
-        node = RunningNode.with("http.threads", "1");
+        node = RunningNode.with();
         node.login("owner")
                 .callSuccessfully(
                         "setChannelMetadata", "channel", "c", "data", MetadataItems.of("large", "x".repeat(8_192)));
@@ -144,7 +144,7 @@ class AllowanceLimitsTest {
 
     @Test
     void backendThatFillsAHallWhileACrowdWatches_meetsNoLimit() {
-        node = RunningNode.with("http.threads", "1");
+        node = RunningNode.with();
         IntStream.range(0, 100)
                 .forEach(
                         i -> node.login("buyer" + i).callSuccessfully("subscribe", "channel", "hall", "compact", true));

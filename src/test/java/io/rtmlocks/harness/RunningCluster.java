@@ -6,7 +6,6 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
@@ -36,7 +35,8 @@ public final class RunningCluster implements AutoCloseable {
 
     /** @param settings of every node, keys and values in turn; each node gets a folder of its own in {@code data.dir} */
     public static RunningCluster of(int size, String... settings) {
-        Map<String, String> all = new HashMap<>(Map.of("http.port", "0", "management.port", "0"));
+        Map<String, String> all =
+                new HashMap<>(Map.of("http.port", "0", "management.port", "0", "http.threads", NodeShape.THREADS));
         for (int i = 0; i < settings.length; i += 2) {
             all.put(settings[i], settings[i + 1]);
         }
@@ -60,7 +60,7 @@ public final class RunningCluster implements AutoCloseable {
         own.put(
                 "cluster.members",
                 ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
-        return Node.start(new VertxOptions(), Config.of(own));
+        return Node.start(NodeShape.vertxOptions(), Config.of(own));
     }
 
     /** Starts a new node, which gets the next number and knows only the address of this one. */
@@ -73,7 +73,7 @@ public final class RunningCluster implements AutoCloseable {
         own.computeIfPresent("data.dir", (key, folder) -> folder + "/n" + number);
         own.put("cluster.port", String.valueOf(port));
         own.put("cluster.members", "127.0.0.1:" + ports.get(knownNode));
-        nodes.add(await(Node.start(new VertxOptions(), Config.of(own))));
+        nodes.add(await(Node.start(NodeShape.vertxOptions(), Config.of(own))));
     }
 
     public Node node(int number) {

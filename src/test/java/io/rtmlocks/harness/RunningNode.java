@@ -5,7 +5,6 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.WebSocketClient;
@@ -28,7 +27,7 @@ public final class RunningNode implements AutoCloseable {
     private static final int CONNECTIONS_MAX = 1_000;
 
     /** Logs when an event loop is blocked for longer than a second. */
-    private final Vertx vertx = Vertx.vertx(new VertxOptions()
+    private final Vertx vertx = Vertx.vertx(NodeShape.vertxOptions()
             .setMaxEventLoopExecuteTime(1)
             .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)
             .setBlockedThreadCheckInterval(BLOCKED_CHECK_MILLIS)
@@ -53,8 +52,8 @@ public final class RunningNode implements AutoCloseable {
 
     /** A node that is started in another way. */
     public static RunningNode startedBy(BiFunction<Vertx, Config, Future<Node>> starter, String... settings) {
-        Map<String, String> all = new HashMap<>(Map.of(
-                "http.port", "0", "management.port", "0", "http.threads", System.getProperty("rtm.threads", "0")));
+        Map<String, String> all =
+                new HashMap<>(Map.of("http.port", "0", "management.port", "0", "http.threads", NodeShape.THREADS));
         for (int i = 0; i < settings.length; i += 2) {
             all.put(settings[i], settings[i + 1]);
         }

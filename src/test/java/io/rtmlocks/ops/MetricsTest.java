@@ -4,6 +4,7 @@ package io.rtmlocks.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Stopwatch;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
@@ -209,7 +210,7 @@ class MetricsTest {
         expectChange("rtm_subscriptions", 2);
         expectChange("rtm_events_delivered_total{stream=\"lock\"}", 2);
         expectChange("rtm_events_delivered_total{stream=\"storage\"}", 0);
-        expectChange("rtm_event_delivery_seconds_count", 1);
+        expectChange("rtm_event_delivery_seconds_count", Math.min(2, NodeShape.GATEWAYS));
         assertThat(scrape().increaseSince(before, "rtm_event_delivery_seconds_sum"))
                 .isBetween(1e-6, 30.0);
     }

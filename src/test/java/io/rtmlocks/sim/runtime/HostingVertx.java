@@ -2,6 +2,7 @@
 package io.rtmlocks.sim.runtime;
 
 import io.vertx.core.Deployable;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -44,7 +45,7 @@ public final class HostingVertx {
                         "eventBus", none -> eventBus,
                         "timer", given -> timer(((TimeUnit) given[1]).toMillis((Long) given[0])),
                         "setPeriodic", this::setPeriodic,
-                        "deployVerticle", given -> deploy(given[0]),
+                        "deployVerticle", this::deployInstances,
                         "undeploy", given -> undeploy((String) given[0])));
     }
 
@@ -73,6 +74,15 @@ public final class HostingVertx {
     /** Ignores an initial delay. */
     private long setPeriodic(Object[] given) {
         return platform.asVertx().setPeriodic((Long) given[given.length - 2], SimulatedVertx.handler(given)::handle);
+    }
+
+    /** Each instance becomes a deployment of its own. */
+    private Future<String> deployInstances(Object[] given) {
+        int instances = given.length > 1 ? ((DeploymentOptions) given[1]).getInstances() : 1;
+        for (int i = 1; i < instances; i++) {
+            deploy(given[0]);
+        }
+        return deploy(given[0]);
     }
 
     private Future<String> deploy(Object source) {

@@ -3,6 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.runtime.FailurePoints;
 import io.rtmlocks.sim.runtime.FailurePoints.Site;
@@ -101,6 +102,8 @@ class FailureScopesTest {
     @Test
     void writeToSubscriberFails_onlyItsConnectionEnds() {
         TestClient carol = watcher("carol");
+        // Connections go to the gateways in turn, and Dave has to be in Carol's round of events.
+        IntStream.range(1, NodeShape.GATEWAYS).forEach(i -> cluster.connect(leader));
         TestClient dave = watcher("dave");
 
         fail(Site.FAN_OUT, 1, FailureScope.CONNECTION, () -> alice.sendLock("setLock", "m"));

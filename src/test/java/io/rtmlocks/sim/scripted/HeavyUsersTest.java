@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.client.Frames;
 import io.rtmlocks.sim.runtime.SimulatedConnection;
@@ -66,7 +67,7 @@ class HeavyUsersTest {
         long ofService = service.send(largeRemoval(service));
         long ofAlice = alice.sendLock("acquireLock", "l", "create", true);
         cluster.runFor(SimulatedConnection.DELAY_MILLIS_MAX);
-        assertThat(cluster.metric("rtm_overloaded_threads", 0)).isEqualTo(1);
+        assertThat(cluster.metric("rtm_overloaded_threads", 0)).isEqualTo(NodeShape.GATEWAYS);
 
         assertThat(outcomes(flooders.get(1), floods.get(1))).containsKey("TOO_MUCH_WORK");
         assertThat(service.reply(ofService).getInteger("errorCode")).isZero();

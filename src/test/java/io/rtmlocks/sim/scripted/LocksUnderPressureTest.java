@@ -102,6 +102,8 @@ class LocksUnderPressureTest {
                 node,
                 () -> crowd.forEach(user ->
                         IntStream.range(0, 1_000).forEach(i -> user.send("setLock", "channel", "d", "lockName", "l"))));
+        // Lets each gateway send its batch, so that no later request can overtake the backlog.
+        cluster.runFor(0);
     }
 
     private Future<JsonObject> api(String method, String path, Object... fields) {

@@ -4,6 +4,7 @@ package io.rtmlocks.sim.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -90,7 +91,8 @@ public final class SimulatedCluster {
         this.random = new SplittableRandom(seed);
         this.network = new Network(scheduler, random.split());
         this.webhooks = webhooks;
-        settings.putAll(Map.of("cluster.size", "" + size, "cluster.members", "127.0.0.1:5701", "http.threads", "1"));
+        settings.putAll(Map.of(
+                "cluster.size", "" + size, "cluster.members", "127.0.0.1:5701", "http.threads", NodeShape.THREADS));
         for (int i = 0; i < keysAndValues.length; i += 2) {
             settings.put(keysAndValues[i], keysAndValues[i + 1]);
         }

@@ -268,8 +268,11 @@ class UserFootprintTest {
     /** The gateway knows such a wait only from the shard's report, and sends it again if the shard has forgotten the session. */
     @Test
     void waitFromAnotherNode_makesNoLockPermanentWhenItIsSentAgain() {
+        // Bob has to return to the same gateway, which remembers his session a second longer than the shard.
         cluster = SimulatedCluster.of(
-                3, MisbehaviourScenario.settings("session.rememberedMs", "40000", "lock.ttlMaxSeconds", "10"));
+                3,
+                MisbehaviourScenario.settings(
+                        "session.rememberedMs", "40000", "lock.ttlMaxSeconds", "10", "http.threads", "1"));
         TestClient alice = page(0, "alice", null);
         alice.callLock("acquireLock", "l", "create", true);
         TestClient bob = page(0, "bob", null);
