@@ -59,13 +59,15 @@
     <test.jvm.compiler>-XX:TieredStopAtLevel=1</test.jvm.compiler>
     <!-- Generous from the start, or the JVM runs a full collection whenever loaded classes fill their space. -->
     <test.jvm.memory>-Xms512m -Xmx1g -XX:MetaspaceSize=512m -XX:ReservedCodeCacheSize=200m -XX:+UseSerialGC</test.jvm.memory>
+    <!-- Imitates another machine, as in -Dtest.jvm.cores=8. The default stands for the cores of this one. -->
+    <test.jvm.cores>-1</test.jvm.cores>
     <!-- Options that only Linux has. -->
     <test.jvm.linux/>
     <!-- The same access for Netty and Hazelcast as in the manifest of the jar. -->
     <test.jvm.access>--enable-native-access=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.management/sun.management=ALL-UNNAMED --add-opens jdk.management/com.sun.management.internal=ALL-UNNAMED</test.jvm.access>
     <test.charset>UTF-8</test.charset>
     <test.reports>${project.build.directory}</test.reports>
-    <test.jvm.arguments>${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=${test.charset}</test.jvm.arguments>
+    <test.jvm.arguments>-XX:ActiveProcessorCount=${test.jvm.cores} ${test.jvm.memory} ${test.jvm.linux} ${test.jvm.compiler} ${test.jvm.access} -Dfile.encoding=${test.charset}</test.jvm.arguments>
   </properties>
 
   <dependencyManagement>

@@ -30,7 +30,14 @@ class JarSmokeIT {
         String address = "127.0.0.1:" + port;
         Path log = directory.resolve("standard-error.log");
         ProcessBuilder builder = new ProcessBuilder(
-                        PackagedJar.JAVA, "-Xmx512m", "-jar", PackagedJar.PATH.toString(), "dev", "--port", port)
+                        PackagedJar.JAVA,
+                        PackagedJar.SAME_CORES,
+                        "-Xmx512m",
+                        "-jar",
+                        PackagedJar.PATH.toString(),
+                        "dev",
+                        "--port",
+                        port)
                 .directory(directory.toFile())
                 .redirectError(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));

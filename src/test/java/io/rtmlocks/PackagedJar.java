@@ -22,9 +22,13 @@ public final class PackagedJar {
     public static final String NO_PREVIOUS_RELEASE =
             "The previous release is missing. Fetch the whole Git history, or pass -Drtm.earlier.jar=FILE.";
 
+    /** Lets a process see as many cores as the test, which {@code -Dtest.jvm.cores} sets. */
+    public static final String SAME_CORES =
+            "-XX:ActiveProcessorCount=" + Runtime.getRuntime().availableProcessors();
+
     /** For short runs. A node derives its limits from the heap, so that is fixed too; a later {@code -Xmx} overrides it. */
     private static final List<String> JVM_ARGUMENTS =
-            List.of("-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m");
+            List.of(SAME_CORES, "-Xmx1g", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:MetaspaceSize=256m");
 
     private PackagedJar() {}
 
