@@ -169,7 +169,7 @@ final class MemberDirectory extends HazelcastClusterManager {
     private void unregister(com.hazelcast.cluster.Member member) {
         RegistrationListener listener = registrations;
         String suffix = addressOf(member);
-        for (String address : resolvedAddresses) {
+        for (String address : List.copyOf(resolvedAddresses)) {
             if (listener != null && address.endsWith(suffix) && resolvedAddresses.remove(address)) {
                 listener.registrationsUpdated(new RegistrationUpdateEvent(address, List.of()));
             }
