@@ -13,8 +13,6 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>A closed session takes about 4 KiB, and more if it has grants, waits or undelivered replies. Unless {@code limits.closedSessionBytes}
  * is set, closed sessions may use half of the memory that is still free in the connections' share of the heap, and at least an eighth of
  * that share. With a heap of 256 MiB, that is 58 MiB on an idle node and 14 MiB on a full one.
- *
- * <p>The copies of large channels that the gateways keep for new subscribers may together use an eighth of the share.
  */
 public final class ConnectionMemory {
 
@@ -36,12 +34,11 @@ public final class ConnectionMemory {
     public static final int GATEWAY_BYTES = 512 << 10;
 
     private static final int LEFTOVERS_MIN_DIVISOR = 8;
-    private static final int COPIES_DIVISOR = 8;
+    private static final int COPIES_DIVISOR = 4;
 
     private final long shareBytes;
     private final long bytesPerConnection;
     private final LongAdder addedBytes = new LongAdder();
-    private long copyBytes;
 
     /** @param ordinaryConnections the number of typical connections that the heap is sized for */
     public ConnectionMemory(int ordinaryConnections, boolean isTls) {
@@ -55,26 +52,16 @@ public final class ConnectionMemory {
     }
 
     /**
-     * Changes the memory that is reserved for a copy of a channel.
-     *
-     * @return false, and changes nothing, if the copies of the node would exceed their part of the share
-     */
-    public synchronized boolean resizeCopy(long fromBytes, long toBytes) {
-        long change = toBytes - fromBytes;
-        if (copyBytes + change > shareBytes / COPIES_DIVISOR) {
-            return false;
-        }
-        copyBytes += change;
-        add(change);
-        return true;
-    }
-
-    /**
      * The budget for session data that outlives its connection. It is half of the memory that the connections leave free, so it never
      * displaces a connection. It has a minimum, so that lock owners can still resume on a full node.
      */
     public long leftoverBytesMax(int connections) {
         return Math.max(shareBytes / LEFTOVERS_MIN_DIVISOR, (shareBytes - bytesOf(connections)) / 2);
+    }
+
+    /** The budget for the gateways' copies of large channels. It is a quarter of that for leftovers, so it gives way to connections too. */
+    public long copyBytesMax(int connections) {
+        return leftoverBytesMax(connections) / COPIES_DIVISOR;
     }
 
     private long bytesOf(int connections) {

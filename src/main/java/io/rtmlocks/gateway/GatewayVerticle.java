@@ -117,19 +117,21 @@ public final class GatewayVerticle extends VerticleBase {
             NodeSessions sessions) {
 
         static SharedState of(GatewaySettings settings, Authenticator authenticator, NodeClocks clocks, Meters meters) {
+            NodeLimits limits = NodeLimits.of(settings.config(), settings.connectionsMax(), clocks);
+            AtomicInteger clients = new AtomicInteger();
             return new SharedState(
                     settings,
                     authenticator,
                     clocks,
                     meters,
                     new SocketMeters(meters, clocks.nanos()),
-                    NodeLimits.of(settings.config(), settings.connectionsMax(), clocks),
+                    limits,
                     new GatewayLoad.NodeLoad(settings.backlogMax(), clocks::monotonicMillis),
                     new Exemptions.Uses(),
-                    new NodeFeeds(),
+                    new NodeFeeds(() -> limits.memory().copyBytesMax(clients.get())),
                     new StaticFiles(),
                     new AtomicInteger(),
-                    new AtomicInteger(),
+                    clients,
                     new NodeSessions());
         }
 

@@ -20,18 +20,11 @@ class ConnectionMemoryTest {
     }
 
     @Test
-    void copiesOfChannels_takeAtMostAnEighthOfTheShare_untilTheyAreDropped() {
+    void copiesOfChannels_getAnEighthOfTheShare_andLessOnAFullNode() {
         ConnectionMemory memory = new ConnectionMemory(800, false);
-        long eighth = 100L * HeapShares.CONNECTION_BYTES;
 
-        assertThat(memory.resizeCopy(0, eighth - 10)).isTrue();
-        assertThat(memory.resizeCopy(0, 11)).isFalse();
-        assertThat(memory.resizeCopy(eighth - 10, eighth)).isTrue();
-        assertThat(memory.hasRoomFor(900, 0)).isFalse();
-
-        memory.resizeCopy(eighth, 0);
-        assertThat(memory.hasRoomFor(900, 0)).isTrue();
-        assertThat(memory.resizeCopy(0, eighth)).isTrue();
+        assertThat(memory.copyBytesMax(0)).isEqualTo(100L * HeapShares.CONNECTION_BYTES);
+        assertThat(memory.copyBytesMax(800)).isEqualTo(25L * HeapShares.CONNECTION_BYTES);
     }
 
     @Test

@@ -245,7 +245,7 @@ final class ChannelFeed {
     }
 
     private void keepCopyIfItFits(long bytes) {
-        if (services.memory.resizeCopy(copyBytes, bytes)) {
+        if (services.nodeFeeds.reserveCopy(bytes - copyBytes)) {
             copyBytes = bytes;
             copyTimer = services.timers.after(COPY_KEPT_MILLIS, this::dropCopy);
         } else {
@@ -254,7 +254,7 @@ final class ChannelFeed {
     }
 
     private void dropCopy() {
-        services.memory.resizeCopy(copyBytes, 0);
+        services.nodeFeeds.releaseCopy(copyBytes);
         copyBytes = 0;
         copy = null;
         copyTimer.cancel();

@@ -7,11 +7,35 @@ import io.rtmlocks.lock.model.Effect;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The feeds of each channel at all gateways of a node, so that an event costs the same wherever its receivers are. Thread-safe. */
+/**
+ * The feeds at all gateways of a node. They share one budget for their copies of large channels, and an event costs the same wherever its
+ * receivers are. Thread-safe.
+ */
 public final class NodeFeeds {
     private final Map<ChannelKey, List<ChannelFeed>> byChannel = new ConcurrentHashMap<>();
+    private final LongSupplier copyBytesMax;
+    private long copyBytes;
+
+    public NodeFeeds(LongSupplier copyBytesMax) {
+        this.copyBytesMax = copyBytesMax;
+    }
+
+    /**
+     * @param bytes by how much a copy has grown
+     * @return false, and changes nothing, if the copies would then exceed the budget
+     */
+    synchronized boolean reserveCopy(long bytes) {
+        boolean fits = copyBytes + bytes <= copyBytesMax.getAsLong();
+        copyBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    synchronized void releaseCopy(long bytes) {
+        copyBytes -= bytes;
+    }
 
     void add(ChannelKey channel, ChannelFeed feed) {
         byChannel.merge(
@@ -34,14 +58,15 @@ public final class NodeFeeds {
      * @param bytes the length of the event's frame
      */
     int costAt(ChannelFeed feed, Effect.Published event, int bytes) {
+        List<ChannelFeed> feeds = byChannel.getOrDefault(event.channel(), List.of());
         int receivers = 0;
-        for (ChannelFeed each : byChannel.getOrDefault(event.channel(), List.of())) {
+        for (ChannelFeed each : feeds) {
             int ofFeed = each.receiversOf(event.kind());
             if (receivers == 0 && ofFeed > 0 && each != feed) {
                 return 0;
             }
             receivers += ofFeed;
         }
-        return Cost.ofEvent(bytes, receivers);
+        return receivers > 0 || feeds.indexOf(feed) == 0 ? Cost.ofEvent(bytes, receivers) : 0;
     }
 }
