@@ -173,11 +173,16 @@ final class Presence {
         session.shards().register(shard);
         if (session.isOnline()) {
             shardSender.announceOnline(session, shard);
-        } else if (session.pendingLogin() != null && session.lastClosure().isLeaving()) {
+        } else if (session.pendingLogin() != null && session.lastClosure().isLeaving() && isOrdered(session)) {
             shardSender.announceClosedConnection(session, shard, returnMillis(session, session.lastClosure()));
         } else {
             session.shards().onReply(shard);
         }
+    }
+
+    /** Whether a later login with the same token is sure to win over this one: by its attempt, or because the former gateway decides. */
+    private static boolean isOrdered(ClientSession session) {
+        return session.logins().attempt() > 0 || session.shards().isMoveConfirmed();
     }
 
     /** The shard has taken the session offline in its present epoch. */

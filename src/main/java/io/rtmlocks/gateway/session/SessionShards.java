@@ -90,6 +90,10 @@ public final class SessionShards {
         unconfirmedUntilMillis = Long.MIN_VALUE;
     }
 
+    public boolean isMoveConfirmed() {
+        return unconfirmedUntilMillis == Long.MIN_VALUE;
+    }
+
     /** While a move is unconfirmed, any shard may know the session, even one that has denied it or has been vacated. */
     public void markUncertain(int shardCount, long nowMillis) {
         if (nowMillis <= unconfirmedUntilMillis) {

@@ -8,6 +8,7 @@ import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -86,6 +87,35 @@ class GatewayCountTest {
         reloaded.callLock("releaseLock", "l");
     }
 
+    /** Without {@code attempt}, chance decides which of two logins has the higher epoch, so there are several owners. */
+    @Test
+    void reloadDuringAFailover_closedConnectionLeavesTheSessionToItsSuccessor() {
+        start(3);
+        List<TestClient> owners =
+                IntStream.range(0, 8).mapToObj(i -> owner("alice", "l" + i)).toList();
+        cluster.kill(0);
+        cluster.runFor(15_000);
+
+        // Node 1 finds the shard of the sessions no earlier than node 2.
+        List<TestClient> closed =
+                owners.stream().map(each -> cluster.connect(1)).toList();
+        List<TestClient> reloaded = new ArrayList<>();
+        for (int i = 0; i < owners.size(); i++) {
+            cluster.process(1).pause();
+            sendResume(closed.get(i), owners.get(i));
+            closed.get(i).close(4001);
+            reloaded.add(cluster.connect(2));
+            sendResume(reloaded.get(i), owners.get(i));
+            cluster.runFor(150);
+            cluster.process(1).resume();
+            cluster.runFor(500);
+        }
+        cluster.runFor(30_000);
+
+        assertThat(reloaded).noneMatch(TestClient::isClosed);
+        IntStream.range(0, owners.size()).forEach(i -> reloaded.get(i).callLock("releaseLock", "l" + i));
+    }
+
     @Test
     void adminApi_namesTheNodeOfAnOwnerAtAnyGateway() {
         start(1);
@@ -117,6 +147,10 @@ class GatewayCountTest {
 
         audience.stream().skip(1).forEach(each -> each.callSuccessfully("unsubscribe", "channel", "c"));
         assertThat(costOfAWrite("carol") - withoutAudience).isEqualTo(2);
+
+        audience.forEach(each -> each.subscribe("withStorage", true));
+        audience.forEach(TestClient::subscribe);
+        assertThat(costOfAWrite("dave") - withoutAudience).isLessThanOrEqualTo(2);
     }
 
     private long costOfAWrite(String userId) {
