@@ -1251,8 +1251,8 @@ export interface HandleOptions<Value = any>
    * whenever anything else may have written: another owner, another handle, `withLock`, or another page of the tab. If it fails or takes 30
    * seconds before the status is `held`, the handle releases the lock.
    *
-   * After a result of another shape, such as the text itself, the handle refuses an `edit`: it keeps it as a draft, releases the lock, and
-   * has an error with the cause `NOT_LOADED`.
+   * Any other result, such as the text itself, gives the handle no value. An `edit` is saved all the same, with a warning in the console.
+   * A failed `Response` counts as an error, as it does for `save`.
    *
    * An app that uses `touch` shows the data here. Edits made until that has finished are a conflict.
    */
@@ -1260,7 +1260,8 @@ export interface HandleOptions<Value = any>
   /**
    * Stores the value if the stored data still has this version, and resolves to the next version. Otherwise it resolves to `"conflict"`.
    * There is no second argument if the handle knows neither a value nor a version. If it resolves to a `Response`, that must be `ok`, or
-   * the save has failed; the next version is then in the header `Document-Version`.
+   * the save has failed; the next version is then in the header `Document-Version`. The response of an HTTP library counts as failed too,
+   * if it has `ok: false`, a `status` from 400 to 599, and no `value` or `version`.
    *
    * One save runs at a time. One that throws or takes 30 seconds is tried again. The handle saves before it releases or hands over the
    * lock, before a logout, before an announced end of its grant, before a `withLock` joins it, and when the page is hidden.

@@ -6,6 +6,7 @@ import { clearDrafts, lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory, sleep } from "./support/in-memory.js";
 import { TabStorage, inWorld } from "./support/page.js";
 import { LOCK, turn } from "./support/scripted-server.js";
+import { sdkModules } from "./support/sdk-modules.js";
 
 const never = () => new Promise(() => {});
 const timeOut = () => Promise.reject(new Error("504"));
@@ -495,29 +496,54 @@ test("loadReturnsAFailedResponse_theHandleReleasesTheLock", inTab(async ({ advan
 const MISSHAPEN = {
   text: "first", emptyText: "", row: { id: 7, body: "first", version: 1 }, rows: [], response: new Response("first"),
   getter: new (class { get value() { return "first"; } })(),
+  flag: true, notModified: new Response(null, { status: 304 }), rowWithAStatus: { ok: false, status: 2 },
 };
 
 for (const [name, result] of Object.entries(MISSHAPEN)) {
   for (const manual of [false, true]) {
-    test(`loadReturnsTheWrongShape_theEditIsRefused: ${name}, manual ${manual}`, inTab(async ({ advance, alice, data, ownerNow }) => {
+    test(`loadReturnsAnotherShape_theEditIsSaved: ${name}, manual ${manual}`, inTab(async ({ advance, alice, data, ownerNow }) => {
       const { handle, drafts } = editor(alice, { ...data, load: () => result }, { manual });
+      handle.acquire();
       for (const text of ["x", "y"]) {
         await advance(500);
         handle.edit(text);
         await advance(3000);
-        assert.deepEqual([handle.state.error.detail.cause, handle.state.editable, await ownerNow()], ["NOT_LOADED", false, ""]);
+        assert.deepEqual([handle.state.error, handle.state.editable, await ownerNow()], [undefined, true, "alice"]);
+        assert.deepEqual([data.stored.value, drafts()], [text, []]);
       }
-      assert.deepEqual([data.stored.value, drafts()], ["first", ["x", "y"]]);
-
-      handle.update({ ...DOC, ...data, manual });
-      handle.acquire();
-      await advance(500);
-      assert.deepEqual([handle.state.value, handle.state.editable], ["first", true]);
     }));
   }
 }
 
-test("loadReturnsTheWrongShape_isCurrentCannotVouchForALaterEdit", inTab(async ({ advance, alice, data }) => {
+for (const [result, call, isWarned] of [["first", "edit", true], ["first", "touch", false], [{ version: 1 }, "edit", false]]) {
+  for (const manual of [false, true]) {
+    test(`loadReturnsAnotherShape_onlyAnEditWarns: ${typeof result}, ${call}, manual ${manual}`, inTab(async ({ advance, alice }) => {
+      const warnings = [];
+      // A page prints each warning once, so this test needs its own modules.
+      const load = sdkModules(["console"])({ console: { warn: (text) => warnings.push(text) } });
+      const handle = load("handle.js").lockHandle(alice, { ...DOC, manual, load: () => result, save() {}, onConflict() {} });
+      await advance(500);
+      handle[call]("x");
+      await advance(500);
+      assert.equal(/load did not return \{ value, version \}/.test(warnings.join()), isWarned);
+    }));
+  }
+}
+
+for (const [result, isSaved] of [
+  [{ ok: false, status: 503 }, false], [{ ok: false, status: 503, version: 2 }, true], [{ ok: false, status: 2 }, true],
+  [{ ok: true, status: 200, etag: "2" }, true],
+]) {
+  test(`saveReturnsAnObjectWithAStatus_failsOnlyForAnHttpError: ${JSON.stringify(result)}`, inTab(async ({ advance, alice, data }) => {
+    const { handle, type } = editor(alice, { ...data, save: () => result });
+    await advance(500);
+    type("!");
+    await advance(1500);
+    assert.deepEqual([handle.state.unsaved, handle.state.version], [!isSaved, isSaved ? result : 1]);
+  }));
+}
+
+test("loadReturnsAnotherShape_withIsCurrent_theEditsAreSaved", inTab(async ({ advance, alice, data }) => {
   let shownVersion;
   const load = () => ((shownVersion = data.stored.version), data.stored.value);
   const { handle, drafts } = editor(alice, { ...data, load }, { isCurrent: () => shownVersion === data.stored.version });
@@ -526,7 +552,7 @@ test("loadReturnsTheWrongShape_isCurrentCannotVouchForALaterEdit", inTab(async (
     handle.edit(text);
     await advance(3000);
   }
-  assert.deepEqual([data.stored.value, drafts(), handle.state.error?.detail.cause], ["first", ["x", "y"], "NOT_LOADED"]);
+  assert.deepEqual([data.stored.value, drafts(), handle.state.error?.detail.cause], ["y", [], undefined]);
 }));
 
 for (const result of [undefined, null, {}, { version: 1 }, { value: undefined, version: 1 }, { id: 7, value: "first" }]) {

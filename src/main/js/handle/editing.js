@@ -13,7 +13,6 @@
  * | LOADING, HOLDING | `isCurrent` says no, and there is no `load` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | the grant is lost or handed over | ASKING | `loseGrant` |
  * | LOADING, HOLDING | the same with `wait: false` or at a deadline, or a `manual` handle hands it over | IDLE | `leaveClaim` |
- * | any | `edit`, after `load` has returned something of the wrong shape; the edit becomes a draft | IDLE | `leaveClaim` |
  * | all but IDLE | a departure finishes; see below | IDLE | `leaveClaim` |
  *
  * In HOLDING, the handle saves `saveAfterMs` after an edit. It also saves when the app calls `save`, the page is hidden, a task begins,
@@ -603,9 +602,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
     /** @param {unknown} value */
     edit(value) {
-      const error = copy.edit(value);
-      if (error) stop(error);
-      else onActivity();
+      copy.edit(value);
+      onActivity();
     },
 
     /** @param {TakeOver} [how] */

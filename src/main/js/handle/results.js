@@ -4,24 +4,37 @@
 /** The header in which a backend and a page exchange the version of a document. */
 export const VERSION_HEADER = "Document-Version";
 
+const NOT_MODIFIED = 304;
+const ERROR_STATUS = /^[45]\d\d$/;
+
 /** Unlike `instanceof`, this accepts a response from an iframe or a library. @param {unknown} result @returns {result is Response} */
-const isResponse = (result) => typeof Object(result).ok === "boolean" && typeof Object(result).status === "number";
+const isResponse = (result) => typeof Object(result).ok === "boolean" && typeof Object(result).headers?.get === "function";
+
+/**
+ * Some HTTP libraries report a failure with only `ok` and `status`. A result with a value or a version is the app's own data.
+ * @param {unknown} result
+ */
+function isFailure(result) {
+  const { ok, status, value, version } = Object(result);
+  if (ok !== false || typeof status !== "number") return false;
+  return isResponse(result) ? status !== NOT_MODIFIED : ERROR_STATUS.test(`${status}`) && value === undefined && version === undefined;
+}
 
 /**
  * Throws if a callback has returned a response with an error status. `fetch` does not throw when the backend refuses a request.
  * @param {"load" | "preview" | "save"} name of the callback @param {unknown} result
  */
 export function requireSuccess(name, result) {
-  if (isResponse(result) && !result.ok)
-    throw Object.assign(new Error(`${name} failed with status ${result.status}`), { status: result.status });
-  return result;
+  if (!isFailure(result)) return result;
+  const { status } = Object(result);
+  throw Object.assign(new Error(`${name} failed with status ${status}`), { status });
 }
 
 /** @param {unknown} result of `load` or `preview` @param {"value" | "version"} name */
 export const fieldOf = (result, name) => Object.getOwnPropertyDescriptor(Object(result), name)?.value;
 
 /**
- * Whether the result of `load` has the wrong shape, such as a bare text or a database row. It must be `{ value, version }` or nothing.
+ * Whether the result of `load` looks like a mistake, such as a bare text or a database row. This is a guess, so it may only warn.
  * @param {unknown} result
  */
 export function isMisshapen(result) {

@@ -18,9 +18,6 @@
  * With `touch`, the app keeps the text, and its `load` replaces it. The copy then has no value to compare or to keep as a draft. If
  * there are unsaved edits, a refresh therefore reports a conflict before it loads, unless `isCurrent` says that the data is unchanged.
  *
- * If the app uses `edit`, a `load` that returns the wrong shape counts as failed: the page would show no text, and a save would overwrite
- * the stored text. An app that uses `touch` may return anything, so the failure is reported only after the first call of `edit`.
- *
  * Each handle has its own copy, because two handles of one lock may show different data. They share only the drafts and writers.js.
  */
 import { startTimer } from "../base/clock.js";
@@ -64,7 +61,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   let seenStamp;
   /** A save has answered "conflict". */
   let isRefused = false;
-  /** The latest `load` has returned something of the wrong shape. */
+  /** The latest `load` has returned something of an unexpected shape. */
   let isLoadMisshapen = false;
   /** The running `load`. After a timeout, it counts until it ends or a later refresh succeeds. @type {{ under: Grant } | undefined} */
   let loading;
@@ -75,10 +72,11 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   const { isUnsaved } = edits;
   const changed = () =>
     refusal("save", FAILED, "the latest edits were not saved, because somebody else may have changed the data", "CONFLICT");
-  const notLoaded = () => {
-    const reason = "the edit was refused, because load must return { value, version } or nothing, not the text, the row or the response";
-    warnOnce(reason);
-    return refusal("load", FAILED, reason, "NOT_LOADED");
+  /** An app that uses `touch` shows the data itself, so its `load` may return anything. */
+  const warnOfMisshapenLoad = () => {
+    if (!isLoadMisshapen || !edited) return;
+    warnOnce("load did not return { value, version }, so the handle has no value to show, and an edit replaces all of the stored data. "
+      + "If load shows the data itself, return { version } or nothing.");
   };
   const hasValue = () => !!edited || base.json !== undefined;
   const content = () => (isUnsaved() && edited ? edited : base);
@@ -215,17 +213,15 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
       if (!edited && (save || load || isCurrent || reports)) edits.add(saveAfterMs);
     },
 
-    /** @param {unknown} value @returns {RtmError | undefined} an error if the edit cannot be saved and must be given up */
+    /** @param {unknown} value */
     edit(value) {
       const next = contentOf(value);
       if (!next.json) throw new TypeError("edit needs a value that JSON can represent");
-      // A later edit asks for the lock again, and its refresh finds out whether `load` has been repaired.
-      const isUnfounded = isLoadMisshapen && !edited;
       edited = next;
       edits.add(options().saveAfterMs);
       backUp();
       drafts.remove(next.json);
-      return isUnfounded ? notLoaded() : undefined;
+      warnOfMisshapenLoad();
     },
 
     /** Adopts a new option `value`, unless it would replace unsaved edits or the result of `load`. @param {boolean} hasLock */
@@ -255,8 +251,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     /** Makes the copy current, or throws. @param {Grant} under @param {() => boolean} isWanted whether the handle still has that grant */
     async refresh(under, isWanted) {
       const stamp = writers.stampOf(lock);
-      const mustLoad = isRefused || (isLoadMisshapen && !!edited);
-      const isVouched = !mustLoad && !!options().isCurrent && (await call("isCurrent", () => options().isCurrent?.(under)));
+      const isVouched = !isRefused && !!options().isCurrent && (await call("isCurrent", () => options().isCurrent?.(under)));
       if (!isWanted()) return;
       const { isCurrent, load } = options();
       if (!isVouched && isCurrent && !load) {
@@ -271,7 +266,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
         const result = await call("load", () => run().finally(() => loading === mine && (loading = undefined)), onLateLoad);
         if (!isWanted()) return onLateLoad();
         isLoadMisshapen = isMisshapen(result);
-        if (isLoadMisshapen && edited) throw notLoaded();
+        warnOfMisshapenLoad();
         compare(result, under);
       }
       if (!isWanted()) return;
