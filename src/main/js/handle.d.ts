@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
 import type {
-  Draft, Grant, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockRef, LockStatus, Loose, NotInferred, Versioned,
+  Draft, Grant, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockRef, LockStatus, Loose, NotInferred, StatedOrAny, Versioned,
 } from "./rtm-locks.js";
 
 export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockStatus, Versioned };
@@ -42,6 +42,10 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * await lock.release();
  */
 export function lockHandle<Value = any>(rtm: RTM, options?: Loose<HandleOptions<NotInferred<Value>>> | null): LockHandle<Value>;
+/** The same. `ReturnType<typeof lockHandle>` reads this signature, and so has an untyped value. */
+export function lockHandle<Value = any>(
+  rtm: RTM, options?: Loose<HandleOptions<StatedOrAny<Value>>> | null,
+): LockHandle<StatedOrAny<Value>>;
 
 /** The URL of a document, or a function that returns it for a lock. */
 export type DocumentUrl = string | URL | ((lock: LockRef) => string | URL);

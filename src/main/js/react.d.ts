@@ -2,7 +2,7 @@
 import type RTM from "./rtm-locks.js";
 import type {
   ChannelRef, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, Loose, Name, NotInferred, OwnerState, Profile, RtmError,
-  RTMOptions,
+  RTMOptions, StatedOrAny,
 } from "./rtm-locks.js";
 
 /** The options of `useLock`, which are those of a handle. You can pass a new object and new callbacks on each render. */
@@ -57,6 +57,10 @@ export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | 
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<NotInferred<Value>>> | null | undefined,
 ): LockState<Value>;
+/** The same. `ReturnType<typeof useLock>` reads this signature, and so has an untyped value. */
+export function useLock<Value = any>(
+  rtm: RTM | null | undefined, options: Loose<HandleOptions<StatedOrAny<Value>>> | null | undefined,
+): LockState<StatedOrAny<Value>>;
 
 /**
  * Returns who has one lock, without asking for it. The component renders again only when this lock changes.

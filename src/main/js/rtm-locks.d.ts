@@ -1215,11 +1215,8 @@ export interface Versioned<Value = any> {
   version: any;
 }
 
-/** The characters of a string, as a union. */
-type CharactersOf<Text> = Text extends `${infer First}${infer Rest}` ? First | CharactersOf<Rest> : never;
-
-/** An object with at most a `version`. TypeScript has no exact types, so this rules out a row by the first letters of its columns. */
-type OnlyVersion = { version?: any; value?: undefined } & { [key: `${CharactersOf<"abcdefghijklmnopqrstuwxyz_">}${string}`]: never };
+/** `any` in place of `unknown`, which `ReturnType` and `Parameters` put in for a value type that is not stated. */
+export type StatedOrAny<Value> = unknown extends Value ? any : Value;
 
 /** The same type, in a place from which TypeScript does not infer it. */
 export type NotInferred<Value> = [Value][Value extends unknown ? 0 : never];
@@ -1228,7 +1225,13 @@ export type NotInferred<Value> = [Value][Value extends unknown ? 0 : never];
  * What `load` and `preview` return: the value with its version, only the version, or nothing. The version always goes in the field
  * `version`, because an app that keeps the text itself may return anything from `load`, which the handle must not mistake for a version.
  */
-export type Loaded<Value = any> = { value: Value; version?: any } | OnlyVersion | null | void;
+export type Loaded<Value = any> = { value: Value; version?: any } | { value?: undefined; version?: any } | null | void;
+
+/**
+ * The result of `load` and `preview`, which is checked only if you state the value type. Without one, the last member of the union is
+ * `any`, and accepts everything. With one, no value fits that member.
+ */
+type LoadResult<Value> = Loaded<Value> | PromiseLike<Loaded<Value>> | (Value & { value: never; version: never });
 
 /** A value that the user has edited and that could not be saved. It stays until it is discarded, passed to `edit`, or found stored. */
 export interface Draft<Value = any> {
@@ -1256,7 +1259,7 @@ export interface HandleOptions<Value = any>
    *
    * An app that uses `touch` shows the data here. Edits made until that has finished are a conflict.
    */
-  load?: (grant: Grant) => Loaded<Value> | PromiseLike<Loaded<Value>>;
+  load?: (grant: Grant) => LoadResult<Value>;
   /**
    * Stores the value if the stored data still has this version, and resolves to the next version. Otherwise it resolves to `"conflict"`.
    * There is no second argument if the handle knows neither a value nor a version. If it resolves to a `Response`, that must be `ok`, or
@@ -1273,7 +1276,7 @@ export interface HandleOptions<Value = any>
    * Like `load`, but without the lock, so that a waiting user can read the data. It runs when the handle begins to wait and whenever its
    * `position` changes. It needs `load`, and never replaces unsaved edits. It gets no grant, so it cannot send a ticket.
    */
-  preview?: (lock: LockRef) => Loaded<Value> | PromiseLike<Loaded<Value>>;
+  preview?: (lock: LockRef) => LoadResult<Value>;
   /** Also save when this time has passed since the latest edit, or five times as long since the first unsaved one. */
   saveAfterMs?: number;
   /** Called once for each of the `drafts`, even after the handle has been released or switched off. */

@@ -2,7 +2,7 @@
 import type { Ref } from "vue";
 import type { KeptLockRef, LockState, OwnerOptions, OwnerView } from "./react.js";
 import type RTM from "./rtm-locks.js";
-import type { ChannelRef, HandleOptions, LockRef, Loose, Name, NotInferred, RTMOptions } from "./rtm-locks.js";
+import type { ChannelRef, HandleOptions, LockRef, Loose, Name, NotInferred, RTMOptions, StatedOrAny } from "./rtm-locks.js";
 
 export type { KeptLockRef, LockState, OwnerOptions, OwnerView };
 
@@ -31,6 +31,10 @@ export function useClient(options: OptionsSource<Loose<RTMOptions>>): Readonly<R
 export function useLock<Value = any>(
   rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<NotInferred<Value>>>>,
 ): Readonly<Ref<LockState<Value>>>;
+/** The same. `ReturnType<typeof useLock>` reads this signature, and so has an untyped value. */
+export function useLock<Value = any>(
+  rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<StatedOrAny<Value>>>>,
+): Readonly<Ref<LockState<StatedOrAny<Value>>>>;
 
 /**
  * Returns who has one lock, without asking for it. The ref changes only when this lock does.

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Not run: each way in which TypeScript finds a package gives the same types.
-import RTM, { LockLostError, RtmError, type Grant, type LockEvent } from "rtm-locks";
+import RTM, { LockLostError, RtmError, type Grant, type LockEvent, type LockRef } from "rtm-locks";
 import { documentAt, lockHandle, type LockHandle } from "rtm-locks/handle";
 import { HttpSocket } from "rtm-locks/http";
+import { useLock } from "rtm-locks/react";
 import { VerificationError, createBackend } from "rtm-locks/server";
 import { withLocks } from "rtm-locks/several";
 import { LockService } from "rtm-locks/testing";
@@ -51,16 +52,37 @@ export function handles(rtm: RTM, row: { id: number; body: string; version: numb
   lockHandle<typeof row>(rtm, { ...lock, ...documentAt("/documents/7", { json: true }) }).state.drafts[0].value.id satisfies number;
 
   // @ts-expect-error the text instead of { value, version }
-  lockHandle(rtm, { ...lock, load: async () => row.body });
+  lockHandle<string>(rtm, { ...lock, load: async () => row.body });
   // @ts-expect-error the row
-  lockHandle(rtm, { ...lock, load: async () => row });
+  lockHandle<string>(rtm, { ...lock, load: async () => ({ id: row.id, body: row.body }) });
   // @ts-expect-error the response
-  lockHandle(rtm, { ...lock, load: () => fetch("/documents/7") });
+  lockHandle<string>(rtm, { ...lock, load: () => fetch("/documents/7") });
+  // @ts-expect-error the text, without a promise
+  lockHandle<string>(rtm, { ...lock, preview: () => row.body });
+
+  // Without a value type, `load` may show the data itself and return anything.
+  lockHandle(rtm, { ...lock, load: async () => row.body, preview: (): unknown => row });
+  lockHandle(rtm, { ...lock, load: async () => row, preview: () => fetch("/documents/7") });
 
   const untyped = lockHandle(rtm, { ...lock, value: "", load: async () => {}, save: () => {} });
   untyped.edit(untyped.state.value.length);
   return [text, untyped, lockHandle(rtm, { ...lock, load: () => ({ version: row.version }) })];
 }
+
+export function derivedTypes(handle: ReturnType<typeof lockHandle>, hook: ReturnType<typeof useLock>, lock: LockRef) {
+  handle.state.value.title satisfies string;
+  hook.value.title satisfies string;
+  ({ ...lock, load: () => true, save: (_, { value }) => value.title }) satisfies Parameters<typeof useLock>[1];
+  const wrapped: typeof useLock = (rtm, options) => useLock(rtm, options);
+  const replaced: typeof lockHandle = () => handle;
+  const typed: ReturnType<typeof useLock<string>> = hook;
+  // @ts-expect-error the value is a string
+  typed.edit(7);
+  return [wrapped, replaced];
+}
+
+export const generic = <Value,>(rtm: RTM, lock: LockRef, value: Value): LockHandle<Value> =>
+  lockHandle<Value>(rtm, { ...lock, load: async () => ({ value, version: 1 }) });
 
 export async function statusOf({ headers }: Request): Promise<number> {
   const locks = createBackend({ url: "http://localhost:8080", secret: new Uint8Array(32) });
