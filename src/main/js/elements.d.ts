@@ -22,7 +22,7 @@ export type FormState = "connecting" | "reading" | "waiting" | "checking" | "edi
 export interface FormChange {
   /** What the element is doing. */
   state: FormState;
-  /** Whether the user may change the form. */
+  /** Whether the user may change and submit the form. See `RtmLockElement.editable`. */
   editable: boolean;
 }
 
@@ -211,7 +211,10 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
 export class RtmLockElement extends HTMLElement {
   /** What the element is doing. */
   readonly state: FormState;
-  /** Whether the user may change the form: from the start, until it is stale or somebody else is known to have the lock. */
+  /**
+   * Whether the user may change and submit the form. Without a mode, that is so only while the page has the lock and the form is current.
+   * The fields accept input earlier: from the start, until the form is stale or somebody else is known to have the lock.
+   */
   readonly editable: boolean;
   /** Resolves to a fresh ticket, for a request that your own script sends. Rejects unless the page gets the lock and may save. */
   ticket(): Promise<string>;

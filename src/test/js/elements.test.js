@@ -109,16 +109,37 @@ function pagesIn(context) {
 const plain = { getAttribute: () => null };
 const said = ({ message, notes, warnings }) => [message, ...notes, ...warnings].map((line) => format(plain, line)).join(" ");
 
-test("view_isEditableUntilAnotherOwnerIsKnown", () => {
+test("view_isEditableWithoutTheLockOnlyInAMode", () => {
+  const held = { handle: { ...granted(5), waiters: [] } };
+  const situations = {
+    connecting: {},
+    afterAnOutage: { wasDown: true },
+    askingAgain: { handle: { status: "pending" }, wasEditable: true },
+    free: { handle: { status: "idle" }, owner: { status: "ready" } },
+    waiting: { handle: WAITING, wasEditable: true },
+    cutOff: { outage: { text: "unreachable" }, wasEditable: true },
+    signedOut: { outage: { text: "tokenFailed" }, wasEditable: true },
+    checking: held,
+    editing: { ...held, freshness: { status: "current" } },
+  };
+  const editableWith = (modes) =>
+    Object.keys(situations).filter((name) => formView({ freshness: play({}, []), modes, ...situations[name] }).editable);
+  assert.deepEqual(editableWith({}), ["editing"]);
+  assert.deepEqual(editableWith({ lockOnEdit: true }), ["askingAgain", "free", "editing"]);
+  assert.deepEqual(editableWith({ failOpen: true }), ["afterAnOutage", "askingAgain", "cutOff", "editing"]);
+  assert.deepEqual(editableWith({ warnOnly: true }), Object.keys(situations));
+});
+
+test("view_acceptsInputUntilAnotherOwnerIsKnown", () => {
   const unknown = play({ hasVersion: true }, []);
   const checking = { freshness: play({ hasVersion: true }, [granted(5)]), handle: { ...granted(5), waiters: [] } };
   const owner = { status: "ready", owner: "bob", users: ["bob"] };
   const alone = [{}, { handle: { status: "pending" } }, { outage: { text: "unreachable" } }, { outage: { text: "tokenFailed" } }];
   for (const modes of [{}, { lockOnEdit: true }, { failOpen: true }]) {
     const view = (situation) => formView({ freshness: unknown, userId: "alice", modes, ...situation });
-    assert.ok([...alone, checking, { handle: { status: "idle", error: new Error("no") } }].every((each) => view(each).editable));
-    assert.equal(view({ handle: { status: "pending" }, owner }).editable, false);
-    assert.equal(view({ ...checking, wasReadOnly: true }).editable, false);
+    assert.ok([...alone, checking, { handle: { status: "idle", error: new Error("no") } }].every((each) => view(each).acceptsInput));
+    assert.equal(view({ handle: { status: "pending" }, owner }).acceptsInput, false);
+    assert.equal(view({ ...checking, wasReadOnly: true }).acceptsInput, false);
     assert.deepEqual(view({ handle: WAITING, owner, hasEdits: true }).notes, [{ text: "typingKept" }]);
   }
   assert.deepEqual(alone.map((each) => formView({ freshness: unknown, ...each }).isTicketOptional), [false, false, false, false]);
@@ -128,7 +149,7 @@ test("view_showsTheQueue_andWhoAsks", async (context) => {
   const { open, advance } = pagesIn(context);
   const [alice, bob, carol] = [await open("alice"), await open("bob"), await open("carol")];
   assert.equal(said(carol.view()), "alice is editing. You are number 2 in line.");
-  assert.deepEqual([alice, bob].map((page) => page.view().editable), [true, false]);
+  assert.deepEqual([alice, bob].map((page) => page.view().acceptsInput), [true, false]);
   assert.deepEqual([bob.view().actions, bob.view({ offersTakeOver: true, hasAsked: true }).actions], [["ask"], ["takeOver"]]);
   assert.deepEqual([alice, bob].map((page) => ownerView(page.owner.state).state), ["mine", "taken"]);
 
@@ -142,7 +163,7 @@ test("view_warnsOfATakeOver_andThenSaysWhatHappened", async (context) => {
   const [alice, bob] = [await open("alice"), await open("bob")];
   bob.handle.takeOver({ noticeSeconds: 10 });
   await advance(9000);
-  assert.deepEqual([alice.view().editable, alice.view().warnings], [true, [{ text: "takeOverWarning" }]]);
+  assert.deepEqual([alice.view().acceptsInput, alice.view().warnings], [true, [{ text: "takeOverWarning" }]]);
   assert.deepEqual(bob.view().actions, ["cancelTakeOver"]);
   assert.equal(alice.handle.state.endsAt - alice.view().endsAt, 3000);
   await advance(2000);
@@ -156,7 +177,7 @@ test("view_warnsBeforeAnIdleHandOver", async (context) => {
   await advance(280_000);
   assert.deepEqual([alice.view().warnings, alice.view().actions], [[{ text: "idleWarning" }], ["handOver", "keepEditing"]]);
   await advance(30_000);
-  assert.deepEqual([alice.view().state, alice.view().editable, alice.view().actions], ["paused", false, ["resume"]]);
+  assert.deepEqual([alice.view().state, alice.view().acceptsInput, alice.view().actions], ["paused", false, ["resume"]]);
 });
 
 test("view_offersToMoveTheUsersOwnLock", async (context) => {
@@ -170,7 +191,7 @@ test("view_letsAnOwnerTypeDuringAnOutage_andShowsARefusal", async (context) => {
   const { open } = pagesIn(context);
   const [alice, bob, refused] = [await open("alice"), await open("bob"), await open("carol", { lockName: "8", create: false })];
   const outage = { text: "unreachable" };
-  assert.deepEqual([alice.view({ outage }).editable, alice.view({ outage }).warnings], [true, [{ text: "offline" }]]);
+  assert.deepEqual([alice.view({ outage }).acceptsInput, alice.view({ outage }).warnings], [true, [{ text: "offline" }]]);
   assert.deepEqual([bob.view({ outage }).state, bob.view({ outage }).message], ["error", outage]);
   assert.deepEqual([refused.view().message.text, refused.view().actions], ["refused", ["retry"]]);
 });
@@ -192,7 +213,7 @@ test("view_withLockOnEdit_interruptsOnlyTheUserWhoLosesTheRace", async (context)
   const { open, advance } = pagesIn(context);
   const pages = [await open("alice", { manual: true }), await open("bob", { manual: true }), await open("carol", { manual: true })];
   const views = () => pages.map((page) => page.view({ modes: { lockOnEdit: true } }));
-  const states = () => views().map(({ state, editable }) => `${state} ${editable}`);
+  const states = () => views().map(({ state, acceptsInput }) => `${state} ${acceptsInput}`);
   assert.deepEqual(states(), ["reading true", "reading true", "reading true"]);
   for (const { handle } of pages.slice(0, 2)) handle.touch();
   assert.deepEqual(states(), ["connecting true", "connecting true", "reading true"]);
@@ -204,8 +225,8 @@ test("view_withWarnOnly_namesEachOtherUserOnce_andNeverBlocks", async (context) 
   const { open } = pagesIn(context);
   const [alice] = await Promise.all(["alice", "bob", "bob", "carol", "alice"].map((userId) => open(userId, { mode: "shared" })));
   const view = (outage) => alice.view({ modes: { warnOnly: true }, outage });
-  assert.deepEqual([view().editable, view().warnings.map(({ name }) => name)], [true, ["bob", "carol"]]);
-  assert.deepEqual([view({ text: "tokenFailed" }).state, view({ text: "tokenFailed" }).editable], ["unlocked", true]);
+  assert.deepEqual([view().acceptsInput, view().warnings.map(({ name }) => name)], [true, ["bob", "carol"]]);
+  assert.deepEqual([view({ text: "tokenFailed" }).state, view({ text: "tokenFailed" }).acceptsInput], ["unlocked", true]);
 });
 
 test("view_withWarnOnly_usesTheDisplayNameOfEachOwner", () => {
@@ -232,7 +253,7 @@ test("view_withFailOpen_letsEverybodyEditDuringAnOutage_butNotAfterARefusal", as
   await advance(15_000);
   await service.reconnect("alice");
   await advance(15_000);
-  assert.deepEqual([view(alice).editable, view(bob).state], [false, "editing"]);
+  assert.deepEqual([view(alice).acceptsInput, view(bob).state], [false, "editing"]);
 });
 
 test("signInDuringAnOutage_isNoticed_unlessItIsAnotherUsers", inWorld(async (world) => {

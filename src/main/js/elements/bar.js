@@ -180,7 +180,7 @@ export function createBar(host, onAction, onDraftSettled) {
       offers = latestOffers;
       showDrafts();
       isUrgent = view.warnings.length > 0 || view.state === "stale";
-      mustBeSeen = isUrgent || !view.editable || view.state === "error";
+      mustBeSeen = isUrgent || !view.acceptsInput || view.state === "error";
       position();
       if (focused instanceof HTMLElement && (focused.hidden || !focused.isConnected)) bar.focus();
     },

@@ -135,10 +135,10 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       }
     },
 
-    /** @param {UserActions} actions @param {boolean} isEditable @returns {Offer[]} */
-    offers: (actions, isEditable) => ledger.review().sort((a, b) => placeOf(a) - placeOf(b)).map((verdict) => {
+    /** @param {UserActions} actions @param {boolean} acceptsInput @returns {Offer[]} */
+    offers: (actions, acceptsInput) => ledger.review().sort((a, b) => placeOf(a) - placeOf(b)).map((verdict) => {
       const { draft } = verdict;
-      const write = isEditable ? writerOf(verdict, actions) : undefined;
+      const write = acceptsInput ? writerOf(verdict, actions) : undefined;
       /** @type {Offer["use"]} */
       const use = write && (({ takesFocus }) => {
         write();

@@ -94,7 +94,7 @@ export class RtmLockElement extends BaseElement {
   #renderListeners = [];
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #releaseTimer;
-  /** @type {{ outage?: Line, failure?: Line, hasAsked?: boolean, formerOwner?: string, confirming: number }} */
+  /** @type {{ outage?: Line, wasDown?: boolean, failure?: Line, hasAsked?: boolean, formerOwner?: string, confirming: number }} */
   #news = { confirming: 0 };
   #view = formView({ freshness: this.#freshness });
 
@@ -126,7 +126,7 @@ export class RtmLockElement extends BaseElement {
     const unconfirmed = new Error(format(this, { text: "noTicket" }));
     await inTime(this.#answer(), this.#modes.failOpen ? TICKET_MS : START_MS, unconfirmed);
     await Promise.all([this.#checked, pendingRenderings()]);
-    if (!this.editable) throw new Error(format(this, { text: "notSaved" }));
+    if (!this.#view.acceptsInput) throw new Error(format(this, { text: "notSaved" }));
     const grant = this.#lock?.handle.state.grant;
     if (!grant || this.#news.outage) throw unconfirmed;
     return inTime(grant.ticket(), TICKET_MS, unconfirmed);
@@ -134,7 +134,7 @@ export class RtmLockElement extends BaseElement {
 
   /** Asks for the lock. Resolves when the service has answered, when it cannot be reached, or when the form has become read-only. */
   async #answer() {
-    const mayAsk = () => this.editable && !this.#news.outage;
+    const mayAsk = () => this.#view.acceptsInput && !this.#news.outage;
     const nextRender = () => new Promise((resolve) => this.#renderListeners.push(resolve));
     while (mayAsk() && !this.#lock) await nextRender();
     if (mayAsk()) this.#lock?.handle.touch();
@@ -172,11 +172,11 @@ export class RtmLockElement extends BaseElement {
       this.#lock?.end();
       this.#lock = undefined;
     });
-    watchClient(this, ({ rtm, outage }) => {
+    watchClient(this, ({ rtm, outage, wasDown }) => {
       // A new sign-in usually comes with a new anti-forgery token.
       const hasSignedIn = this.#news.outage?.text === "tokenFailed" && outage?.text !== "tokenFailed";
       if (hasSignedIn && this.#form) this.#fetchLatest(this.#form).catch(() => {});
-      this.#news.outage = outage;
+      Object.assign(this.#news, { outage, wasDown });
       if (rtm && rtm !== this.#lock?.rtm) this.#join(rtm, lock);
       this.render();
     }, signal);
@@ -185,7 +185,7 @@ export class RtmLockElement extends BaseElement {
   /** @param {() => void} onEdit @param {AbortSignal} signal */
   #watchUser(onEdit, signal) {
     const onActivity = () => {
-      const handle = this.editable && !signal.aborted ? this.#lock?.handle : undefined;
+      const handle = this.#view.acceptsInput && !signal.aborted ? this.#lock?.handle : undefined;
       if (handle?.status !== "idle" || (!handle.state.error && this.#form?.ledger.hasEdits())) handle?.touch();
     };
     // Only the first answer of a script to the user's input counts as activity, because a script may go on changing a
@@ -193,7 +193,7 @@ export class RtmLockElement extends BaseElement {
     let awaitsAnswer = true;
     return watchUserActions(this, {
       parts: () => this.#form?.edits.parts() ?? [],
-      isEditable: () => this.editable,
+      acceptsInput: () => this.#view.acceptsInput,
       hasEdits: () => !!this.#form?.ledger.hasEdits(),
       onTyping: (part) => this.#form?.ledger.noteTyping(part),
       onActivity: () => {
@@ -267,16 +267,16 @@ export class RtmLockElement extends BaseElement {
     if (lock?.handle.status !== "waiting") this.#news.hasAsked = false;
     else if (lock.owner.state.owner && !lock.owner.state.mine) this.#news.formerOwner = lock.owner.state.owner;
     if (form && this.#freshness.status === "stale") form.staleSince ??= Date.now();
-    const { state, editable } = formView(this.#situation());
+    const { state, acceptsInput } = formView(this.#situation());
     if (state !== this.state) this.#news.failure = undefined;
     // The user's last keystrokes may not have been read yet, and they can change the view.
-    if (!editable) actions.reset();
+    if (!acceptsInput) actions.reset();
     this.#view = formView(this.#situation());
-    if (form) form.wasReadOnly = !editable;
+    if (form) form.wasReadOnly = !acceptsInput;
 
-    this.#readOnly?.apply(!editable, parts, [...changes, ...this.#observer.takeRecords()]);
+    this.#readOnly?.apply(!acceptsInput, parts, [...changes, ...this.#observer.takeRecords()]);
     this.#observer.takeRecords();
-    if (editable) form?.edits.restore(actions);
+    if (acceptsInput) form?.edits.restore(actions);
     this.#showBar();
     this.reflect(this.state);
     const { releaseAt } = this.#view;
@@ -285,7 +285,7 @@ export class RtmLockElement extends BaseElement {
   }
 
   #showBar() {
-    const offers = this.#actions && this.#freshness.status !== "stale" && this.#form?.edits.offers(this.#actions, this.editable);
+    const offers = this.#actions && this.#freshness.status !== "stale" && this.#form?.edits.offers(this.#actions, this.#view.acceptsInput);
     this.#bar.show(this.#view, offers || []);
   }
 
@@ -311,6 +311,7 @@ export class RtmLockElement extends BaseElement {
       toRepeat: form?.ledger.toRepeat(),
       hasEdits: form?.ledger.hasEdits(),
       wasReadOnly: form?.wasReadOnly,
+      wasEditable: this.editable,
     };
   }
 
@@ -383,7 +384,8 @@ export class RtmLockElement extends BaseElement {
     const edits = createFormEdits(ledger, { ...arrival, isFirst: !!navigation && !arrival.mayHaveOldValues });
     /** @type {Form} */
     const form = (this.#form = { rendering, arrival, ledger, edits, ref, mayReload: !arrival.isForTurn });
-    if (previous && isInPlace) form.former = { rendering: previous.rendering, wasSubmitted: !!previous.submission && this.editable };
+    if (previous && isInPlace)
+      form.former = { rendering: previous.rendering, wasSubmitted: !!previous.submission && this.#view.acceptsInput };
     this.#beginFreshness(form, arrival);
     if (arrival.mayHaveOldValues) this.#freshness = withOldValues(this.#freshness);
     this.#isCopy = false;
@@ -489,10 +491,10 @@ export class RtmLockElement extends BaseElement {
     const mayHaveRival = !ticket && this.#view.isTicketOptional && this.#freshness.comparesValues;
     if (mayHaveRival && this.#form) await this.#checkWithoutTurn(this.#form);
     await Promise.all([this.#form?.fetched, pendingRenderings()]);
-    const maySave = this.editable && (!!ticket || this.#view.isTicketOptional);
+    const maySave = this.#view.acceptsInput && (!!ticket || this.#view.isTicketOptional);
     if (maySave) this.#noteSubmission(source);
     this.#news.confirming--;
-    this.#report(maySave ? undefined : { text: this.editable ? "noTicket" : "notSaved" });
+    this.#report(maySave ? undefined : { text: this.#view.acceptsInput ? "noTicket" : "notSaved" });
     return maySave ? (ticket ?? "") : undefined;
   }
 

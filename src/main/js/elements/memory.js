@@ -41,5 +41,8 @@ export const grantMemory = (userId, { channel, lockName }) => createMemory("form
  */
 export const trailMemory = ({ channel, lockName }) => createMemory("trail", channel, lockName);
 
+/** @type {Memory<{ isDown?: boolean }>} */
+export const serviceMemory = createMemory("service");
+
 /** @type {Memory<{ type?: import("./arrival.js").OwnReload }>} */
 export const reloadMemory = createMemory("reload", isInFrame() ? "frame" : "top");

@@ -5,10 +5,16 @@
  */
 import { TOKEN_REFUSED } from "../base/errors.js";
 import RTM from "../rtm-locks.js";
+import { serviceMemory } from "./memory.js";
 /** @import { LinkStateEvent } from "../rtm-locks.js" */
 /** @import { Line } from "./view.js" */
 
-/** @typedef {{ rtm?: RTM, outage?: Line }} Link only the outage `unreachable` means that the service is down */
+/**
+ * @typedef {object} Link
+ * @property {RTM} [rtm]
+ * @property {Line} [outage] only `unreachable` means that the service is down
+ * @property {boolean} [wasDown] the tab's previous attempt to connect failed, and this page's first one has no result yet
+ */
 
 const TOKEN_TIMEOUT_MS = 10_000;
 const TOKEN_RETRY_MS = 1000;
@@ -78,9 +84,12 @@ function outageAfter({ reason, errorCode = 0 }) {
 function use(rtm) {
   rtm.addEventListener("linkState", (/** @type {LinkStateEvent} */ event) => {
     if (link.rtm !== rtm || event.currentState === "CONNECTING") return;
+    // Only the outcome of an attempt counts, because a page that is being left goes offline too.
+    if (event.previousState === "CONNECTING" && !event.reason.startsWith("the page is ")) serviceMemory.write({ isDown: !rtm.online });
     publish({ rtm, outage: rtm.online ? undefined : outageAfter(event) });
   });
-  publish({ rtm, outage: rtm.online ? undefined : { text: "unreachable" } });
+  const wasDown = rtm.linkState !== "CONNECTED" && serviceMemory.read().isDown;
+  publish({ rtm, outage: rtm.online ? undefined : { text: "unreachable" }, wasDown });
 }
 
 /**

@@ -19,7 +19,7 @@ import { isForm, isGuardedBy } from "./fields.js";
 /**
  * @typedef {object} Watched
  * @property {() => Part[]} parts
- * @property {() => boolean} isEditable
+ * @property {() => boolean} acceptsInput
  * @property {() => boolean} hasEdits
  * @property {(parts: Part[], causeOf: (part: Part) => Cause, origin?: Part) => void} read
  * @property {(part: Part | undefined) => void} onTyping whether or not a value changes
@@ -87,7 +87,7 @@ export function watchUserActions(host, form, signal) {
   /** @param {Part} part @returns {Cause} */
   const causeOf = (part, isAnnounced = false) => {
     if (timer && latest && reaches(latest.part, part)) return latest.cause;
-    if (!form.isEditable()) return "script";
+    if (!form.acceptsInput()) return "script";
     if (hasFocusInFrame(part)) return "user";
     if (opened.has(part.element)) return "answer";
     if (latest?.part?.element === part.element) return isAnnounced || !part.fields ? "answer" : "script";
@@ -133,12 +133,12 @@ export function watchUserActions(host, form, signal) {
   /** A script says that a part may have changed. @param {Part | undefined} part */
   const announce = (part) => {
     if (!part) return;
-    if (form.isEditable() && hasFocusInFrame(part)) {
+    if (form.acceptsInput() && hasFocusInFrame(part)) {
       begin(part, { hasChanged: true });
       form.onTyping(part);
     } else if (!timer || !reaches(latest?.part, part)) form.read([part], () => causeOf(part, true), latest?.part);
     // Outside an action, the announcement may come from a script's timer, so it does not show that the user is there.
-    if (timer && form.isEditable()) form.onActivity();
+    if (timer && form.acceptsInput()) form.onActivity();
   };
 
   /** @param {Event} event */
@@ -148,7 +148,7 @@ export function watchUserActions(host, form, signal) {
     const [part, isGuarded, hasChanged] = [partAt(target), isGuardedBy(host, target), type === "input" || type === "change"];
     if (!isTrusted) return hasChanged ? announce(part) : undefined;
     if (!isGuarded) noteOtherTyping(event);
-    if (!form.isEditable()) return;
+    if (!form.acceptsInput()) return;
     // A checkbox has its new value as soon as the click begins.
     const isToggle = type === "click" && !isForm(target) && target.matches("[type=checkbox], [type=radio]");
     begin(part, { hasChanged: hasChanged || isToggle });

@@ -16,6 +16,8 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {Modes} [modes]
  * @property {string} [userId]
  * @property {boolean} [wasReadOnly] the form was read-only in the previous view of this rendering
+ * @property {boolean} [wasEditable] `editable` of the previous view
+ * @property {boolean} [wasDown] the tab's previous page could not reach the service, and this page is still trying
  * @property {boolean} [hasEdits]
  * @property {number} [staleSince]
  * @property {boolean} [hasClaimed] the user has asked for the lock or taken it over, since the form was rendered
@@ -37,7 +39,8 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  *
  * @typedef {object} View
  * @property {FormState} state
- * @property {boolean} editable
+ * @property {boolean} acceptsInput the fields are not read-only
+ * @property {boolean} editable the element's property of this name: the user may also submit the form
  * @property {boolean} [isTicketOptional] a submission that gets no ticket is sent without one
  * @property {Line} message
  * @property {Line[]} notes
@@ -70,7 +73,8 @@ export function nextWaiter({ waiters }) {
 }
 
 /** @param {FormState} state @param {Line} message @param {Partial<View>} [more] @returns {View} */
-const view = (state, message, more) => ({ state, message, editable: false, notes: [], warnings: [], actions: [], ...more });
+const view = (state, message, more) =>
+  ({ state, message, acceptsInput: false, editable: false, notes: [], warnings: [], actions: [], ...more });
 
 /** @param {Situation} situation */
 export const otherEditors = ({ owner, userId }) => [...new Set(owner?.users)].filter((user) => user !== userId);
@@ -99,11 +103,11 @@ function whileStale(situation) {
 /** @param {Situation} situation */
 function whileOnlyWarning(situation) {
   const { owner, outage } = situation;
-  if (outage || owner?.stale || owner?.status === "error") return view("unlocked", { text: "unlocked" }, { editable: true });
-  if (owner?.status !== "ready") return view("connecting", { text: "connecting" }, { editable: true });
+  if (outage || owner?.stale || owner?.status === "error") return view("unlocked", { text: "unlocked" }, { acceptsInput: true });
+  if (owner?.status !== "ready") return view("connecting", { text: "connecting" }, { acceptsInput: true });
   const names = otherEditors(situation).map((user) => nameOf(user, owner.profiles?.[owner.users.indexOf(user)]));
   const warnings = /** @type {Line[]} */ (names.map((name) => ({ text: "alsoEditing", name })));
-  return view("editing", { text: "editingOpenly" }, { editable: true, warnings });
+  return view("editing", { text: "editingOpenly" }, { acceptsInput: true, warnings });
 }
 
 /** @param {Situation} situation @param {HandleState} handle */
@@ -111,8 +115,8 @@ function whileHeld(situation, handle) {
   const { freshness, outage, wasReadOnly } = situation;
   const { endCause, endsAt } = handle;
   const shown = freshness.status === "current"
-    ? view("editing", { text: "editing" }, { editable: true })
-    : view("checking", { text: "checking" }, { editable: !wasReadOnly });
+    ? view("editing", { text: "editing" }, { acceptsInput: true })
+    : view("checking", { text: "checking" }, { acceptsInput: !wasReadOnly });
 
   const waiter = nextWaiter(handle);
   if (waiter && endCause !== "REVOKED") {
@@ -147,10 +151,10 @@ function whileWaiting({ owner, offersTakeOver, hasAsked }, { position, takingOve
 /** With `lock-on-edit`, before the first edit. @param {Situation} situation */
 function whileReading(situation) {
   const { owner, offersTakeOver } = situation;
-  const editable = mayType(situation);
-  if (owner?.error) return view("error", { text: "refused", reason: owner.error.message }, { editable });
-  if (owner?.status !== "ready") return view("connecting", { text: "connecting" }, { editable });
-  if (!owner.owner || owner.mine) return view("reading", { text: "reading" }, { editable: true });
+  const acceptsInput = mayType(situation);
+  if (owner?.error) return view("error", { text: "refused", reason: owner.error.message }, { acceptsInput });
+  if (owner?.status !== "ready") return view("connecting", { text: "connecting" }, { acceptsInput });
+  if (!owner.owner || owner.mine) return view("reading", { text: "reading" }, { acceptsInput: true });
   if (owner.otherTab) return view("reading", { text: "waitingForYourself" }, { actions: ["moveHere"] });
   const actions = /** @type {Action[]} */ (offersTakeOver ? ["joinLine", "takeOver"] : ["joinLine"]);
   return view("reading", { text: "readingWhileTaken", name: nameOf(owner.owner, owner.profile) }, { actions });
@@ -161,15 +165,15 @@ function withoutLock(situation) {
   const { handle, outage, modes } = situation;
   const isReading = !!modes?.lockOnEdit && handle?.status === "idle" && !handle.lost && !handle.error;
   const actions = /** @type {Action[]} */ (handle?.status === "idle" && !isReading ? ["retry"] : []);
-  const editable = mayType(situation);
+  const acceptsInput = mayType(situation);
   /** @type {Line | undefined} */
   const refusal = handle?.error && handle.status !== "waiting" ? { text: "refused", reason: handle.error.message } : undefined;
   const problem = outage?.text === "tokenFailed" ? outage : (refusal ?? outage);
-  if (problem) return view("error", problem, { actions, editable });
+  if (problem) return view("error", problem, { actions, acceptsInput });
   if (handle?.status === "waiting") return whileWaiting(situation, handle);
   if (isReading) return whileReading(situation);
   if (handle?.status === "idle") return view("paused", { text: "paused" }, { actions: ["resume"] });
-  return view("connecting", { text: "connecting" }, { editable });
+  return view("connecting", { text: "connecting" }, { acceptsInput });
 }
 
 /** @param {Situation} situation @returns {View} */
@@ -179,20 +183,31 @@ function mainView(situation) {
   if (modes?.warnOnly) return whileOnlyWarning(situation);
   // The handle's error is no sign of an outage. Even a retryable one, such as a refused move, came from the service.
   const isDown = !!outage && !isRefused(situation);
-  if (modes?.failOpen && isDown) return view("unlocked", { text: "unlocked" }, { editable: true });
+  if (modes?.failOpen && isDown) return view("unlocked", { text: "unlocked" }, { acceptsInput: true });
   return handle?.grant ? whileHeld(situation, handle) : withoutLock(situation);
+}
+
+/**
+ * Whether a form that accepts input may also be submitted. A user who may edit without the lock is not interrupted while the page gets the
+ * lock and checks the form.
+ * @param {FormState} state @param {Situation} situation
+ */
+function maySubmit(state, { modes: { lockOnEdit, warnOnly, failOpen } = {}, wasEditable, wasDown }) {
+  if (state !== "connecting" && state !== "checking") return state !== "error";
+  return !!(warnOnly || (lockOnEdit && wasEditable) || (failOpen && (wasEditable || wasDown)));
 }
 
 /** @param {Situation} situation @returns {View} */
 export function formView(situation) {
   const { handle, failure, modes, confirming, hasEdits } = situation;
   const shown = mainView(situation);
-  const { state, editable } = shown;
+  const { state, acceptsInput } = shown;
   if (state === "waiting" && handle?.lost && !handle.lost.detail.to) shown.warnings.push({ text: "lost" });
   else if (state === "waiting" && hasEdits) shown.notes.unshift({ text: "typingKept" });
-  if (confirming && editable && state !== "error") shown.message = { text: "confirming" };
+  if (confirming && acceptsInput && state !== "error") shown.message = { text: "confirming" };
   if (failure) shown.warnings.push(failure);
-  return { ...shown, isTicketOptional: editable && !!(modes?.warnOnly || (modes?.failOpen && !isRefused(situation))) };
+  shown.editable = acceptsInput && maySubmit(state, situation);
+  return { ...shown, isTicketOptional: acceptsInput && !!(modes?.warnOnly || (modes?.failOpen && !isRefused(situation))) };
 }
 
 /**

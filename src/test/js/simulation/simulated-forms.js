@@ -51,7 +51,7 @@ class Tab {
   /** The page knows neither its user nor the owner yet. */
   #typeBeforeTheAnswer() {
     this.page.view = formView({ freshness: this.page.freshness, modes: this.world.modes });
-    assert.ok(this.page.view.editable, "aFormStartsEditable");
+    assert.ok(this.page.view.acceptsInput, "aFormAcceptsInputAtOnce");
     this.world.reached.add("early typing");
     this.type();
   }
@@ -77,8 +77,10 @@ class Tab {
     page.hasWaited ||= position > 0;
     this.offers = mayHaveOldValues ? [] : page.ledger.review();
     const outage = isDown ? { text: "unreachable" } : undefined;
-    const [isReplaceable, wasReadOnly] = [!page.ledger.hasEdits(), page.view?.editable === false];
-    page.view = formView({ ...page, modes, userId, handle, owner, outage, mayHaveOldValues, isReplaceable, wasReadOnly });
+    const [isReplaceable, wasReadOnly] = [!page.ledger.hasEdits(), page.view?.acceptsInput === false];
+    const wasEditable = page.view?.editable;
+    page.view = formView({ ...page, modes, userId, handle, owner, outage, mayHaveOldValues, isReplaceable, wasReadOnly, wasEditable });
+    assert.ok(!page.view.editable || handle.grant || Object.values(modes).some(Boolean), "withoutAModeOnlyTheOwnerIsEditable");
     if (!page.view.loadsLatest) return;
     world.reached.add("automatic reload");
     this.#loadLatest(mayHaveOldValues ? "oldValues" : "turn");
@@ -86,7 +88,7 @@ class Tab {
   }
 
   type() {
-    if (!this.page.view.editable) return;
+    if (!this.page.view.acceptsInput) return;
     const [name, word] = [this.world.pick(NAMES), this.world.newWord()];
     this.typed.set(word, name);
     this.#set(name, `${this.page.values[name]} ${word}${this.world.pick(["", " ", "\n"])}`, "user");
@@ -96,7 +98,7 @@ class Tab {
   typeAndUndo() {
     const name = this.world.pick(NAMES);
     const value = this.page.values[name];
-    if (this.page.view.editable) for (const each of [`${value}x`, value]) this.#set(name, each, "user");
+    if (this.page.view.acceptsInput) for (const each of [`${value}x`, value]) this.#set(name, each, "user");
   }
 
   /** The server's answer to the element's request arrives. */
@@ -110,7 +112,7 @@ class Tab {
 
   submit() {
     const { page, world } = this;
-    if (!page.view.editable) return;
+    if (!page.view.acceptsInput) return;
     const [submission, outcome] = [world.newWord(), world.pick(["saved", "saved", "saved", "invalid", "failed", "unanswered"])];
     page.ledger.submit(submission, () => true);
     this.trail.submitted = { isKept: page.ledger.keepsAll() };
@@ -125,7 +127,7 @@ class Tab {
 
   use() {
     const { draft } = this.world.pick(this.offers.filter(({ canUse }) => canUse)) ?? {};
-    if (!draft || !this.page.view.editable) return;
+    if (!draft || !this.page.view.acceptsInput) return;
     this.world.reached.add("use");
     this.#set(draft.key, draft.value, "use");
   }
