@@ -129,8 +129,8 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  *
  * **Submissions.** It delays a submission until it has a ticket, and then repeats it with the same button, so your `submit` listeners see
  * only the repetition. Requests of htmx 2 and 4 other than a GET get a ticket too. It waits up to 20 seconds for the lock (five with
- * `fail-open`) and five for the ticket, and then gives the submission up and says so. After the browser has posted a form, the same
- * button does nothing for 20 seconds unless the user changes the form, so that a second click does not conflict with the first.
+ * `fail-open`) and five for the ticket, and then gives the submission up and says so. A double click posts the form once. Two separate
+ * clicks post it twice, as they do without the element; to prevent that, disable the button in your `submit` listener.
  *
  * The lock stays with the tab across a validation error, "save and continue" and a reload, if the next page is back in time
  * (`src/docs/concepts/lock-lifetime.md#a-closed-tab`). After a slower save, the user may have to wait in line, with their text intact.

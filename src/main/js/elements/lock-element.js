@@ -148,11 +148,11 @@ export class RtmLockElement extends BaseElement {
     this.#ref = lock;
     this.#readOnly = createReadOnly(this, signal);
     const render = () => this.render();
-    const submits = guardSubmits(this, {
+    guardSubmits(this, {
       getTicket: (source) => this.#ticketForSubmit(source),
       onExempt: (source) => this.#noteSubmission(source),
     }, signal);
-    const actions = (this.#actions = this.#watchUser(submits.onEdit, signal));
+    const actions = (this.#actions = this.#watchUser(signal));
     const onEdit = (/** @type {Widget} */ widget) => actions.announce(this.#form?.edits.parts().find((part) => part.widget === widget));
     this.#findParts = createPartFinder(this, onEdit, render, signal);
     const attributeFilter = [...LOCKED_ATTRIBUTES, "value", "type", "data-rtm-ignore", "data-rtm-no-draft"];
@@ -182,8 +182,8 @@ export class RtmLockElement extends BaseElement {
     }, signal);
   }
 
-  /** @param {() => void} onEdit @param {AbortSignal} signal */
-  #watchUser(onEdit, signal) {
+  /** @param {AbortSignal} signal */
+  #watchUser(signal) {
     const onActivity = () => {
       const handle = this.#view.acceptsInput && !signal.aborted ? this.#lock?.handle : undefined;
       if (handle?.status !== "idle" || (!handle.state.error && this.#form?.ledger.hasEdits())) handle?.touch();
@@ -203,7 +203,6 @@ export class RtmLockElement extends BaseElement {
       read: (...what) => {
         const causes = this.#form?.edits.read(...what) ?? [];
         if (causes.some((cause) => cause !== "script")) {
-          onEdit();
           const isAnswer = causes.includes("answer");
           if (!isAnswer || awaitsAnswer || this.#lock?.handle.status === "idle") queueMicrotask(onActivity);
           if (isAnswer) awaitsAnswer = false;

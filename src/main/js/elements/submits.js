@@ -3,12 +3,10 @@
  * Delays each submission until there is a fresh ticket, and then repeats it with the same submitter. The listeners of the app, of Turbo
  * and of htmx see only the repetition. Requests that htmx makes without a submission are delayed in the same way.
  *
- * A second click on Save would carry the version that the first one is replacing, so it is dropped while the browser waits for the answer.
+ * A double click posts a form once, because the second request would carry the version that the first one is replacing. Any other click
+ * counts: no event tells a page whether the browser is still waiting for an answer, or has got a download or a 204.
  */
 import { TICKET_FIELD, isGuardedBy, isIgnoredBy } from "./fields.js";
-
-/** If the answer is a download or has no content, the page stays and no event says so. The form can be sent again after this time. */
-const ANSWER_MS_MAX = 20_000;
 
 /** @param {string} url @param {RequestInit} request @param {string} ticket @returns {[string, RequestInit]} */
 function addTicket(url, request, ticket) {
@@ -46,10 +44,11 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
   const root = host.getRootNode();
   /** Set while a request is being repeated. @type {{ ticket: string, submitter?: HTMLElement | null, event?: SubmitEvent } | undefined} */
   let passing;
-  /** The submission whose answer the browser is waiting for. @type {{ form: Element, submitter: unknown, at: number } | undefined} */
-  let sent;
-  const forgetSent = () => void (sent = undefined);
-  /** The sources of the requests that are waiting for a ticket, so that a double click submits only once. @type {Set<Element>} */
+  /** The form that has been posted since the latest single click. @type {Element | undefined} */
+  let posted;
+  /** Whether the browser is handling a further click of a double click. */
+  let isDoubleClick = false;
+  /** The buttons and other sources whose request is waiting for a ticket. It will have the form's latest values. @type {Set<Element>} */
   const waiting = new Set();
 
   /** @param {SubmitEvent | undefined} event */
@@ -57,12 +56,12 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
 
   /** @param {Element} source @param {(ticket: string) => void} repeat @param {HTMLElement | null} [submitter] */
   const withTicket = async (source, repeat, submitter) => {
-    if (waiting.has(source)) return;
-    waiting.add(source);
+    if (waiting.has(submitter ?? source)) return;
+    waiting.add(submitter ?? source);
     const ticket = await getTicket(source);
     // A form ignores a submission while it is still dispatching the previous one.
     await new Promise((resolve) => setTimeout(resolve));
-    waiting.delete(source);
+    waiting.delete(submitter ?? source);
     if (ticket === undefined || signal.aborted) return;
     passing = { ticket, submitter };
     try {
@@ -77,23 +76,26 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
     if (event.target instanceof Element && isGuardedBy(host, event.target)) listener(event, event.target);
   }, { capture, signal });
 
+  listen("click", (/** @type {MouseEvent} */ { detail: clickCount }) => {
+    isDoubleClick = clickCount > 1;
+    if (isDoubleClick) setTimeout(() => (isDoubleClick = false));
+    else posted = undefined;
+  });
+
   listen("submit", (/** @type {SubmitEvent} */ event, form) => {
     const { submitter } = event;
     if (passing) return void (passing.event = event);
     if (needsNoLock(event)) return onExempt(form);
     event.preventDefault();
     event.stopImmediatePropagation();
-    if (sent?.form === form && sent.submitter === submitter && Date.now() < sent.at + ANSWER_MS_MAX) return;
+    if (isDoubleClick && posted === form) return;
     withTicket(form, (value) => {
       const field = form.querySelector(`input[name=${TICKET_FIELD}]`) ?? form.appendChild(document.createElement("input"));
       Object.assign(field, { type: "hidden", name: TICKET_FIELD, value });
       submitAgain(form, submitter);
-      if (passing?.event && replacesPage(passing.event, form)) sent = { form, submitter, at: Date.now() };
+      if (passing?.event && replacesPage(passing.event, form)) posted = form;
     }, submitter);
   });
-  addEventListener("pageshow", forgetSent, { signal });
-  // The user has stopped the request.
-  Reflect.get(globalThis, "navigation")?.addEventListener("navigateerror", forgetSent, { signal });
 
   // htmx 4 lets a listener replace the function that sends a request.
   listen("htmx:before:request", ({ detail: { ctx } }, source) => {
@@ -130,9 +132,4 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
     const name = passing.submitter?.getAttribute("name");
     if (name) parameters[name] ??= passing.submitter?.getAttribute("value") ?? "";
   });
-
-  return {
-    /** The user has changed the form, so the next submission is a new one. */
-    onEdit: forgetSent,
-  };
 }

@@ -5,6 +5,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Mouse;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.FilePayload;
@@ -111,7 +112,7 @@ class LoneUserTest extends FormTests {
     }
 
     @Test
-    void secondClick_isDropped_unlessTheFormHasChanged() {
+    void doubleClick_postsOnce_butEachOtherSubmissionIsSent() {
         Page alice = openRecord("alice", "editing");
         List<String> posts = new ArrayList<>();
         // After an answer without content, the page is in the same state as while it waits.
@@ -123,13 +124,35 @@ class LoneUserTest extends FormTests {
         alice.click("#save");
         alice.waitForCondition(() -> !posts.isEmpty());
 
-        alice.click("#save");
-        alice.press("[name=title]", "Enter");
+        alice.mouse().down(new Mouse.DownOptions().setClickCount(2));
+        alice.mouse().up(new Mouse.UpOptions().setClickCount(2));
         alice.locator("rtm-lock").evaluate("(lock) => lock.ticket()");
         alice.fill("[name=body]", "Changed");
         alice.click("#save");
 
         alice.waitForCondition(() -> posts.toString().contains("Changed"));
         assertThat(posts).hasSize(2);
+
+        alice.click("#save");
+        alice.waitForCondition(() -> posts.size() == 3);
+        alice.press("[name=title]", "Enter");
+        alice.waitForCondition(() -> posts.size() == 4);
+    }
+
+    @Test
+    void otherButton_isNotDroppedWhileTheFirstWaitsForTheLock() {
+        site.record.fields += "<button id='preview'>Preview</button>";
+        Page alice = newPage("alice");
+        Runnable answer = holdRequests(alice, "**/lock-token", "fetch");
+        alice.addInitScript("""
+                window.buttons = [];
+                addEventListener("submit", (event) => (event.preventDefault(), buttons.push(event.submitter.id)));""");
+        alice.navigate(site.url("/record"));
+        expectState(alice, "connecting");
+        List.of("#preview", "#preview", "#save").forEach(alice::click);
+
+        answer.run();
+
+        alice.waitForCondition(() -> alice.evaluate("buttons.sort().join()").equals("preview,save"));
     }
 }
