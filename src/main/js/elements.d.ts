@@ -110,6 +110,7 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * - `state` is set by the element, so do not render it.
  * - `data-rtm-ignore` on a part of the element's content, such as a search form, makes the element ignore that part. A submit button with
  *   this attribute, such as "Save as new", needs no lock.
+ * - `data-rtm-token` on a hidden field or a `<meta>` marks an anti-forgery token. With the value `keep`, it is never replaced.
  *
  * Next to `token-url`, the attribute `user-id` counts only if the token has a claim with that value.
  *
@@ -146,8 +147,9 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  *
  * - The form is stale if its `lock_version` differs. A version can end with `;rows=` and the versions of its rows, separated by dots. The
  *   response may then list further rows.
- * - If somebody else may have had the lock, the form is also stale if the rendered values or the rows of a list differ. That includes a
- *   value that changes by itself, such as the current time, but not anti-forgery tokens or hidden fields that are rendered empty.
+ * - If somebody else may have had the lock, the form is also stale if the rendered values or the rows of a list differ. The element then
+ *   fetches the form once more a second later, and leaves out values that have changed again, such as a random key. It also leaves out
+ *   tokens, and hidden fields that are rendered empty. Put `data-rtm-ignore` on any other field whose value changes without a save.
  * - Without a version, the form is stale if somebody else has had the lock, or if the rendered values of the visible fields differ.
  * - If the fetch fails, the form is stale if somebody else has had the lock. Otherwise your backend's check has the last word.
  * - A form is stale if morphing updates its version but leaves out a field that somebody else has changed.
@@ -155,8 +157,7 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * The values are compared because a version can miss a part of its form. That does not replace your backend's check: the comparison sees
  * only values that are in the HTML, and it does not notice a writer that takes no lock.
  *
- * The page takes over the anti-forgery tokens of the response, in hidden fields and in `<meta>` tags such as `csrf-token`. A backend may
- * therefore accept only its latest token.
+ * The page takes over the anti-forgery tokens of the response (`src/docs/reference/elements.md#anti-forgery-tokens`), and no other value.
  *
  * A waiter who has typed nothing on the page gets the current form when their turn comes, because the element reloads the page. If `src`
  * has another path than the page, it fires `rtm-lock-reload` and offers a button instead. It also reloads a form that the browser may have

@@ -84,9 +84,12 @@ test("changedValues_includeHiddenOnesAndRows_butNotWhatScriptsOwn", () => {
   assert.deepEqual(changedValues(shown, latest), [["body", ["new"]], ["lines-0-n", null]]);
 });
 
-test("tokenName_isNotFoundInsideAnotherWord", () => {
-  const tokens = ["csrfmiddlewaretoken", "_wpnonce", "nonce", "ajaxNonce", "edit-nonce", "form_key", "formToken", "annonce[_token]"];
-  const data = ["annonce[description]", "enonce", "nonces_seen", "platform_key", "transformKey", "form_keywords"];
+test("tokenName_isOnlyADocumentedOne", () => {
+  const tokens = ["csrfmiddlewaretoken", "_wpnonce", "form_key", "annonce[_token]", "_csrf", "csrfToken", "form[csrf_token]", "XSRF-TOKEN"];
+  const data = [
+    "annonce[description]", "enonce", "nonces_seen", "platform_key", "transformKey", "form_keywords", "nonce", "ajaxNonce", "edit-nonce",
+    "formToken", "payment_method_nonce", "csrf_report", "forgery_case", "emailVerificationToken", "_tokens_left", "upload_token",
+  ];
   assert.deepEqual([...tokens, ...data].filter(isTokenName), tokens);
 });
 

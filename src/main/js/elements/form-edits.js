@@ -116,9 +116,10 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     /** Keeps the values that differ from the stored ones. @param {Rendering} shown @param {Rendering} latest */
     keepUnrecorded: (shown, latest) => differences(shown, latest).forEach(([part]) => ledger.keepUnrecorded(part)),
 
-    /** Whether a save would overwrite no value that has been stored since. @param {Rendering} known @param {Rendering} latest */
-    reflects: (known, latest) => changedValues(known, latest)
-      .every(([name, stored]) => [...parts.values()].some((part) => part.name === name && ledger.reflects(part, stored))),
+    /** The names of the fields in which a save would overwrite a newer value. @param {Rendering} known @param {Rendering} latest */
+    outdatedFields: (known, latest) => changedValues(known, latest)
+      .filter(([name, stored]) => ![...parts.values()].some((part) => part.name === name && ledger.reflects(part, stored)))
+      .map(([name]) => name),
 
     /** Whether the fields have followed a change of the data. @param {Rendering} former @param {Rendering} latest */
     reconcile: (former, latest) =>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `<rtm-lock>`. Every change, of the lock or of the form, leads to `render`, which asks the pure modules and shows their answer. */
+import { warnOnce } from "../base/warnings.js";
 import { clearingListeners, createDrafts } from "../handle/drafts.js";
 import { lockHandle } from "../handle.js";
 import { arrive, returnTo } from "./arrival.js";
@@ -15,7 +16,7 @@ import { currentEntry, currentNavigation, loadAgain, mayFollowSubmissionOf, rest
 import { watchClient } from "./page-client.js";
 import { createPartFinder } from "./parts.js";
 import { LOCKED_ATTRIBUTES, createReadOnly } from "./read-only.js";
-import { comesWithPage, identityOf, latestRenderingOf, pendingRenderings, renderingOf, showsSameData } from "./rendering.js";
+import { changedValues, comesWithPage, identityOf, latestRenderingOf, pendingRenderings, renderingOf, showsSameData } from "./rendering.js";
 import { guardSubmits } from "./submits.js";
 import { format } from "./texts.js";
 import { watchUserActions } from "./user-actions.js";
@@ -64,6 +65,8 @@ const TICKET_MS = 5000;
 const START_MS = 20_000;
 /** If an automatic reload has not replaced the form after this time, the element offers the reload button. */
 const RELOAD_MS = 5000;
+/** Long enough for a field with the current time in seconds to change. */
+const CLOCK_TICK_MS = 1000;
 
 /** @template T @param {Promise<T>} promise @param {number} ms @param {Error} error @returns {Promise<T>} */
 const inTime = (promise, ms, error) => new Promise((resolve, reject) => {
@@ -423,17 +426,31 @@ export class RtmLockElement extends BaseElement {
     this.render();
   }
 
-  /** @param {Form} form @param {Rendering} latest @param {boolean} comparesValues */
-  #isCurrent(form, latest, comparesValues) {
-    return showsSameData(form.rendering, latest) && (!comparesValues || form.edits.reflects(form.stored ?? form.rendering, latest));
+  /**
+   * If the version is the same but values differ, this fetches the form once more. A value that has changed again, such as a random key or
+   * the current time, is no evidence of a save.
+   * @param {Form} form @param {Rendering} latest
+   */
+  async #isCurrent(form, latest) {
+    if (!showsSameData(form.rendering, latest)) return false;
+    const known = form.stored ?? form.rendering;
+    const outdated = this.#freshness.comparesValues ? form.edits.outdatedFields(known, latest) : [];
+    if (!outdated.length) return true;
+    await new Promise((resolve) => setTimeout(resolve, CLOCK_TICK_MS));
+    const next = form === this.#form && this.isConnected && (await this.#fetchLatest(form).catch(() => undefined));
+    if (!next || !showsSameData(form.rendering, next)) return false;
+    const restless = changedValues(latest, next).map(([name]) => name).filter((name) => outdated.includes(name));
+    const [changed] = form.edits.outdatedFields(known, next).filter((name) => !restless.includes(name));
+    if (changed) warnOnce(`the field '${changed}' has changed without a new lock_version. If it is not stored, give it data-rtm-ignore.`);
+    return !changed;
   }
 
   /** @param {Form} form @param {number} check */
   async #check(form, check) {
     const latest = await this.#fetchLatest(form)
       .catch((error) => void console.warn(`rtm-locks: cannot check whether the form is out of date: ${error.message}`));
+    const isSame = latest && (await this.#isCurrent(form, latest));
     if (form !== this.#form) return;
-    const isSame = latest && this.#isCurrent(form, latest, this.#freshness.comparesValues);
     if (isSame) form.stored = latest;
     this.#freshness = afterCheck(this.#freshness, check, isSame);
     this.render();
@@ -444,8 +461,8 @@ export class RtmLockElement extends BaseElement {
     const { status, isFromCache } = this.#freshness;
     const isJustRendered = !form.fetched && status === "unknown" && !isFromCache && !form.hasWaited;
     const latest = await this.#fetchLatest(form).catch(() => undefined);
+    const isCurrent = latest && (await this.#isCurrent(form, latest));
     if (form !== this.#form || !latest) return;
-    const isCurrent = this.#isCurrent(form, latest, this.#freshness.comparesValues);
     if (isJustRendered && isCurrent) form.stored = latest;
     // A value that changes by itself would otherwise keep the form stale for as long as somebody else is there.
     if (isCurrent || (isJustRendered && showsSameData(form.rendering, latest))) return;

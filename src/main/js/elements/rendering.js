@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** A form as the server has rendered it, and as it would render it now. */
+import { warnOnce } from "../base/warnings.js";
 import {
   VERSION_FIELD, defaultsOf, fieldsOf, formOf, groupByName, hashOf, isGuardedBy, isIgnoredBy, isInside, isVisible,
 } from "./fields.js";
-import { isTokenName, renewTokens } from "./form-tokens.js";
+import { hasToken, renewTokens } from "./form-tokens.js";
 import { rowIn } from "./rows.js";
 
 /** @typedef {ReturnType<typeof renderingOf>} Rendering */
@@ -11,8 +12,8 @@ import { rowIn } from "./rows.js";
 const FETCH_TIMEOUT_MS = 30_000;
 /** In a version, this separates the version of the record from those of its rows. */
 const ROWS_IN_VERSION = ";rows=";
-/** One value without spaces or markup, as JSON. */
-const TOKEN_VALUE = /^\["[\w+/=.:%|~$-]+"\]$/;
+/** What a token looks like, as JSON: one value of some length, without spaces or markup. */
+const TOKEN_VALUE = /^\["[\w+/=.:%|~$-]{6,}"\]$/;
 
 /** Renderings are requested one at a time, so that the page ends up with the tokens of the last one. @type {Promise<unknown>} */
 let requests = Promise.resolve();
@@ -36,7 +37,7 @@ export function renderingOf(host) {
   const groups = [...groupByName(fieldsOf(host).filter((field) => !/^(password|file)$/.test(field.type)))];
   /** @param {boolean} areVisible @returns {Map<string, string>} by name, as JSON */
   const valuesOf = (areVisible) => new Map(groups
-    .filter(([name, all]) => all.some(isVisible) === areVisible && (areVisible || !isTokenName(name)))
+    .filter(([, all]) => all.some(isVisible) === areVisible && (areVisible || !all.some(hasToken)))
     .map(([name, all]) => [name, JSON.stringify(all.flatMap(defaultsOf))]));
   const [visible, hidden] = [valuesOf(true), valuesOf(false)];
   /** Leaves out multiple selects, because widgets may rebuild them either before or after this script runs. */
@@ -72,33 +73,28 @@ async function fetchRendering(host, url) {
   const isTwin = (other) => ["channel", "name"].every((name) => other.getAttribute(name) === host.getAttribute(name));
   const indexAmongTwins = Math.max(0, [...document.querySelectorAll("rtm-lock")].filter(isTwin).indexOf(/** @type {never} */ (host)));
   const twin = [...(page?.querySelectorAll("rtm-lock") ?? [])].filter(isTwin)[indexAmongTwins];
-  if (page && host.isConnected) renewTokens(host, page, []);
+  if (page && host.isConnected) renewTokens(host, page);
   if (!twin) throw new Error(`${url} does not contain this <rtm-lock>: set its attribute src`);
-  return twin;
+  const latest = renderingOf(twin);
+  warnOfUnknownTokens(renderingOf(host), latest);
+  return latest;
 }
 
-/** The names of the hidden fields that have changed and look like tokens. @param {Rendering} earlier @param {Rendering} later */
-const possibleTokens = (earlier, later) => [...earlier.hidden].flatMap(([name, from]) => {
-  const to = later.hidden.get(name) ?? "";
-  return from !== to && TOKEN_VALUE.test(from) && TOKEN_VALUE.test(to) && !rowIn(name) ? name : [];
-});
-
-/** A second request identifies tokens with unusual names: unlike data, a token changes again. */
-async function fetchWithTokens(/** @type {Element} */ host, /** @type {string} */ url) {
-  const first = renderingOf(await fetchRendering(host, url));
-  if (!host.isConnected || !possibleTokens(renderingOf(host), first).length) return first;
-  const twin = await fetchRendering(host, url);
-  const second = renderingOf(twin);
-  const tokens = first.basis === second.basis ? possibleTokens(first, second) : [];
-  renewTokens(host, twin.ownerDocument, tokens);
-  for (const name of tokens) second.hidden.delete(name);
-  return second;
+/** Only the app knows whether such a value must be renewed or kept. @param {Rendering} shown @param {Rendering} latest */
+function warnOfUnknownTokens(shown, latest) {
+  if (shown.basis !== latest.basis) return;
+  for (const [name, from] of shown.hidden) {
+    const to = latest.hidden.get(name) ?? "";
+    if (from === to || !TOKEN_VALUE.test(from) || !TOKEN_VALUE.test(to) || rowIn(name)) continue;
+    warnOnce(`the server now renders another value in the hidden field '${name}', and the form keeps its own. If your backend accepts `
+      + 'only the latest value, give the field the attribute data-rtm-token. To silence this warning, use data-rtm-token="keep".');
+  }
 }
 
 /** Fetches the form from the server. Rejects if that fails, or if the response lacks the element. @param {Element} host */
 export function latestRenderingOf(host) {
   const url = host.getAttribute("src") ?? location.href;
-  const request = requests.then(() => fetchWithTokens(host, url));
+  const request = requests.then(() => fetchRendering(host, url));
   requests = request.catch(() => {});
   return request;
 }

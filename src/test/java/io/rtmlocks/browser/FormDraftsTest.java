@@ -329,6 +329,20 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
+    void valuesThatChangeWithoutASave_doNotMakeTheFormStale() {
+        site.lockAttributes = "warn-only";
+        site.record.fields += StoredRecord.RESTLESS_FIELDS + "<input name='suggestion' value='RANDOM'>";
+        Page alice = openRecord("alice", "editing");
+        alice.fill(BODY, "By Alice");
+        openRecord("bob", "editing");
+        assertThat(part(alice, "warning")).containsText("bob");
+
+        alice.click("#save");
+
+        alice.waitForCondition(() -> site.record.get("body").equals("By Alice"));
+    }
+
+    @Test
     void fieldNamedMatches_doesNotPreventDrafts() {
         // A field hides the method of its form that has the same name.
         site.record.fields += """

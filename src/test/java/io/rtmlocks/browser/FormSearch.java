@@ -56,6 +56,7 @@ class FormSearch extends FormTests {
             // meanwhile.
             boolean isComparable = site.record.fields.equals(StoredRecord.PLAIN_FIELDS) && !modes.contains("warn-only");
             site.record.isBodyInVersion = !isComparable || random.nextBoolean();
+            site.record.fields += pick(random, List.of("", StoredRecord.RESTLESS_FIELDS));
             try {
                 run(random);
             } finally {

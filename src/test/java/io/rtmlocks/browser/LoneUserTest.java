@@ -12,6 +12,7 @@ import com.microsoft.playwright.options.FilePayload;
 import io.rtmlocks.Tags;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,9 @@ class LoneUserTest extends FormTests {
     @Test
     void secondRendering_leavesThePageWithTheLatestTokens_andIsLeftOutAfterASave() {
         site.versionField = VERSION.formatted("POSTS")
-                + "<input type='hidden' name='once' value='CSRF'><input type='hidden' name='upload_id' value='CSRF'>";
+                + "<input type='hidden' name='once' value='CSRF' data-rtm-token>"
+                + "<input type='hidden' name='form_key' value='CSRF' data-rtm-token='keep'>"
+                + "<input type='hidden' name='upload_id' value='CSRF'><input type='hidden' name='draft' value='CSRF'>";
         site.form += "<form action='/sign-out'><input type='hidden' name='csrf' value='CSRF'></form>";
         Page alice = open("alice", "editing");
         String latest = site.renderings.toString();
@@ -93,8 +96,24 @@ class LoneUserTest extends FormTests {
 
         assertThat(List.of(site.posts.get(0).get("csrf"), site.posts.get(0).get("once")))
                 .containsOnly(latest);
-        assertThat(site.posts.get(0).get("upload_id")).isEqualTo("1");
+        List<String> kept = List.of("upload_id", "draft", "form_key");
+        assertThat(kept.stream().map(site.posts.get(0)::get)).containsOnly("1");
         assertThat(site.renderings).hasValue(1);
+    }
+
+    @Test
+    void hiddenValueThatLooksLikeAToken_isKeptWithAWarning() {
+        site.record.fields += StoredRecord.RESTLESS_FIELDS;
+        Page alice = newPage("alice");
+        List<String> messages = new ArrayList<>();
+        alice.onConsoleMessage(message -> messages.add(message.text()));
+
+        String html =
+                Objects.requireNonNull(alice.navigate(site.url("/record"))).text();
+        expectState(alice, "editing");
+
+        assertThat(html).contains(alice.inputValue("[name=attachments]"));
+        assertThat(messages.toString()).contains("'attachments'").doesNotContain("'once'", "'kept'");
     }
 
     @Test

@@ -2,11 +2,13 @@
 package io.rtmlocks.browser;
 
 import io.vertx.core.MultiMap;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** The record behind {@code /record} of a {@link FormSite}. It refuses a submission whose version is out of date. */
 final class StoredRecord {
@@ -25,6 +27,12 @@ final class StoredRecord {
     static final String SCRIPTED_FIELDS = """
             <label>Title <input name="title"></label> <label>Body <textarea name="body"></textarea></label>
             <script>form.elements.title.value = "{title}"; form.elements.body.value = "{body}";</script>""";
+
+    /** Values that are not stored, and change without a save. */
+    static final String RESTLESS_FIELDS = """
+            <input type="hidden" name="attachments" value="RANDOM"> <input type="hidden" name="rendered" value="SECONDS">
+            <input type="hidden" name="once" value="RANDOM" data-rtm-token>
+            <input type="hidden" name="kept" value="RANDOM" data-rtm-token="keep">""";
 
     private static final String FORM = """
             <rtm-lock channel="CHANNEL" name="7" token-url="/lock-token" LOCK_ATTRIBUTES>
@@ -76,7 +84,9 @@ final class StoredRecord {
 
     /** The form with the submitted values, and the stored ones for the rest. */
     synchronized String render(MultiMap submitted) {
-        String form = FORM.formatted(fields);
+        String form = FORM.formatted(fields)
+                .replace("RANDOM", UUID.randomUUID().toString())
+                .replace("SECONDS", String.valueOf(Instant.now().getEpochSecond()));
         for (String name : values.keySet()) {
             String value = Objects.requireNonNullElse(submitted.get(name), get(name));
             form = form.replace("{" + name + "}", value.replace("&", "&amp;").replace("\"", "&quot;"));
