@@ -127,7 +127,8 @@ def lock_form(
 
     `formsets` are the model formsets that the view saves with the form. The version then covers their rows, and a row that somebody else
     is editing cannot be changed. A repeated submission that adds or deletes rows gets the error "These changes have already been saved.",
-    and sets `is_repeat` of the result, so that the view can redirect instead.
+    and sets `is_repeat` of the result, so that the view can redirect instead. A repeat is recognized by its values alone, so do not
+    redirect if two users may each need to add an equal row.
 
     For fields that are not columns, the form is built again with only `instance`. If it needs more arguments, pass a function that returns
     the unbound form of a record: `build=lambda record: DocumentForm(instance=record, user=request.user)`.

@@ -29,7 +29,8 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
 
     A form is stale if its version is not the stored one. The version is a hash of the editable values of the form and its inlines. A form
     does not become stale when somebody adds an inline row. A submission of exactly the stored values is not stale either. If its added
-    rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. Uploads are
+    rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. That needs the
+    latest entry in the record's history to be by this user. Otherwise the rows may be somebody else's, and the form is stale. Uploads are
     compared by their content. A repeat is not recognized if saving alters its values or files, or if the version leaves out its rows.
     An override of `response_change` does not run for a repeat. One of `response_post_save_change` does, and its writes are not checked.
 
@@ -61,6 +62,8 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
     The mixin is tested with django-import-export, -mptt, -parler, -polymorphic, -reversion, -simple-history, -taggit and -treebeard. With
     django-polymorphic, add it to the parent admin and to each child admin. Grappelli leaves `{{ media }}` out of
     `admin/delete_confirmation.html`, so extend that template and add it to the block `extrahead`.
+
+    A page's requests for a login token never save the Django session, so that an open page does not keep an idle user signed in.
 
     The package has no inline scripts or styles, so a Content Security Policy need not allow any.
     """

@@ -12,14 +12,16 @@ from copy import copy
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
+from django.apps import apps
 from django.contrib import messages
 from django.contrib.admin import ModelAdmin
+from django.contrib.admin.options import get_content_type_for_model
 from django.contrib.admin.utils import flatten_fieldsets
 from django.core.exceptions import ValidationError
-from django.db import transaction
+from django.db import router, transaction
 from django.forms import CharField, HiddenInput
 
-from ..checks import VERSION_FIELD, Refused, logger
+from ..checks import VERSION_FIELD, Refused, check_version, logger
 from ..form_values import Entry, overwritten_by, stable_values
 from ..records import database_of, lock_rows, refreshed
 from ..service import is_enabled
@@ -66,7 +68,13 @@ class Edit:
         prefix = self.stored_forms[0].prefix if self.stored_forms else None
         formsets = self.formsets or self._build_formsets()
         submission = Submission(request, prefix, list(_with_nested(formsets)), self.version, self.stored_forms)
-        submission.check_not_repeated()
+        try:
+            submission.check_not_repeated()
+        except AlreadySaved:
+            # Somebody else may have added an equal row. Only the user knows whether theirs is still needed, so the form is stale.
+            if not _has_saved_last(request, self.lock.record):
+                check_version(request, self.lock.version, None)
+            raise
         self.admin._lock_check(request, [self.lock.record, *(() if form is None else overwritten_by(form, self.lock.record.pk))])
         submission.check_not_stale()
         self.is_accepted = True
@@ -215,6 +223,13 @@ class ChangeFormGuard(Guard):
         elif saved:
             context["media"] += self._lock_confirmation(request, saved)
         return super().render_change_form(request, context, *args, **kwargs)
+
+
+def _has_saved_last(request: HttpRequest, record: Model) -> bool:
+    """Whether the latest entry in the admin's history of the record is by this user."""
+    log = apps.get_model("admin", "LogEntry")
+    entries = log.objects.using(router.db_for_write(log)).filter(content_type=get_content_type_for_model(record), object_id=str(record.pk))
+    return bool(entries.order_by("pk").values_list("user_id", flat=True).last() == request.user.pk)
 
 
 def _rows(

@@ -2,6 +2,7 @@
 """A form of the admin that adds or deletes inline rows or files is submitted twice."""
 
 from django.contrib.admin.models import LogEntry
+from django.contrib.auth.models import User
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.forms import ModelForm
 from rtm_locks.admin import LockMixin
@@ -64,6 +65,18 @@ class RepeatTest(ShopTest):
         for name in ("Green", "Blue"):
             self.assertNotContains(self.client.post(self.url, {**form, **adding(name)}, follow=True), REPEAT)
         self.assert_rows("Red", "Green", "Blue")
+
+    def test_equal_row_of_another_user_is_no_repeat(self):
+        form = {**self.open_form(), "name": "Lamp", **adding("Green")}
+        self.client.post(self.url, form)
+        self.client.force_login(User.objects.create_superuser("bob"))
+        self.assertContains(self.client.post(self.url, form), STALE)
+        self.assert_rows("Red", "Green")
+
+    def test_equal_row_from_outside_the_admin_is_no_repeat(self):
+        form = {**self.open_form(), "name": "Lamp", **adding("Green")}
+        self.lamp.variant_set.create(name="Green")
+        self.assertContains(self.client.post(self.url, form), STALE)
 
     def test_field_that_only_a_new_row_can_edit_is_compared(self):
         class NamedOnce(ModelForm):
