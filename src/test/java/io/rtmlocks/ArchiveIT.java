@@ -217,7 +217,7 @@ class ArchiveIT {
         String version = Runtime.version().toString();
 
         assertThat(home.resolve("sbom.json")).content().contains("\"openjdk\"", version, "jackson-databind");
-        assertThat(outputOf("", "version"))
+        assertThat(outputOf("", "version", "--java"))
                 .contains("Java " + version, home.resolve("runtime").toString());
         assertThat(outputOf("-XX:+PrintCommandLineFlags", "version")).contains("-XX:-UseBASE64Intrinsics");
     }

@@ -104,7 +104,7 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
         if (named.isEmpty()) {
             root.addSubcommand(new Help()).addSubcommand(new Completion());
         }
-        root.getCommandSpec().version(versionLines());
+        root.getCommandSpec().version(versionLine());
         return root.setExpandAtFiles(false) // an @file is for the program that exec runs, such as curl
                 .setParameterExceptionHandler(RootCommand::onUsageError)
                 .setExecutionExceptionHandler(
@@ -114,12 +114,9 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
     }
 
     /** Includes the format version, because it determines which releases can share a cluster. */
-    private static String[] versionLines() {
+    private static String versionLine() {
         String release = Release.VERSION.isEmpty() ? "(not packaged)" : Release.VERSION;
-        return new String[] {
-            "rtm-locks " + release + " (format " + FormatVersion.CURRENT + ")",
-            "Java " + Release.JAVA + " in " + System.getProperty("java.home")
-        };
+        return "rtm-locks " + release + " (format " + FormatVersion.CURRENT + ")";
     }
 
     @Override
@@ -168,11 +165,17 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
         }
     }
 
-    @Command(name = "version", description = "Prints the version, and that of the Java runtime.")
+    @Command(name = "version", description = "Prints the version.")
     private static final class Version extends ConsoleCommand implements Runnable {
+        @Option(names = "--java", description = "Also prints the version and folder of the Java runtime.")
+        private boolean withJava;
+
         @Override
         public void run() {
-            List.of(versionLines()).forEach(out()::println);
+            out().println(versionLine());
+            if (withJava) {
+                out().println("Java " + Release.JAVA + " in " + System.getProperty("java.home"));
+            }
         }
     }
 

@@ -436,8 +436,14 @@ class CommandLineTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"version", "--version"})
-    void versionOption_printsVersion(String arguments) {
+    void version_isOneLine(String arguments) {
         assertThat(run(Map.of(), arguments)).isEqualTo(ExitStatus.OK);
+        assertThat(out.toString()).matches("rtm-locks .+ \\(format " + FormatVersion.CURRENT + "\\)\\R");
+    }
+
+    @Test
+    void versionWithJava_addsTheRuntime() {
+        assertThat(run(Map.of(), "version --java")).isEqualTo(ExitStatus.OK);
         assertThat(out.toString().lines())
                 .satisfiesExactly(
                         release -> assertThat(release)
