@@ -13,11 +13,11 @@ import { documentAt } from "./handle/http-document.js";
 import { readHandleOptions } from "./handle/options.js";
 import { portOf } from "./handle/port.js";
 /** @import { Editing } from "./handle/editing.js" */
-/** @import { HandleOptions, Loose } from "./rtm-locks.js" */
+/** @import RTM, { HandleOptions, LockHandle, Loose } from "./rtm-locks.js" */
 
 export { clearDrafts, documentAt };
 
-/** @type {typeof import("./handle.js").lockHandle} */
+/** @param {RTM} rtm @param {Loose<HandleOptions> | null} [initial] @returns {LockHandle} */
 export function lockHandle(rtm, initial) {
   const port = portOf(rtm);
   /** @type {{ key: string, editing: Editing } | undefined} */
