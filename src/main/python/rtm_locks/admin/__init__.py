@@ -29,8 +29,8 @@ class LockMixin(ChangeFormGuard, ChangeListGuard, DeletionGuard, OtherViewsGuard
 
     A form is stale if its version is not the stored one. The version is a hash of the editable values of the form and its inlines. A form
     does not become stale when somebody adds an inline row. A submission of exactly the stored values is not stale either. If its added
-    rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. That needs the
-    latest entry in the record's history to be by this user. Otherwise the rows may be somebody else's, and the form is stale. Uploads are
+    rows are already stored and its deleted rows are gone, it is a repeat: nothing is written, and the user is told so. If the latest
+    entry in the record's history is by another user, however, the rows may be that user's, and the form is stale. Uploads are
     compared by their content. A repeat is not recognized if saving alters its values or files, or if the version leaves out its rows.
     An override of `response_change` does not run for a repeat. One of `response_post_save_change` does, and its writes are not checked.
 

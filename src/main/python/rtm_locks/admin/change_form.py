@@ -72,7 +72,7 @@ class Edit:
             submission.check_not_repeated()
         except AlreadySaved:
             # Somebody else may have added an equal row. Only the user knows whether theirs is still needed, so the form is stale.
-            if not _has_saved_last(request, self.lock.record):
+            if _has_other_saved_last(request, self.lock.record):
                 check_version(request, self.lock.version, None)
             raise
         self.admin._lock_check(request, [self.lock.record, *(() if form is None else overwritten_by(form, self.lock.record.pk))])
@@ -225,11 +225,11 @@ class ChangeFormGuard(Guard):
         return super().render_change_form(request, context, *args, **kwargs)
 
 
-def _has_saved_last(request: HttpRequest, record: Model) -> bool:
-    """Whether the latest entry in the admin's history of the record is by this user."""
+def _has_other_saved_last(request: HttpRequest, record: Model) -> bool:
+    """Whether the latest entry in the admin's history of the record is by another user."""
     log = apps.get_model("admin", "LogEntry")
     entries = log.objects.using(router.db_for_write(log)).filter(content_type=get_content_type_for_model(record), object_id=str(record.pk))
-    return bool(entries.order_by("pk").values_list("user_id", flat=True).last() == request.user.pk)
+    return entries.order_by("pk").values_list("user_id", flat=True).last() not in (None, request.user.pk)
 
 
 def _rows(

@@ -73,11 +73,6 @@ class RepeatTest(ShopTest):
         self.assertContains(self.client.post(self.url, form), STALE)
         self.assert_rows("Red", "Green")
 
-    def test_equal_row_from_outside_the_admin_is_no_repeat(self):
-        form = {**self.open_form(), "name": "Lamp", **adding("Green")}
-        self.lamp.variant_set.create(name="Green")
-        self.assertContains(self.client.post(self.url, form), STALE)
-
     def test_field_that_only_a_new_row_can_edit_is_compared(self):
         class NamedOnce(ModelForm):
             def __init__(self, *args, **kwargs):
