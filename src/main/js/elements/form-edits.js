@@ -116,9 +116,10 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     /** Keeps the values that differ from the stored ones. @param {Rendering} shown @param {Rendering} latest */
     keepUnrecorded: (shown, latest) => differences(shown, latest).forEach(([part]) => ledger.keepUnrecorded(part)),
 
-    /** Whether a save would overwrite no value that has been stored since. @param {Rendering} known @param {Rendering} latest */
-    reflects: (known, latest) => changedValues(known, latest)
-      .every(([name, stored]) => [...parts.values()].some((part) => part.name === name && ledger.reflects(part, stored))),
+    /** The names of the fields in which a save would overwrite a newer value. @param {Rendering} known @param {Rendering} latest */
+    outdatedFields: (known, latest) => changedValues(known, latest)
+      .filter(([name, stored]) => ![...parts.values()].some((part) => part.name === name && ledger.reflects(part, stored)))
+      .map(([name]) => name),
 
     /** Whether the fields have followed a change of the data. @param {Rendering} former @param {Rendering} latest */
     reconcile: (former, latest) =>
@@ -135,10 +136,10 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       }
     },
 
-    /** @param {UserActions} actions @param {boolean} isEditable @returns {Offer[]} */
-    offers: (actions, isEditable) => ledger.review().sort((a, b) => placeOf(a) - placeOf(b)).map((verdict) => {
+    /** @param {UserActions} actions @param {boolean} acceptsInput @returns {Offer[]} */
+    offers: (actions, acceptsInput) => ledger.review().sort((a, b) => placeOf(a) - placeOf(b)).map((verdict) => {
       const { draft } = verdict;
-      const write = isEditable ? writerOf(verdict, actions) : undefined;
+      const write = acceptsInput ? writerOf(verdict, actions) : undefined;
       /** @type {Offer["use"]} */
       const use = write && (({ takesFocus }) => {
         write();

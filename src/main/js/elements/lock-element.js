@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** `<rtm-lock>`. Every change, of the lock or of the form, leads to `render`, which asks the pure modules and shows their answer. */
+import { warnOnce } from "../base/warnings.js";
 import { clearingListeners, createDrafts } from "../handle/drafts.js";
 import { lockHandle } from "../handle.js";
 import { arrive, returnTo } from "./arrival.js";
@@ -15,7 +16,7 @@ import { currentEntry, currentNavigation, loadAgain, mayFollowSubmissionOf, rest
 import { watchClient } from "./page-client.js";
 import { createPartFinder } from "./parts.js";
 import { LOCKED_ATTRIBUTES, createReadOnly } from "./read-only.js";
-import { comesWithPage, identityOf, latestRenderingOf, pendingRenderings, renderingOf, showsSameData } from "./rendering.js";
+import { changedValues, comesWithPage, identityOf, latestRenderingOf, pendingRenderings, renderingOf, showsSameData } from "./rendering.js";
 import { guardSubmits } from "./submits.js";
 import { format } from "./texts.js";
 import { watchUserActions } from "./user-actions.js";
@@ -64,6 +65,8 @@ const TICKET_MS = 5000;
 const START_MS = 20_000;
 /** If an automatic reload has not replaced the form after this time, the element offers the reload button. */
 const RELOAD_MS = 5000;
+/** Long enough for a field with the current time in seconds to change. */
+const CLOCK_TICK_MS = 1000;
 
 /** @template T @param {Promise<T>} promise @param {number} ms @param {Error} error @returns {Promise<T>} */
 const inTime = (promise, ms, error) => new Promise((resolve, reject) => {
@@ -94,7 +97,7 @@ export class RtmLockElement extends BaseElement {
   #renderListeners = [];
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #releaseTimer;
-  /** @type {{ outage?: Line, failure?: Line, hasAsked?: boolean, formerOwner?: string, confirming: number }} */
+  /** @type {{ outage?: Line, wasDown?: boolean, failure?: Line, hasAsked?: boolean, formerOwner?: string, confirming: number }} */
   #news = { confirming: 0 };
   #view = formView({ freshness: this.#freshness });
 
@@ -126,7 +129,7 @@ export class RtmLockElement extends BaseElement {
     const unconfirmed = new Error(format(this, { text: "noTicket" }));
     await inTime(this.#answer(), this.#modes.failOpen ? TICKET_MS : START_MS, unconfirmed);
     await Promise.all([this.#checked, pendingRenderings()]);
-    if (!this.editable) throw new Error(format(this, { text: "notSaved" }));
+    if (!this.#view.acceptsInput) throw new Error(format(this, { text: "notSaved" }));
     const grant = this.#lock?.handle.state.grant;
     if (!grant || this.#news.outage) throw unconfirmed;
     return inTime(grant.ticket(), TICKET_MS, unconfirmed);
@@ -134,7 +137,7 @@ export class RtmLockElement extends BaseElement {
 
   /** Asks for the lock. Resolves when the service has answered, when it cannot be reached, or when the form has become read-only. */
   async #answer() {
-    const mayAsk = () => this.editable && !this.#news.outage;
+    const mayAsk = () => this.#view.acceptsInput && !this.#news.outage;
     const nextRender = () => new Promise((resolve) => this.#renderListeners.push(resolve));
     while (mayAsk() && !this.#lock) await nextRender();
     if (mayAsk()) this.#lock?.handle.touch();
@@ -148,11 +151,11 @@ export class RtmLockElement extends BaseElement {
     this.#ref = lock;
     this.#readOnly = createReadOnly(this, signal);
     const render = () => this.render();
-    const submits = guardSubmits(this, {
+    guardSubmits(this, {
       getTicket: (source) => this.#ticketForSubmit(source),
       onExempt: (source) => this.#noteSubmission(source),
     }, signal);
-    const actions = (this.#actions = this.#watchUser(submits.onEdit, signal));
+    const actions = (this.#actions = this.#watchUser(signal));
     const onEdit = (/** @type {Widget} */ widget) => actions.announce(this.#form?.edits.parts().find((part) => part.widget === widget));
     this.#findParts = createPartFinder(this, onEdit, render, signal);
     const attributeFilter = [...LOCKED_ATTRIBUTES, "value", "type", "data-rtm-ignore", "data-rtm-no-draft"];
@@ -172,20 +175,20 @@ export class RtmLockElement extends BaseElement {
       this.#lock?.end();
       this.#lock = undefined;
     });
-    watchClient(this, ({ rtm, outage }) => {
+    watchClient(this, ({ rtm, outage, wasDown }) => {
       // A new sign-in usually comes with a new anti-forgery token.
       const hasSignedIn = this.#news.outage?.text === "tokenFailed" && outage?.text !== "tokenFailed";
       if (hasSignedIn && this.#form) this.#fetchLatest(this.#form).catch(() => {});
-      this.#news.outage = outage;
+      Object.assign(this.#news, { outage, wasDown });
       if (rtm && rtm !== this.#lock?.rtm) this.#join(rtm, lock);
       this.render();
     }, signal);
   }
 
-  /** @param {() => void} onEdit @param {AbortSignal} signal */
-  #watchUser(onEdit, signal) {
+  /** @param {AbortSignal} signal */
+  #watchUser(signal) {
     const onActivity = () => {
-      const handle = this.editable && !signal.aborted ? this.#lock?.handle : undefined;
+      const handle = this.#view.acceptsInput && !signal.aborted ? this.#lock?.handle : undefined;
       if (handle?.status !== "idle" || (!handle.state.error && this.#form?.ledger.hasEdits())) handle?.touch();
     };
     // Only the first answer of a script to the user's input counts as activity, because a script may go on changing a
@@ -193,7 +196,7 @@ export class RtmLockElement extends BaseElement {
     let awaitsAnswer = true;
     return watchUserActions(this, {
       parts: () => this.#form?.edits.parts() ?? [],
-      isEditable: () => this.editable,
+      acceptsInput: () => this.#view.acceptsInput,
       hasEdits: () => !!this.#form?.ledger.hasEdits(),
       onTyping: (part) => this.#form?.ledger.noteTyping(part),
       onActivity: () => {
@@ -203,7 +206,6 @@ export class RtmLockElement extends BaseElement {
       read: (...what) => {
         const causes = this.#form?.edits.read(...what) ?? [];
         if (causes.some((cause) => cause !== "script")) {
-          onEdit();
           const isAnswer = causes.includes("answer");
           if (!isAnswer || awaitsAnswer || this.#lock?.handle.status === "idle") queueMicrotask(onActivity);
           if (isAnswer) awaitsAnswer = false;
@@ -267,16 +269,16 @@ export class RtmLockElement extends BaseElement {
     if (lock?.handle.status !== "waiting") this.#news.hasAsked = false;
     else if (lock.owner.state.owner && !lock.owner.state.mine) this.#news.formerOwner = lock.owner.state.owner;
     if (form && this.#freshness.status === "stale") form.staleSince ??= Date.now();
-    const { state, editable } = formView(this.#situation());
+    const { state, acceptsInput } = formView(this.#situation());
     if (state !== this.state) this.#news.failure = undefined;
     // The user's last keystrokes may not have been read yet, and they can change the view.
-    if (!editable) actions.reset();
+    if (!acceptsInput) actions.reset();
     this.#view = formView(this.#situation());
-    if (form) form.wasReadOnly = !editable;
+    if (form) form.wasReadOnly = !acceptsInput;
 
-    this.#readOnly?.apply(!editable, parts, [...changes, ...this.#observer.takeRecords()]);
+    this.#readOnly?.apply(!acceptsInput, parts, [...changes, ...this.#observer.takeRecords()]);
     this.#observer.takeRecords();
-    if (editable) form?.edits.restore(actions);
+    if (acceptsInput) form?.edits.restore(actions);
     this.#showBar();
     this.reflect(this.state);
     const { releaseAt } = this.#view;
@@ -285,7 +287,7 @@ export class RtmLockElement extends BaseElement {
   }
 
   #showBar() {
-    const offers = this.#actions && this.#freshness.status !== "stale" && this.#form?.edits.offers(this.#actions, this.editable);
+    const offers = this.#actions && this.#freshness.status !== "stale" && this.#form?.edits.offers(this.#actions, this.#view.acceptsInput);
     this.#bar.show(this.#view, offers || []);
   }
 
@@ -311,6 +313,7 @@ export class RtmLockElement extends BaseElement {
       toRepeat: form?.ledger.toRepeat(),
       hasEdits: form?.ledger.hasEdits(),
       wasReadOnly: form?.wasReadOnly,
+      wasEditable: this.editable,
     };
   }
 
@@ -383,7 +386,8 @@ export class RtmLockElement extends BaseElement {
     const edits = createFormEdits(ledger, { ...arrival, isFirst: !!navigation && !arrival.mayHaveOldValues });
     /** @type {Form} */
     const form = (this.#form = { rendering, arrival, ledger, edits, ref, mayReload: !arrival.isForTurn });
-    if (previous && isInPlace) form.former = { rendering: previous.rendering, wasSubmitted: !!previous.submission && this.editable };
+    if (previous && isInPlace)
+      form.former = { rendering: previous.rendering, wasSubmitted: !!previous.submission && this.#view.acceptsInput };
     this.#beginFreshness(form, arrival);
     if (arrival.mayHaveOldValues) this.#freshness = withOldValues(this.#freshness);
     this.#isCopy = false;
@@ -422,17 +426,31 @@ export class RtmLockElement extends BaseElement {
     this.render();
   }
 
-  /** @param {Form} form @param {Rendering} latest @param {boolean} comparesValues */
-  #isCurrent(form, latest, comparesValues) {
-    return showsSameData(form.rendering, latest) && (!comparesValues || form.edits.reflects(form.stored ?? form.rendering, latest));
+  /**
+   * If the version is the same but values differ, this fetches the form once more. A value that has changed again, such as a random key or
+   * the current time, is no evidence of a save.
+   * @param {Form} form @param {Rendering} latest
+   */
+  async #isCurrent(form, latest) {
+    if (!showsSameData(form.rendering, latest)) return false;
+    const known = form.stored ?? form.rendering;
+    const outdated = this.#freshness.comparesValues ? form.edits.outdatedFields(known, latest) : [];
+    if (!outdated.length) return true;
+    await new Promise((resolve) => setTimeout(resolve, CLOCK_TICK_MS));
+    const next = form === this.#form && this.isConnected && (await this.#fetchLatest(form).catch(() => undefined));
+    if (!next || !showsSameData(form.rendering, next)) return false;
+    const restless = changedValues(latest, next).map(([name]) => name).filter((name) => outdated.includes(name));
+    const [changed] = form.edits.outdatedFields(known, next).filter((name) => !restless.includes(name));
+    if (changed) warnOnce(`the field '${changed}' has changed without a new lock_version. If it is not stored, give it data-rtm-ignore.`);
+    return !changed;
   }
 
   /** @param {Form} form @param {number} check */
   async #check(form, check) {
     const latest = await this.#fetchLatest(form)
       .catch((error) => void console.warn(`rtm-locks: cannot check whether the form is out of date: ${error.message}`));
+    const isSame = latest && (await this.#isCurrent(form, latest));
     if (form !== this.#form) return;
-    const isSame = latest && this.#isCurrent(form, latest, this.#freshness.comparesValues);
     if (isSame) form.stored = latest;
     this.#freshness = afterCheck(this.#freshness, check, isSame);
     this.render();
@@ -443,8 +461,8 @@ export class RtmLockElement extends BaseElement {
     const { status, isFromCache } = this.#freshness;
     const isJustRendered = !form.fetched && status === "unknown" && !isFromCache && !form.hasWaited;
     const latest = await this.#fetchLatest(form).catch(() => undefined);
+    const isCurrent = latest && (await this.#isCurrent(form, latest));
     if (form !== this.#form || !latest) return;
-    const isCurrent = this.#isCurrent(form, latest, this.#freshness.comparesValues);
     if (isJustRendered && isCurrent) form.stored = latest;
     // A value that changes by itself would otherwise keep the form stale for as long as somebody else is there.
     if (isCurrent || (isJustRendered && showsSameData(form.rendering, latest))) return;
@@ -489,10 +507,10 @@ export class RtmLockElement extends BaseElement {
     const mayHaveRival = !ticket && this.#view.isTicketOptional && this.#freshness.comparesValues;
     if (mayHaveRival && this.#form) await this.#checkWithoutTurn(this.#form);
     await Promise.all([this.#form?.fetched, pendingRenderings()]);
-    const maySave = this.editable && (!!ticket || this.#view.isTicketOptional);
+    const maySave = this.#view.acceptsInput && (!!ticket || this.#view.isTicketOptional);
     if (maySave) this.#noteSubmission(source);
     this.#news.confirming--;
-    this.#report(maySave ? undefined : { text: this.editable ? "noTicket" : "notSaved" });
+    this.#report(maySave ? undefined : { text: this.#view.acceptsInput ? "noTicket" : "notSaved" });
     return maySave ? (ticket ?? "") : undefined;
   }
 

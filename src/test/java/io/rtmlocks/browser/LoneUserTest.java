@@ -5,12 +5,14 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Mouse;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.FilePayload;
 import io.rtmlocks.Tags;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,7 +81,9 @@ class LoneUserTest extends FormTests {
     @Test
     void secondRendering_leavesThePageWithTheLatestTokens_andIsLeftOutAfterASave() {
         site.versionField = VERSION.formatted("POSTS")
-                + "<input type='hidden' name='once' value='CSRF'><input type='hidden' name='upload_id' value='CSRF'>";
+                + "<input type='hidden' name='once' value='CSRF' data-rtm-token>"
+                + "<input type='hidden' name='form_key' value='CSRF' data-rtm-token='keep'>"
+                + "<input type='hidden' name='upload_id' value='CSRF'><input type='hidden' name='draft' value='CSRF'>";
         site.form += "<form action='/sign-out'><input type='hidden' name='csrf' value='CSRF'></form>";
         Page alice = open("alice", "editing");
         String latest = site.renderings.toString();
@@ -92,8 +96,24 @@ class LoneUserTest extends FormTests {
 
         assertThat(List.of(site.posts.get(0).get("csrf"), site.posts.get(0).get("once")))
                 .containsOnly(latest);
-        assertThat(site.posts.get(0).get("upload_id")).isEqualTo("1");
+        List<String> kept = List.of("upload_id", "draft", "form_key");
+        assertThat(kept.stream().map(site.posts.get(0)::get)).containsOnly("1");
         assertThat(site.renderings).hasValue(1);
+    }
+
+    @Test
+    void hiddenValueThatLooksLikeAToken_isKeptWithAWarning() {
+        site.record.fields += StoredRecord.RESTLESS_FIELDS;
+        Page alice = newPage("alice");
+        List<String> messages = new ArrayList<>();
+        alice.onConsoleMessage(message -> messages.add(message.text()));
+
+        String html =
+                Objects.requireNonNull(alice.navigate(site.url("/record"))).text();
+        expectState(alice, "editing");
+
+        assertThat(html).contains(alice.inputValue("[name=attachments]"));
+        assertThat(messages.toString()).contains("'attachments'").doesNotContain("'once'", "'kept'");
     }
 
     @Test
@@ -111,7 +131,7 @@ class LoneUserTest extends FormTests {
     }
 
     @Test
-    void secondClick_isDropped_unlessTheFormHasChanged() {
+    void doubleClick_postsOnce_butEachOtherSubmissionIsSent() {
         Page alice = openRecord("alice", "editing");
         List<String> posts = new ArrayList<>();
         // After an answer without content, the page is in the same state as while it waits.
@@ -123,13 +143,35 @@ class LoneUserTest extends FormTests {
         alice.click("#save");
         alice.waitForCondition(() -> !posts.isEmpty());
 
-        alice.click("#save");
-        alice.press("[name=title]", "Enter");
+        alice.mouse().down(new Mouse.DownOptions().setClickCount(2));
+        alice.mouse().up(new Mouse.UpOptions().setClickCount(2));
         alice.locator("rtm-lock").evaluate("(lock) => lock.ticket()");
         alice.fill("[name=body]", "Changed");
         alice.click("#save");
 
         alice.waitForCondition(() -> posts.toString().contains("Changed"));
         assertThat(posts).hasSize(2);
+
+        alice.click("#save");
+        alice.waitForCondition(() -> posts.size() == 3);
+        alice.press("[name=title]", "Enter");
+        alice.waitForCondition(() -> posts.size() == 4);
+    }
+
+    @Test
+    void otherButton_isNotDroppedWhileTheFirstWaitsForTheLock() {
+        site.record.fields += "<button id='preview'>Preview</button>";
+        Page alice = newPage("alice");
+        Runnable answer = holdRequests(alice, "**/lock-token", "fetch");
+        alice.addInitScript("""
+                window.buttons = [];
+                addEventListener("submit", (event) => (event.preventDefault(), buttons.push(event.submitter.id)));""");
+        alice.navigate(site.url("/record"));
+        expectState(alice, "connecting");
+        List.of("#preview", "#preview", "#save").forEach(alice::click);
+
+        answer.run();
+
+        alice.waitForCondition(() -> alice.evaluate("buttons.sort().join()").equals("preview,save"));
     }
 }
