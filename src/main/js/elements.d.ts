@@ -130,8 +130,9 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  *
  * **Submissions.** It delays a submission until it has a ticket, and then repeats it with the same button, so your `submit` listeners see
  * only the repetition. Requests of htmx 2 and 4 other than a GET get a ticket too. It waits up to 20 seconds for the lock (five with
- * `fail-open`) and five for the ticket, and then gives the submission up and says so. A double click posts the form once. Two separate
- * clicks post it twice, as they do without the element; to prevent that, disable the button in your `submit` listener.
+ * `fail-open`) and five for the ticket, and then gives the submission up and says so. A double click posts the form once, and so do
+ * several clicks while it waits. A later click or Enter posts it again, as it does without the element. To prevent that, call
+ * `preventDefault()` in your `submit` listener for each submission after the first.
  *
  * The lock stays with the tab across a validation error, "save and continue" and a reload, if the next page is back in time
  * (`src/docs/concepts/lock-lifetime.md#a-closed-tab`). After a slower save, the user may have to wait in line, with their text intact.
@@ -147,9 +148,9 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  *
  * - The form is stale if its `lock_version` differs. A version can end with `;rows=` and the versions of its rows, separated by dots. The
  *   response may then list further rows.
- * - If somebody else may have had the lock, the form is also stale if the rendered values or the rows of a list differ. The element then
- *   fetches the form once more a second later, and leaves out values that have changed again, such as a random key. It also leaves out
- *   tokens, and hidden fields that are rendered empty. Put `data-rtm-ignore` on any other field whose value changes without a save.
+ * - If somebody else may have had the lock, the form is also stale if the rendered values or the rows of a list differ. That leaves out
+ *   tokens, hidden fields that are rendered empty, and a hidden value without spaces or markup that changes again within a second, such
+ *   as a random key. Put `data-rtm-ignore` on any other field whose value changes without a save.
  * - Without a version, the form is stale if somebody else has had the lock, or if the rendered values of the visible fields differ.
  * - If the fetch fails, the form is stale if somebody else has had the lock. Otherwise your backend's check has the last word.
  * - A form is stale if morphing updates its version but leaves out a field that somebody else has changed.

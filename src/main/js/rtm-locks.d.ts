@@ -1229,7 +1229,7 @@ export type Loaded<Value = any> = { value: Value; version?: any } | { value?: un
 
 /**
  * The result of `load` and `preview`, which is checked only if you state the value type. Without one, the last member of the union is
- * `any`, and accepts everything. With one, no value fits that member.
+ * `any`, and accepts everything. With one, no value fits that member. A row with a column `version` passes for `{ version }`.
  */
 type LoadResult<Value> = Loaded<Value> | PromiseLike<Loaded<Value>> | (Value & { value: never; version: never });
 
@@ -1263,8 +1263,8 @@ export interface HandleOptions<Value = any>
   /**
    * Stores the value if the stored data still has this version, and resolves to the next version. Otherwise it resolves to `"conflict"`.
    * There is no second argument if the handle knows neither a value nor a version. If it resolves to a `Response`, that must be `ok`, or
-   * the save has failed; the next version is then in the header `Document-Version`. The response of an HTTP library counts as failed too,
-   * if it has `ok: false`, a `status` from 400 to 599, and no `value` or `version`.
+   * the save has failed; the next version is then in the header `Document-Version`. Any other result with `ok: false` and a numeric
+   * `status` is a failure too.
    *
    * One save runs at a time. One that throws or takes 30 seconds is tried again. The handle saves before it releases or hands over the
    * lock, before a logout, before an announced end of its grant, before a `withLock` joins it, and when the page is hidden.

@@ -531,10 +531,10 @@ for (const [result, call, isWarned] of [["first", "edit", true], ["first", "touc
 }
 
 for (const [result, isSaved] of [
-  [{ ok: false, status: 503 }, false], [{ ok: false, status: 503, version: 2 }, true], [{ ok: false, status: 2 }, true],
+  [{ ok: false, status: 503 }, false], [{ ok: false, status: 503, version: 2 }, false], [{ ok: false, status: 0 }, false],
   [{ ok: true, status: 200, etag: "2" }, true],
 ]) {
-  test(`saveReturnsAnObjectWithAStatus_failsOnlyForAnHttpError: ${JSON.stringify(result)}`, inTab(async ({ advance, alice, data }) => {
+  test(`saveReturnsAnObjectWithAStatus_failsUnlessItIsOk: ${JSON.stringify(result)}`, inTab(async ({ advance, alice, data }) => {
     const { handle, type } = editor(alice, { ...data, save: () => result });
     await advance(500);
     type("!");

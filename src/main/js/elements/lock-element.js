@@ -16,7 +16,9 @@ import { currentEntry, currentNavigation, loadAgain, mayFollowSubmissionOf, rest
 import { watchClient } from "./page-client.js";
 import { createPartFinder } from "./parts.js";
 import { LOCKED_ATTRIBUTES, createReadOnly } from "./read-only.js";
-import { changedValues, comesWithPage, identityOf, latestRenderingOf, pendingRenderings, renderingOf, showsSameData } from "./rendering.js";
+import {
+  comesWithPage, identityOf, latestRenderingOf, pendingRenderings, possibleTokens, renderingOf, showsSameData,
+} from "./rendering.js";
 import { guardSubmits } from "./submits.js";
 import { format } from "./texts.js";
 import { watchUserActions } from "./user-actions.js";
@@ -427,20 +429,23 @@ export class RtmLockElement extends BaseElement {
   }
 
   /**
-   * If the version is the same but values differ, this fetches the form once more. A value that has changed again, such as a random key or
-   * the current time, is no evidence of a save.
+   * If only hidden values differ that look like tokens, this fetches the form once more. One that has changed again, such as a random key
+   * or the current time, is no evidence of a save.
    * @param {Form} form @param {Rendering} latest
    */
   async #isCurrent(form, latest) {
     if (!showsSameData(form.rendering, latest)) return false;
     const known = form.stored ?? form.rendering;
-    const outdated = this.#freshness.comparesValues ? form.edits.outdatedFields(known, latest) : [];
-    if (!outdated.length) return true;
-    await new Promise((resolve) => setTimeout(resolve, CLOCK_TICK_MS));
-    const next = form === this.#form && this.isConnected && (await this.#fetchLatest(form).catch(() => undefined));
-    if (!next || !showsSameData(form.rendering, next)) return false;
-    const restless = changedValues(latest, next).map(([name]) => name).filter((name) => outdated.includes(name));
-    const [changed] = form.edits.outdatedFields(known, next).filter((name) => !restless.includes(name));
+    let outdated = this.#freshness.comparesValues ? form.edits.outdatedFields(known, latest) : [];
+    const suspects = possibleTokens(known, latest);
+    if (outdated.length && outdated.every((name) => suspects.includes(name))) {
+      await new Promise((resolve) => setTimeout(resolve, CLOCK_TICK_MS));
+      const next = form === this.#form && this.isConnected && (await this.#fetchLatest(form).catch(() => undefined));
+      if (!next || !showsSameData(form.rendering, next)) return false;
+      const restless = possibleTokens(latest, next).filter((name) => suspects.includes(name));
+      outdated = form.edits.outdatedFields(known, next).filter((name) => !restless.includes(name));
+    }
+    const [changed] = outdated;
     if (changed) warnOnce(`the field '${changed}' has changed without a new lock_version. If it is not stored, give it data-rtm-ignore.`);
     return !changed;
   }

@@ -12,8 +12,8 @@ import { rowIn } from "./rows.js";
 const FETCH_TIMEOUT_MS = 30_000;
 /** In a version, this separates the version of the record from those of its rows. */
 const ROWS_IN_VERSION = ";rows=";
-/** What a token looks like, as JSON: one value of some length, without spaces or markup. */
-const TOKEN_VALUE = /^\["[\w+/=.:%|~$-]{6,}"\]$/;
+/** What a token looks like, as JSON: one value without spaces or markup. */
+const TOKEN_VALUE = /^\["[\w+/=.:%|~$-]+"\]$/;
 
 /** Renderings are requested one at a time, so that the page ends up with the tokens of the last one. @type {Promise<unknown>} */
 let requests = Promise.resolve();
@@ -80,14 +80,18 @@ async function fetchRendering(host, url) {
   return latest;
 }
 
+/** The names of the hidden fields that have changed and look like tokens. @param {Rendering} earlier @param {Rendering} later */
+export const possibleTokens = (earlier, later) => [...earlier.hidden].flatMap(([name, from]) => {
+  const to = later.hidden.get(name) ?? "";
+  return from !== to && TOKEN_VALUE.test(from) && TOKEN_VALUE.test(to) && !rowIn(name) ? name : [];
+});
+
 /** Only the app knows whether such a value must be renewed or kept. @param {Rendering} shown @param {Rendering} latest */
 function warnOfUnknownTokens(shown, latest) {
   if (shown.basis !== latest.basis) return;
-  for (const [name, from] of shown.hidden) {
-    const to = latest.hidden.get(name) ?? "";
-    if (from === to || !TOKEN_VALUE.test(from) || !TOKEN_VALUE.test(to) || rowIn(name)) continue;
+  for (const name of possibleTokens(shown, latest)) {
     warnOnce(`the server now renders another value in the hidden field '${name}', and the form keeps its own. If your backend accepts `
-      + 'only the latest value, give the field the attribute data-rtm-token. To silence this warning, use data-rtm-token="keep".');
+      + 'only the latest value, give it the attribute data-rtm-token. If it must stay and is not stored, use data-rtm-token="keep".');
   }
 }
 

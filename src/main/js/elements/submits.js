@@ -44,7 +44,7 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
   const root = host.getRootNode();
   /** Set while a request is being repeated. @type {{ ticket: string, submitter?: HTMLElement | null, event?: SubmitEvent } | undefined} */
   let passing;
-  /** The form that has been posted since the latest single click. @type {Element | undefined} */
+  /** The form that has been posted since the latest single click or new submission. @type {Element | undefined} */
   let posted;
   /** Whether the browser is handling a further click of a double click. */
   let isDoubleClick = false;
@@ -76,11 +76,13 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
     if (event.target instanceof Element && isGuardedBy(host, event.target)) listener(event, event.target);
   }, { capture, signal });
 
-  listen("click", (/** @type {MouseEvent} */ { detail: clickCount }) => {
+  // The clicked element may be outside the form, and submit it with a click of its own.
+  addEventListener("click", ({ detail: clickCount, isTrusted }) => {
+    if (!isTrusted) return;
     isDoubleClick = clickCount > 1;
     if (isDoubleClick) setTimeout(() => (isDoubleClick = false));
     else posted = undefined;
-  });
+  }, { capture: true, signal });
 
   listen("submit", (/** @type {SubmitEvent} */ event, form) => {
     const { submitter } = event;
@@ -89,7 +91,10 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
     event.preventDefault();
     event.stopImmediatePropagation();
     if (isDoubleClick && posted === form) return;
+    posted = undefined;
     withTicket(form, (value) => {
+      // Another button has waited for its ticket too. Without that delay, its request would have begun to replace the page.
+      if (posted === form) return;
       const field = form.querySelector(`input[name=${TICKET_FIELD}]`) ?? form.appendChild(document.createElement("input"));
       Object.assign(field, { type: "hidden", name: TICKET_FIELD, value });
       submitAgain(form, submitter);

@@ -8,15 +8,18 @@ const NOT_MODIFIED = 304;
 const ERROR_STATUS = /^[45]\d\d$/;
 
 /** Unlike `instanceof`, this accepts a response from an iframe or a library. @param {unknown} result @returns {result is Response} */
-const isResponse = (result) => typeof Object(result).ok === "boolean" && typeof Object(result).headers?.get === "function";
+const isResponse = (result) => typeof Object(result).ok === "boolean" && typeof Object(result).status === "number"
+  && !!Object(result).headers;
 
 /**
- * Some HTTP libraries report a failure with only `ok` and `status`. A result with a value or a version is the app's own data.
- * @param {unknown} result
+ * Some HTTP libraries report a failure with only `ok` and `status`. A save with such a result must never count as stored, whereas a loaded
+ * record may have columns with these names.
+ * @param {string} name of the callback @param {unknown} result
  */
-function isFailure(result) {
+function isFailure(name, result) {
   const { ok, status, value, version } = Object(result);
   if (ok !== false || typeof status !== "number") return false;
+  if (name === "save") return true;
   return isResponse(result) ? status !== NOT_MODIFIED : ERROR_STATUS.test(`${status}`) && value === undefined && version === undefined;
 }
 
@@ -25,7 +28,7 @@ function isFailure(result) {
  * @param {"load" | "preview" | "save"} name of the callback @param {unknown} result
  */
 export function requireSuccess(name, result) {
-  if (!isFailure(result)) return result;
+  if (!isFailure(name, result)) return result;
   const { status } = Object(result);
   throw Object.assign(new Error(`${name} failed with status ${status}`), { status });
 }

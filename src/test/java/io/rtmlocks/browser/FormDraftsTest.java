@@ -13,6 +13,7 @@ import io.rtmlocks.browser.StoredRecord.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -329,9 +330,24 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
-    void valuesThatChangeWithoutASave_doNotMakeTheFormStale() {
+    void visibleValueThatChangesWithEachRendering_cannotHideAColleaguesChange() {
+        site.record.isBodyInVersion = false;
+        site.record.fields = site.record.fields.replace("{body}", "{body} RANDOM");
+        Page alice = openRecord("alice", "editing");
+        Page bob = openRecord("bob", "waiting");
+        alice.fill(BODY, "By Alice");
+
+        alice.click("#save");
+        alice.waitForCondition(() -> site.record.get("body").equals("By Alice"));
+        alice.navigate("about:blank");
+
+        assertThat(bob.locator(BODY)).hasValue(Pattern.compile("By Alice.*"));
+    }
+
+    @Test
+    void hiddenValuesThatChangeWithoutASave_doNotMakeTheFormStale() {
         site.lockAttributes = "warn-only";
-        site.record.fields += StoredRecord.RESTLESS_FIELDS + "<input name='suggestion' value='RANDOM'>";
+        site.record.fields += StoredRecord.RESTLESS_FIELDS;
         Page alice = openRecord("alice", "editing");
         alice.fill(BODY, "By Alice");
         openRecord("bob", "editing");

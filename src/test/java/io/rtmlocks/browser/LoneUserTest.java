@@ -159,6 +159,38 @@ class LoneUserTest extends FormTests {
     }
 
     @Test
+    void twoButtonsWhileTheFormWaits_andADoubleClickOnAToolbar_postOnceEach() {
+        site.record.fields +=
+                "<button id='close'>Save and close</button>" + "<button id='tool' type='button'>Save</button>";
+        Page alice = newPage("alice");
+        Runnable answer = holdRequests(alice, "**/lock-token", "fetch");
+        alice.addInitScript("window.posts = 0; addEventListener('submit', () => posts++);");
+        alice.route("**/record", route -> {
+            if (route.request().method().equals("POST")) {
+                route.fulfill(new Route.FulfillOptions().setStatus(204));
+            } else {
+                route.fallback();
+            }
+        });
+        alice.navigate(site.url("/record"));
+        expectState(alice, "connecting");
+        String postsSoFar =
+                "(lock) => lock.ticket().then(() => new Promise((done) => setTimeout(() => done(posts), 50)))";
+
+        alice.evaluate("tool.addEventListener('click', () => save.click())");
+        List.of("#save", "#close").forEach(alice::click);
+        answer.run();
+        alice.waitForCondition(() -> !alice.evaluate("posts").equals(0));
+        assertThat(alice.locator("rtm-lock").evaluate(postsSoFar)).isEqualTo(1);
+
+        alice.click("#tool");
+        alice.waitForCondition(() -> alice.evaluate("posts").equals(2));
+        alice.mouse().down(new Mouse.DownOptions().setClickCount(2));
+        alice.mouse().up(new Mouse.UpOptions().setClickCount(2));
+        assertThat(alice.locator("rtm-lock").evaluate(postsSoFar)).isEqualTo(2);
+    }
+
+    @Test
     void otherButton_isNotDroppedWhileTheFirstWaitsForTheLock() {
         site.record.fields += "<button id='preview'>Preview</button>";
         Page alice = newPage("alice");
