@@ -109,7 +109,7 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * - `text-…` replaces one of the `texts`.
  * - `state` is set by the element, so do not render it.
  * - `data-rtm-ignore` on a part of the element's content, such as a search form, makes the element ignore that part. A submit button with
- *   this attribute, such as "Save as new", needs no lock.
+ *   this attribute, such as "Save as new" or "Export", needs no lock, and the element neither delays nor drops its submissions.
  * - `data-rtm-token` on a hidden field or a `<meta>` marks an anti-forgery token. With the value `keep`, it is never replaced.
  *
  * Next to `token-url`, the attribute `user-id` counts only if the token has a claim with that value.
@@ -131,8 +131,8 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * **Submissions.** It delays a submission until it has a ticket, and then repeats it with the same button, so your `submit` listeners see
  * only the repetition. Requests of htmx 2 and 4 other than a GET get a ticket too. It waits up to 20 seconds for the lock (five with
  * `fail-open`) and five for the ticket, and then gives the submission up and says so. A double click posts the form once, and so do
- * several clicks while it waits. A later click or Enter posts it again, as it does without the element. To prevent that, call
- * `preventDefault()` in your `submit` listener for each submission after the first.
+ * several clicks while it waits, unless a button has its own `formaction` or `formtarget`. A later click or Enter posts it again, as it
+ * does without the element. To prevent that, call `preventDefault()` in your `submit` listener for each submission after the first.
  *
  * The lock stays with the tab across a validation error, "save and continue" and a reload, if the next page is back in time
  * (`src/docs/concepts/lock-lifetime.md#a-closed-tab`). After a slower save, the user may have to wait in line, with their text intact.
@@ -150,7 +150,7 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  *   response may then list further rows.
  * - If somebody else may have had the lock, the form is also stale if the rendered values or the rows of a list differ. That leaves out
  *   tokens, hidden fields that are rendered empty, and a hidden value without spaces or markup that changes again within a second, such
- *   as a random key. Put `data-rtm-ignore` on any other field whose value changes without a save.
+ *   as a random key, unless it is in a row. Put `data-rtm-ignore` on any other field whose value changes without a save.
  * - Without a version, the form is stale if somebody else has had the lock, or if the rendered values of the visible fields differ.
  * - If the fetch fails, the form is stale if somebody else has had the lock. Otherwise your backend's check has the last word.
  * - A form is stale if morphing updates its version but leaves out a field that somebody else has changed.
@@ -215,6 +215,7 @@ export class RtmLockElement extends HTMLElement {
   readonly state: FormState;
   /**
    * Whether the user may change and submit the form. Without a mode, that is so only while the page has the lock and the form is current.
+   * It stays true during a brief outage, for as long as the lock is valid; a submission then waits for the connection or is refused.
    * The fields accept input earlier: from the start, until the form is stale or somebody else is known to have the lock.
    */
   readonly editable: boolean;

@@ -44,11 +44,14 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
   const root = host.getRootNode();
   /** Set while a request is being repeated. @type {{ ticket: string, submitter?: HTMLElement | null, event?: SubmitEvent } | undefined} */
   let passing;
-  /** The form that has been posted since the latest single click or new submission. @type {Element | undefined} */
+  /** The form that has been posted since the latest single click. @type {Element | undefined} */
   let posted;
   /** Whether the browser is handling a further click of a double click. */
   let isDoubleClick = false;
-  /** The buttons and other sources whose request is waiting for a ticket. It will have the form's latest values. @type {Set<Element>} */
+  /**
+   * The sources whose request is waiting for a ticket. A button with its own action or target counts apart from its form.
+   * @type {Set<Element>}
+   */
   const waiting = new Set();
 
   /** @param {SubmitEvent | undefined} event */
@@ -56,12 +59,13 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
 
   /** @param {Element} source @param {(ticket: string) => void} repeat @param {HTMLElement | null} [submitter] */
   const withTicket = async (source, repeat, submitter) => {
-    if (waiting.has(submitter ?? source)) return;
-    waiting.add(submitter ?? source);
+    const request = submitter?.matches("[formaction], [formtarget]") ? submitter : source;
+    if (waiting.has(request)) return;
+    waiting.add(request);
     const ticket = await getTicket(source);
     // A form ignores a submission while it is still dispatching the previous one.
     await new Promise((resolve) => setTimeout(resolve));
-    waiting.delete(submitter ?? source);
+    waiting.delete(request);
     if (ticket === undefined || signal.aborted) return;
     passing = { ticket, submitter };
     try {
@@ -91,10 +95,7 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
     event.preventDefault();
     event.stopImmediatePropagation();
     if (isDoubleClick && posted === form) return;
-    posted = undefined;
     withTicket(form, (value) => {
-      // Another button has waited for its ticket too. Without that delay, its request would have begun to replace the page.
-      if (posted === form) return;
       const field = form.querySelector(`input[name=${TICKET_FIELD}]`) ?? form.appendChild(document.createElement("input"));
       Object.assign(field, { type: "hidden", name: TICKET_FIELD, value });
       submitAgain(form, submitter);

@@ -191,8 +191,8 @@ class LoneUserTest extends FormTests {
     }
 
     @Test
-    void otherButton_isNotDroppedWhileTheFirstWaitsForTheLock() {
-        site.record.fields += "<button id='preview'>Preview</button>";
+    void buttonWithItsOwnTarget_doesNotDropASaveWhileItWaitsForTheLock() {
+        site.record.fields += "<button id='preview' formtarget='_blank'>Preview</button>";
         Page alice = newPage("alice");
         Runnable answer = holdRequests(alice, "**/lock-token", "fetch");
         alice.addInitScript("""
