@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>It compares the Java API, with japicmp; the SDK's entry points, exports and types; the routes and fields of both OpenAPI descriptions;
  * the names of settings, {@code rtm_} metrics, labels, log events, health routes, commands and options; and the {@linkplain Sources names}
- * of the Django package and the custom elements.
+ * of the Django package and the custom elements. {@link ReleasedProgramsSuite} checks their behaviour.
  */
 class CompatibilitySuite {
     @TempDir
@@ -46,12 +46,7 @@ class CompatibilitySuite {
 
     @Test
     void sdk_isCompatible() throws Exception {
-        // The types of 1.0.0 accepted any result of these callbacks, including those that lost data. See the changelog.
-        String narrowed = "HandleOptions\\.(load|preview) has changed from \\S+ \\S+ => unknown\\).*";
-
-        assertThat(sdkBreaks(PackagedJar.previousRelease(), currentSdk()))
-                .filteredOn(change -> !change.matches(narrowed))
-                .isEmpty();
+        assertThat(sdkBreaks(PackagedJar.previousRelease(), currentSdk())).isEmpty();
     }
 
     @ParameterizedTest
