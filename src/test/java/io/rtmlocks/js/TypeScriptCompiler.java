@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The TypeScript compiler as a type checker for JavaScript with JSDoc types. */
-final class TypeScriptCompiler {
+public final class TypeScriptCompiler {
     /** Without its package.json, Node would take the compiler for an ES module, like the scripts of this repository. */
     private static final Pattern NEEDED = Pattern.compile("package[.]json|lib/[^/]*([.]d[.]ts|tsc[.]js)");
 
@@ -22,7 +22,7 @@ final class TypeScriptCompiler {
     }
 
     /** Unpacks the compiler and its library declarations into a directory. */
-    static TypeScriptCompiler unpackedInto(Path directory) throws IOException {
+    public static TypeScriptCompiler unpackedInto(Path directory) throws IOException {
         return new TypeScriptCompiler(
                 Webjar.unpack("typescript", NEEDED, directory).resolve("lib"));
     }
@@ -31,7 +31,7 @@ final class TypeScriptCompiler {
      * Checks the given files with the options of a {@code tsconfig.json}. The files are listed one by one, because with
      * patterns the compiler skips {@code x.js} next to {@code x.d.ts}.
      */
-    NodeRuntime.Outcome check(Path options, Collection<Path> files) throws IOException, InterruptedException {
+    public NodeRuntime.Outcome check(Path options, Collection<Path> files) throws IOException, InterruptedException {
         Path project = Files.createTempFile(directory, "check", ".json");
         try {
             String fileList = files.stream().map(TypeScriptCompiler::quoted).collect(Collectors.joining(", "));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks the files of a release, and their compatibility with the previous release.
+ * Checks the files of a release, and their compatibility with earlier releases.
  *
  * <p>These tests, most of them in other packages, run the artifacts and the example files in {@code conf}. Classes whose names end in
  * {@code Suite} run only in {@code .ci/deep}. All tests that start nodes as processes use the Java runtime of the archive.

@@ -1,0 +1,47 @@
+# The tests of this release that ReleasedProgramsSuite runs. See src/docs/internals/releasing.md.
+commit: "8f203dc7"
+groups:
+  sdk:
+    tests:
+      arguments.test.js client-scenarios.test.js connection.test.js crossings.test.js drafts.test.js ended-grants.test.js examples.test.js
+      grants.test.js handle.test.js http-document.test.js http-socket.test.js keep-lock.test.js lifecycle.test.js lock.test.js
+      next-page.test.js owners-and-waiters.test.js owners.test.js reload.test.js requests.test.js runtimes.test.js server.test.js
+      service-url.test.js set-up-mistakes.test.js several.test.js shared.test.js take-over.test.js testing.test.js turns.test.js
+      using.test.js web-locks.test.js
+
+  package:
+    tests:
+      api.types.ts js.SdkPackageTest
+    excluded:
+      packageFromAGitUrl_hasTheSameBundlesLicenceAndReadme: Tests the release's build script.
+
+  manual:
+    tests:
+      js.DocumentedAppTest docs.BackendRecipesTest docs.JavaClientPageTest docs.SpringExamplesTest docs.TicketRecipesTest
+    excluded:
+      dependency_isThatOfThePom: Compares the version number in the manual with that of the build.
+
+  pages:
+    tests:
+      browser.DocumentedCallsTest browser.HookExamplesTest browser.HooksTest browser.SdkInPageTest browser.TutorialTest
+      browser.lifecycle.FormGuideTest browser.ReactExpressExampleTest
+
+  forms:
+    tests:
+      browser.FormDraftsTest browser.LockElementTest browser.LoneUserTest
+
+  java:
+    tests:
+      client.KeptLockTest client.LockNamesTest client.LocksClientTest client.concurrent.LeaderElectionTest
+      client.concurrent.LockContractTest client.concurrent.RtmLockTest client.concurrent.RtmSemaphoreTest
+      client.concurrent.SemaphoreContractTest client.shedlock.ScheduledTaskTest client.spring.RtmLockRegistryTest
+      testing.ClientScenariosTest testing.MemoryNodeTest testing.MemoryTakeOverTest
+
+  node:
+    tests:
+      admin.AdminTest api.HttpApiTest api.JournalApiTest cli.CommandLineTest cli.LocksCommandTest gateway.LockEventsTest
+      gateway.LockOperationsTest gateway.StorageTest gateway.TicketTest
+
+  django:
+    tests:
+      browser.DjangoAdminTest
