@@ -19,15 +19,36 @@ groups:
       js.DocumentedAppTest docs.BackendRecipesTest docs.JavaClientPageTest docs.SpringExamplesTest docs.TicketRecipesTest
     excluded:
       dependency_isThatOfThePom: Compares the version number in the manual with that of the build.
+    replacements:
+      # An internal class.
+      - file: java/io/rtmlocks/docs/TicketRecipesTest.java
+        text: signer.prepare("alice",
+        by: signer.prepare(
 
   pages:
     tests:
       browser.DocumentedCallsTest browser.HookExamplesTest browser.HooksTest browser.SdkInPageTest browser.TutorialTest
       browser.lifecycle.FormGuideTest
+    replacements:
+      # The stories allow no output on the console, where the SDK explains a refused subscription.
+      - file: js/hooks/stories.js
+        text: assertEqual(complaints,
+        by: 'assertEqual(complaints.filter((text) => !text.startsWith("rtm-locks: subscribe in the channel")),'
 
   forms:
     tests:
       browser.FormDraftsTest browser.LockElementTest
+    excluded:
+      draft_isUsedOnlyInItsOwnRow_andAPasswordIsNotPromised: Follows the bar's wording and prompts. 1.1.0 has the same test.
+    replacements:
+      # The wording of a message.
+      - file: java/io/rtmlocks/browser/LockElementTest.java
+        text: "/lock-token: status 403"
+        by: Sign in again
+    differences:
+      - test: failures_areExplained
+        failure: LockElementTest.java:434
+        corrects: A form was read-only until it had the lock, so it dropped what a lone user typed before the login succeeded.
 
   java:
     tests:
@@ -40,7 +61,23 @@ groups:
     tests:
       admin.AdminTest api.HttpApiTest api.JournalApiTest cli.CommandLineTest cli.LocksCommandTest gateway.LockEventsTest
       gateway.LockOperationsTest gateway.StorageTest gateway.TicketTest
+    excluded:
+      configDefault_printsShippedFile: Compares the comments in the configuration file.
+    differences:
+      - test: tokenCheckOfMalformedToken_isRefused
+        failure: CommandLineTest.java:290
+        corrects: Without a key to check it with, `token check` reported every token as refused, even a valid one.
 
   django:
     tests:
       browser.DjangoAdminTest
+    differences:
+      - test: testsOfTheShop_pass
+        failure: test_any_change_of_what_the_form_shows_makes_it_stale) [new inline row]
+        corrects: &newRow A save was refused because somebody else had added an inline row, although it would not have touched that row.
+      - test: testsOfTheShop_pass
+        failure: test_stock_admin.py", line 59,
+        corrects: *newRow
+      - test: twoEditors_loseNothing_throughATakeOverAndAnOutage
+        failure: DjangoAdminTest.java:216
+        corrects: During an outage, the element posted a stale form, and only the backend's check kept it from overwriting another save.

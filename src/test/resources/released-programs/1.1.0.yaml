@@ -29,6 +29,13 @@ groups:
   forms:
     tests:
       browser.FormDraftsTest browser.LockElementTest browser.LoneUserTest
+    differences:
+      - test: secondRendering_leavesThePageWithTheLatestTokens_andIsLeftOutAfterASave
+        failure: LoneUserTest.java:94
+        corrects: Any hidden value that changed between renderings was replaced like a token, so a form could lose the key of its uploads.
+      - test: secondClick_isDropped_unlessTheFormHasChanged
+        failure: LoneUserTest.java:133
+        corrects: A button did nothing for 20 seconds after the backend had answered it with a 204.
 
   java:
     tests:
@@ -41,6 +48,12 @@ groups:
     tests:
       admin.AdminTest api.HttpApiTest api.JournalApiTest cli.CommandLineTest cli.LocksCommandTest gateway.LockEventsTest
       gateway.LockOperationsTest gateway.StorageTest gateway.TicketTest
+    excluded:
+      configDefault_printsShippedFile: Compares the comments in the configuration file.
+    differences:
+      - test: versionOption_printsVersion
+        failure: CommandLineTest.java:442
+        corrects: The command `version` printed a second line, which broke scripts that read its output.
 
   django:
     tests:

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A folder with the tests, examples and manual of a release, but with the product of this build. The tests find everything at its usual
- * path, so they run unchanged. The release's own product is never built.
+ * path. The release's own product is never built.
  */
 final class MixedCheckout {
     private static final String CREATE = """
@@ -49,11 +49,21 @@ final class MixedCheckout {
     static List<TestResult> run(ProgramGroup group) throws Exception {
         MixedCheckout checkout = new MixedCheckout(group);
         checkout.runShell(CREATE);
+        checkout.applyReplacements();
         List<TestResult> results = new ArrayList<>(checkout.runJavaTests());
         results.addAll(checkout.runTypeTests());
         // Must come last, because it replaces the current type declarations.
         results.addAll(checkout.runNodeTests());
         return results;
+    }
+
+    private void applyReplacements() throws IOException {
+        for (ProgramGroup.Replacement replacement : group.replacements()) {
+            Path file = root.resolve("src/test/" + replacement.file());
+            String content = Files.readString(file);
+            assertThat(content).withFailMessage("%s: no match for %s", group, replacement).contains(replacement.text());
+            Files.writeString(file, content.replace(replacement.text(), replacement.by()));
+        }
     }
 
     private List<TestResult> runJavaTests() throws Exception {

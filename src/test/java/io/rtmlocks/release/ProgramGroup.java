@@ -21,7 +21,10 @@ import org.yaml.snakeyaml.Yaml;
  * @param tests Java classes below {@code io.rtmlocks}, and files in {@code src/test/js}
  * @param excluded the names of test cases that are not run
  */
-record ProgramGroup(String name, String commit, List<String> tests, Set<String> excluded, List<Difference> differences) {
+record ProgramGroup(String name, String commit, List<String> tests, Set<String> excluded, List<Replacement> replacements, List<Difference> differences) {
+
+    /** Adapts a file in {@code src/test} to a change of something that is not a stable interface. */
+    record Replacement(String file, String text, String by) {}
 
     /** A test that has to fail, because it expects the wrong result that {@code corrects} describes. */
     record Difference(String test, String failure, String corrects) {
@@ -52,17 +55,21 @@ record ProgramGroup(String name, String commit, List<String> tests, Set<String> 
     }
 
     private static ProgramGroup parse(String name, String commit, JsonObject group) {
-        JsonArray differences = group.getJsonArray("differences", JsonArray.of());
         return new ProgramGroup(
                 name,
                 commit,
                 List.of(group.getString("tests").split("\\s+")),
                 group.getJsonObject("excluded", JsonObject.of()).fieldNames(),
-                IntStream.range(0, differences.size())
-                        .mapToObj(differences::getJsonObject)
+                entries(group, "replacements").map(entry -> new Replacement(entry.getString("file"), entry.getString("text"), entry.getString("by"))).toList(),
+entries(group, "differences")
                         .map(entry -> new Difference(
                                 entry.getString("test", ""), entry.getString("failure", ""), entry.getString("corrects", "")))
                         .toList());
+    }
+
+    private static Stream<JsonObject> entries(JsonObject group, String key) {
+        JsonArray list = group.getJsonArray(key, JsonArray.of());
+        return IntStream.range(0, list.size()).mapToObj(list::getJsonObject);
     }
 
     /** Describes each unexpected failure, each difference that did not occur, and each class or file in which no test ran. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How {@link ReleasedProgramsSuite} judges the report of a group. */
 class ProgramGroupTest {
     private static final ProgramGroup GROUP = new ProgramGroup(
-            "1.0.0/shop", "", List.of("ShopTest"), Set.of(), List.of(new Difference("saves", "refused", "A stale form was saved.")));
+            "1.0.0/shop", "", List.of("ShopTest"), Set.of(), List.of(), List.of(new Difference("saves", "refused", "A stale form was saved.")));
 
     @TempDir
     private Path directory;
