@@ -24,6 +24,10 @@ groups:
       - file: java/io/rtmlocks/docs/TicketRecipesTest.java
         text: signer.prepare("alice",
         by: signer.prepare(
+      # The SDK explains missing rights on the console.
+      - file: java/io/rtmlocks/docs/BackendRecipesTest.java
+        text: isEqualTo("all recipes work
+        by: endsWith("all recipes work
 
   pages:
     tests:
@@ -49,6 +53,9 @@ groups:
       - test: failures_areExplained
         failure: LockElementTest.java:434
         corrects: A form was read-only until it had the lock, so it dropped what a lone user typed before the login succeeded.
+      - test: warnOnly_namesTheOthers_andLetsAllSave
+        failure: LockElementTest.java:405
+        corrects: With warn-only, the element posted a stale form, and only the backend's check kept it from overwriting another save.
 
   java:
     tests:

@@ -8,12 +8,29 @@ groups:
       next-page.test.js owners-and-waiters.test.js owners.test.js reload.test.js requests.test.js runtimes.test.js server.test.js
       service-url.test.js set-up-mistakes.test.js several.test.js shared.test.js take-over.test.js testing.test.js turns.test.js
       using.test.js web-locks.test.js
+    differences:
+      - test: loadReturnsTheWrongShape_theEditIsRefused
+        failure: drafts.test.js:508
+        corrects: &refusedEdit An app could not save if its `load` filled the editor itself and happened to return something.
+      - test: loadReturnsTheWrongShape_isCurrentCannotVouchForALaterEdit
+        failure: drafts.test.js:529
+        corrects: *refusedEdit
 
   package:
     tests:
       api.types.ts js.SdkPackageTest
     excluded:
       packageFromAGitUrl_hasTheSameBundlesLicenceAndReadme: Tests the release's build script.
+    differences:
+      - test: typeScriptProgram_compiles
+        failure: "(53,3): error TS2578: Unused '@ts-expect-error'"
+        corrects: &strictLoad TypeScript refused a correct program without a value type if its `load` happened to return something.
+      - test: typeScriptProgram_compiles
+        failure: "(55,3): error TS2578: Unused '@ts-expect-error'"
+        corrects: *strictLoad
+      - test: typeScriptProgram_compiles
+        failure: "(57,3): error TS2578: Unused '@ts-expect-error'"
+        corrects: *strictLoad
 
   manual:
     tests:
