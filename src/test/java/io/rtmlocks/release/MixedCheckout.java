@@ -61,19 +61,24 @@ final class MixedCheckout {
         for (ProgramGroup.Replacement replacement : group.replacements()) {
             Path file = root.resolve("src/test/" + replacement.file());
             String content = Files.readString(file);
-            assertThat(content).withFailMessage("%s: no match for %s", group, replacement).contains(replacement.text());
+            assertThat(content)
+                    .withFailMessage("%s: no match for %s", group, replacement)
+                    .contains(replacement.text());
             Files.writeString(file, content.replace(replacement.text(), replacement.by()));
         }
     }
 
     private List<TestResult> runJavaTests() throws Exception {
-        List<String> classes = testsEndingIn("Test").stream().map(name -> "io.rtmlocks." + name).toList();
+        List<String> classes = testsEndingIn("Test").stream()
+                .map(name -> "io.rtmlocks." + name)
+                .toList();
         if (classes.isEmpty()) {
             return List.of();
         }
         String classPath = Stream.of(System.getProperty("java.class.path").split(":"))
                 .filter(entry -> entry.endsWith(".jar"))
-                .collect(joining(":", root + "/target/test-classes:" + root + "/target/classes:", ":" + junitConsole()));
+                .collect(
+                        joining(":", root + "/target/test-classes:" + root + "/target/classes:", ":" + junitConsole()));
         compile(classes, classPath);
 
         List<String> command = new ArrayList<>(List.of(PackagedJar.JAVA));
@@ -83,7 +88,8 @@ final class MixedCheckout {
         classes.forEach(name -> command.add("--select-class=" + name));
         group.excluded().forEach(name -> command.add("--exclude-methodname=.*#" + name));
         execute(command, "java");
-        return TestResult.read(root.resolve("reports/TEST-junit-jupiter.xml"), name -> name.replace("io.rtmlocks.", ""));
+        return TestResult.read(
+                root.resolve("reports/TEST-junit-jupiter.xml"), name -> name.replace("io.rtmlocks.", ""));
     }
 
     /** Compiles only these classes and what they use. The release's other tests may depend on internals that have changed. */
@@ -91,9 +97,12 @@ final class MixedCheckout {
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-cp", classPath));
         arguments.addAll(List.of("-sourcepath", root + "/src/test/java:" + root + "/src/test/integrations"));
         arguments.addAll(List.of("-d", root + "/target/test-classes"));
-        List<String> sources = Stream.concat(LOADED_BY_NAME.stream(), classes.stream()).map(name -> name.replace('.', '/') + ".java").toList();
+        List<String> sources = Stream.concat(LOADED_BY_NAME.stream(), classes.stream())
+                .map(name -> name.replace('.', '/') + ".java")
+                .toList();
         try (Stream<Path> files = Files.walk(root.resolve("src/test"))) {
-            files.filter(file -> sources.stream().anyMatch(file::endsWith)).forEach(file -> arguments.add(file.toString()));
+            files.filter(file -> sources.stream().anyMatch(file::endsWith))
+                    .forEach(file -> arguments.add(file.toString()));
         }
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
@@ -115,7 +124,10 @@ final class MixedCheckout {
         for (String file : testsEndingIn(".ts")) {
             NodeRuntime.Outcome outcome = TypeScriptCompiler.unpackedInto(root.resolve("target/typescript"))
                     .check(root.resolve("src/main/js/tsconfig.json"), List.of(root.resolve("src/test/js/" + file)));
-            results.addAll(outcome.exitCode() == 0 ? List.of(new TestResult(file, "")) : TestResult.failed(file, outcome.output()));
+            results.addAll(
+                    outcome.exitCode() == 0
+                            ? List.of(new TestResult(file, ""))
+                            : TestResult.failed(file, outcome.output()));
         }
         return results;
     }
@@ -129,7 +141,8 @@ final class MixedCheckout {
         List<TestResult> results = new ArrayList<>();
         for (String file : files) {
             Path report = root.resolve("reports/" + file + ".xml");
-            List<String> command = new ArrayList<>(List.of(NodeRuntime.executable().toString()));
+            List<String> command =
+                    new ArrayList<>(List.of(NodeRuntime.executable().toString()));
             command.addAll(List.of("--test-reporter=junit", "--test-reporter-destination=" + report));
             group.excluded().forEach(name -> command.add("--test-skip-pattern=^" + name + "$"));
             command.add("src/test/js/" + file);
@@ -137,7 +150,8 @@ final class MixedCheckout {
             List<TestResult> reported = Files.exists(report) ? TestResult.read(report, name -> file) : List.of();
             results.addAll(reported);
             // The report omits errors outside of tests, such as a failed import.
-            if (!hasPassed && reported.stream().allMatch(result -> result.failure().isEmpty())) {
+            if (!hasPassed
+                    && reported.stream().allMatch(result -> result.failure().isEmpty())) {
                 results.addAll(TestResult.failed(file, Files.readString(outputOf(file))));
             }
         }

@@ -21,7 +21,13 @@ import org.yaml.snakeyaml.Yaml;
  * @param tests Java classes below {@code io.rtmlocks}, and files in {@code src/test/js}
  * @param excluded the names of test cases that are not run
  */
-record ProgramGroup(String name, String commit, List<String> tests, Set<String> excluded, List<Replacement> replacements, List<Difference> differences) {
+record ProgramGroup(
+        String name,
+        String commit,
+        List<String> tests,
+        Set<String> excluded,
+        List<Replacement> replacements,
+        List<Difference> differences) {
 
     /** Adapts a file in {@code src/test} to a change of something that is not a stable interface. */
     record Replacement(String file, String text, String by) {}
@@ -60,10 +66,15 @@ record ProgramGroup(String name, String commit, List<String> tests, Set<String> 
                 commit,
                 List.of(group.getString("tests").split("\\s+")),
                 group.getJsonObject("excluded", JsonObject.of()).fieldNames(),
-                entries(group, "replacements").map(entry -> new Replacement(entry.getString("file"), entry.getString("text"), entry.getString("by"))).toList(),
-entries(group, "differences")
+                entries(group, "replacements")
+                        .map(entry -> new Replacement(
+                                entry.getString("file"), entry.getString("text"), entry.getString("by")))
+                        .toList(),
+                entries(group, "differences")
                         .map(entry -> new Difference(
-                                entry.getString("test", ""), entry.getString("failure", ""), entry.getString("corrects", "")))
+                                entry.getString("test", ""),
+                                entry.getString("failure", ""),
+                                entry.getString("corrects", "")))
                         .toList());
     }
 

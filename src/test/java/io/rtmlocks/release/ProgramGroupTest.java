@@ -16,7 +16,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** How {@link ReleasedProgramsSuite} judges the report of a group. */
 class ProgramGroupTest {
     private static final ProgramGroup GROUP = new ProgramGroup(
-            "1.0.0/shop", "", List.of("ShopTest"), Set.of(), List.of(), List.of(new Difference("saves", "refused", "A stale form was saved.")));
+            "1.0.0/shop",
+            "",
+            List.of("ShopTest"),
+            Set.of(),
+            List.of(),
+            List.of(new Difference("saves", "refused", "A stale form was saved.")));
 
     @TempDir
     private Path directory;
@@ -39,13 +44,18 @@ class ProgramGroupTest {
     @Test
     void otherFailure_isReported() throws Exception {
         assertThat(problems("saves", "<error/>")).anyMatch(each -> each.startsWith("ShopTest saves failed"));
-        assertThat(problems("loads", "<error>refused</error>")).anyMatch(each -> each.startsWith("ShopTest loads failed"));
+        assertThat(problems("loads", "<error>refused</error>"))
+                .anyMatch(each -> each.startsWith("ShopTest loads failed"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ERROR: other\nFAIL: refused", "a.ts(1,2): error TS1: refused\na.ts(3,4): error TS2: other"})
+    @ValueSource(
+            strings = {"ERROR: other\nFAIL: refused", "a.ts(1,2): error TS1: refused\na.ts(3,4): error TS2: other"})
     void expectedError_doesNotHideAnotherOne(String output) throws Exception {
-        assertThat(problems("saves", "<failure>" + output + "</failure>")).singleElement().asString().contains("other");
+        assertThat(problems("saves", "<failure>" + output + "</failure>"))
+                .singleElement()
+                .asString()
+                .contains("other");
     }
 
     @Test

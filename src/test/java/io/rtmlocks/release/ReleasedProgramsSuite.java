@@ -20,7 +20,8 @@ class ReleasedProgramsSuite {
 
     static Stream<ProgramGroup> groups() throws IOException {
         Pattern selection = Pattern.compile(System.getProperty("rtm.programs", ""));
-        return ProgramGroup.readAll().stream().filter(group -> selection.matcher(group.name()).find());
+        return ProgramGroup.readAll().stream()
+                .filter(group -> selection.matcher(group.name()).find());
     }
 
     @ParameterizedTest
@@ -31,6 +32,8 @@ class ReleasedProgramsSuite {
         List<String> problems = group.problemsIn(results);
         System.out.printf("%s: %s results, %s problems%n", group, results.size(), problems.size());
 
-        assertThat(problems).withFailMessage("%s:%n%s", group, String.join("\n", problems)).isEmpty();
+        assertThat(problems)
+                .withFailMessage("%s:%n%s", group, String.join("\n", problems))
+                .isEmpty();
     }
 }

@@ -26,7 +26,10 @@ record TestResult(String name, String failure) {
     /** Returns one result for each error in the output, so that an expected error cannot hide another one. */
     static List<TestResult> failed(String name, String output) {
         String[] parts = ERROR.split("\n" + output);
-        return Stream.of(parts).skip(parts.length > 1 ? 1 : 0).map(part -> new TestResult(name, part)).toList();
+        return Stream.of(parts)
+                .skip(parts.length > 1 ? 1 : 0)
+                .map(part -> new TestResult(name, part))
+                .toList();
     }
 
     /**
@@ -35,7 +38,10 @@ record TestResult(String name, String failure) {
      * @param source turns a class name in the report into the first part of the result's name
      */
     static List<TestResult> read(Path report, UnaryOperator<String> source) throws Exception {
-        Element root = DocumentBuilderFactory.newInstance().newDocumentBuilder().parse(report.toFile()).getDocumentElement();
+        Element root = DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(report.toFile())
+                .getDocumentElement();
         List<TestResult> results = new ArrayList<>();
         for (Element test : elements(root, "testcase")) {
             String name = source.apply(test.getAttribute("classname")) + " " + test.getAttribute("name");
