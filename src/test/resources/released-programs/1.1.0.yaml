@@ -42,6 +42,14 @@ groups:
     tests:
       browser.DocumentedCallsTest browser.HookExamplesTest browser.HooksTest browser.SdkInPageTest browser.TutorialTest
       browser.lifecycle.FormGuideTest browser.ReactExpressExampleTest
+    replacements:
+      # A race in the test: Bob's page loads its preview only once, so Alice's text must have been saved by then.
+      - file: java/io/rtmlocks/browser/HookExamplesTest.java
+        text: fill("Hello.");
+        by: >-
+          fill("Hello.");
+          alice.waitForCondition(() -> "Hello.".equals(alice.evaluate(
+          "async () => (await (await import('/app/texts.js')).load({ channel: 'documents', lockName: 'note' })).value")));
 
   forms:
     tests:
