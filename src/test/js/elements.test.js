@@ -116,7 +116,6 @@ test("view_isEditableWithoutTheLockOnlyInAMode", () => {
   const held = { handle: { ...granted(5), waiters: [] } };
   const situations = {
     connecting: {},
-    afterAnOutage: { wasDown: true },
     askingAgain: { handle: { status: "pending" }, wasEditable: true },
     free: { handle: { status: "idle" }, owner: { status: "ready" } },
     waiting: { handle: WAITING, wasEditable: true },
@@ -129,7 +128,7 @@ test("view_isEditableWithoutTheLockOnlyInAMode", () => {
     Object.keys(situations).filter((name) => formView({ freshness: play({}, []), modes, ...situations[name] }).editable);
   assert.deepEqual(editableWith({}), ["editing"]);
   assert.deepEqual(editableWith({ lockOnEdit: true }), ["askingAgain", "free", "editing"]);
-  assert.deepEqual(editableWith({ failOpen: true }), ["afterAnOutage", "askingAgain", "cutOff", "editing"]);
+  assert.deepEqual(editableWith({ failOpen: true }), ["askingAgain", "cutOff", "editing"]);
   assert.deepEqual(editableWith({ warnOnly: true }), Object.keys(situations));
 });
 

@@ -99,7 +99,7 @@ export class RtmLockElement extends BaseElement {
   #renderListeners = [];
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #releaseTimer;
-  /** @type {{ outage?: Line, wasDown?: boolean, failure?: Line, hasAsked?: boolean, formerOwner?: string, confirming: number }} */
+  /** @type {{ outage?: Line, failure?: Line, hasAsked?: boolean, formerOwner?: string, confirming: number }} */
   #news = { confirming: 0 };
   #view = formView({ freshness: this.#freshness });
 
@@ -181,7 +181,8 @@ export class RtmLockElement extends BaseElement {
       // A new sign-in usually comes with a new anti-forgery token.
       const hasSignedIn = this.#news.outage?.text === "tokenFailed" && outage?.text !== "tokenFailed";
       if (hasSignedIn && this.#form) this.#fetchLatest(this.#form).catch(() => {});
-      Object.assign(this.#news, { outage, wasDown });
+      // With `fail-open`, only the first page of an outage waits for a silent service.
+      this.#news.outage = outage ?? (wasDown && this.#modes.failOpen ? { text: "unreachable" } : undefined);
       if (rtm && rtm !== this.#lock?.rtm) this.#join(rtm, lock);
       this.render();
     }, signal);

@@ -17,7 +17,6 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {string} [userId]
  * @property {boolean} [wasReadOnly] the form was read-only in the previous view of this rendering
  * @property {boolean} [wasEditable] `editable` of the previous view
- * @property {boolean} [wasDown] the tab's previous page could not reach the service, and this page is still trying
  * @property {boolean} [hasEdits]
  * @property {number} [staleSince]
  * @property {boolean} [hasClaimed] the user has asked for the lock or taken it over, since the form was rendered
@@ -192,9 +191,9 @@ function mainView(situation) {
  * lock and checks the form.
  * @param {FormState} state @param {Situation} situation
  */
-function maySubmit(state, { modes: { lockOnEdit, warnOnly, failOpen } = {}, wasEditable, wasDown }) {
+function maySubmit(state, { modes: { lockOnEdit, warnOnly, failOpen } = {}, wasEditable }) {
   if (state !== "connecting" && state !== "checking") return state !== "error";
-  return !!(warnOnly || (lockOnEdit && wasEditable) || (failOpen && (wasEditable || wasDown)));
+  return !!(warnOnly || ((lockOnEdit || failOpen) && wasEditable));
 }
 
 /** @param {Situation} situation @returns {View} */

@@ -256,6 +256,18 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
+    void failOpen_waitsForASilentServiceOnlyOnce() {
+        site.lockAttributes = "fail-open url='/rtm'";
+        Page alice = openRecord("alice", "unlocked");
+
+        // A socket that never answers, and no timeout that would end the wait.
+        alice.addInitScript("window.WebSocket = class extends EventTarget { close() {} }; window.setTimeout = () => 0");
+        alice.reload();
+
+        expectState(alice, "unlocked");
+    }
+
+    @Test
     void textTypedBeforeTheOwnerIsKnown_isADraft() {
         Page alice = openRecord("alice", "editing");
         Page bob = newPage("bob");

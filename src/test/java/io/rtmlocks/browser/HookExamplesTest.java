@@ -182,6 +182,10 @@ class HookExamplesTest {
     void noteOfTheReadme_passesItsTextToTheNextUser() {
         Page alice = open("alice", port, "note", Map.of("id", "note"));
         alice.locator("textarea").fill("Hello.");
+        // Bob's page loads its preview only once, so the text must have been saved by then.
+        String storedText =
+                "async () => (await (await import('/app/texts.js')).load({ channel: 'documents', lockName: 'note' })).value";
+        alice.waitForCondition(() -> "Hello.".equals(alice.evaluate(storedText)));
         Page bob = open("bob", port, "note", Map.of("id", "note"));
         assertThat(bob.locator("label")).containsText("alice is editing.");
         assertThat(bob.locator("textarea")).hasValue("Hello.");
