@@ -370,6 +370,7 @@ test("frame_thatHasLeftThePage_leavesNoListenerOnTheWindow", () => {
 /** An element that matches exactly the given selectors. */
 class Element {
   constructor(parent, ...selectors) {
+    this.matches = (selector) => selectors.includes(selector);
     this.closest = (selector) => (selectors.includes(selector) ? this : (parent?.closest(selector) ?? null));
   }
 }

@@ -148,7 +148,6 @@ public final class GatewayVerticle extends VerticleBase {
     private final TicketSigner tickets;
     private final NodeBus bus;
     private final GatewayMeters meters;
-
     private final Set<ClientConnection> connections = new LinkedHashSet<>();
 
     // Created when the verticle starts
@@ -192,7 +191,6 @@ public final class GatewayVerticle extends VerticleBase {
         this.config = shared.settings.config();
         this.tickets = tickets;
         this.bus = bus;
-
         meters = new GatewayMeters(shared.meters, shared.socketMeters.limits(), shared.clocks.nanos());
     }
 

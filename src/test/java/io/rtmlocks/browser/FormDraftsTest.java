@@ -350,8 +350,9 @@ class FormDraftsTest extends FormTests {
         alice.fill(BODY, "By Alice");
 
         alice.click("#save");
-        alice.waitForCondition(() -> site.record.get("body").equals("By Alice"));
-        alice.navigate("about:blank");
+        alice.waitForFunction("document.querySelector('[name=body]')?.defaultValue.startsWith('By Alice')");
+        expectState(alice, "editing");
+        alice.locator("rtm-lock").evaluate("(lock) => lock.remove()");
 
         assertThat(bob.locator(BODY)).hasValue(Pattern.compile("By Alice.*"));
     }

@@ -155,7 +155,6 @@ final class ChannelFeed {
     /** @return what this gateway charges the event's publisher */
     int onEvent(Effect.Published event, long committedNanos) {
         String text = FrameWriter.event(event);
-
         for (FanOut fanOut : fanOuts.values()) {
             fanOut.publish(event, text, committedNanos);
         }
