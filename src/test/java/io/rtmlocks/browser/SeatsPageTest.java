@@ -14,6 +14,7 @@ import com.microsoft.playwright.options.ColorScheme;
 import io.rtmlocks.Tags;
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,16 +79,21 @@ class SeatsPageTest {
             keepPeopleSeated(page);
             page.locator("#everybody").click();
 
-            assertThat(story).hasText("Alice has B2. Bob is next, then Carol.");
+            // The three requests travel on separate connections, so they can arrive in any order.
+            Pattern queue = Pattern.compile("^(\\w+) has B2[.] (\\w+) is next, then (\\w+)[.]$");
+            assertThat(story).hasText(queue);
+            String[] names =
+                    queue.matcher(story.textContent()).replaceAll("$1 $2 $3").split(" ");
+            assertThat(names).containsExactlyInAnyOrder("Alice", "Bob", "Carol");
             PageChecks.takeScreenshot(page, "seats-phone");
             assertThat(page.evaluate("document.documentElement.scrollWidth")).isEqualTo(390);
             window(page, "Carol").scrollIntoViewIfNeeded();
             assertThat(story).isInViewport();
 
             page.evaluate("leaveSeat()");
-            assertThat(story).hasText("Bob has B2. Carol is next.");
+            assertThat(story).hasText(names[1] + " has B2. " + names[2] + " is next.");
             page.evaluate("leaveSeat()");
-            assertThat(story).hasText("Carol has B2.");
+            assertThat(story).hasText(names[2] + " has B2.");
             page.evaluate("leaveSeat()");
             assertThat(story).hasText("Seat B2 is free.");
         }
