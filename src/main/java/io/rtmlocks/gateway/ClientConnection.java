@@ -226,8 +226,8 @@ final class ClientConnection implements ClientSocket.Listener {
         socket.chargeFloodLimit(cost);
         switch (frame.operation()) {
             case HEARTBEAT -> {
-                socket.onHeartbeatReply(frame.isVisible());
                 session.delivery().onHeartbeatAcknowledged(frame.heartbeatNumber());
+                socket.onHeartbeatReply(frame.heartbeatNumber(), frame.isVisible());
             }
             case PING -> succeed(frame);
             case LOGOUT -> gateway.presence().logout(session, CloseCode.DONE, () -> succeed(frame));
@@ -347,6 +347,13 @@ final class ClientConnection implements ClientSocket.Listener {
     public void onHeartbeatDue() {
         if (session != null) {
             gateway.heartbeats().onDue(session);
+        }
+    }
+
+    @Override
+    public void onExtraHeartbeatDue() {
+        if (session != null) {
+            gateway.heartbeats().onExtraDue(session);
         }
     }
 

@@ -238,7 +238,15 @@ public final class GatewayVerticle extends VerticleBase {
         admission = new Admission(
                 settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
         ChannelFeeds feeds = new ChannelFeeds(
-                shardSender, meters, timers, context, settings.fanOut(), load, shared.limits.memory(), shared.feeds);
+                shardSender,
+                meters,
+                timers,
+                context,
+                clocks,
+                settings.fanOut(),
+                load,
+                shared.limits.memory(),
+                shared.feeds);
         subscriptions =
                 new Subscriptions(feeds, new SubscriptionLimits(config.limits(), meters), shardSender, meters, timers);
         calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, timers, meters);

@@ -19,8 +19,9 @@ import java.util.function.IntSupplier;
  * Decides when a session gets a heartbeat, and what it says (protocol/sessions.md#heartbeats).
  *
  * <p>Every connection gets a heartbeat every {@code heartbeatMs}. An owner gets two to four more in between, so that heartbeats alone keep
- * a grant with the default ttl valid and the client does not have to ask its shard. The extra ones are sent only while they can confirm a
- * quorum, because clients of earlier releases change nodes after two heartbeats without one. Confined to the gateway's context.
+ * a grant with the default ttl valid and the client does not have to ask its shard. A subscriber with many events gets extra ones too,
+ * whose answers show whether it keeps up. Extra heartbeats are sent only while they can confirm a quorum, because clients of earlier
+ * releases change nodes after two heartbeats without one. Confined to the gateway's context.
  */
 final class Heartbeats {
 
@@ -56,6 +57,14 @@ final class Heartbeats {
     void onDue(ClientSession session) {
         if (!session.shards().isAwaiting()) {
             send(session, standingOf(session));
+        }
+    }
+
+    /** The session has been sent many events. This heartbeat leaves out the list of grants, which could be longer than those events. */
+    void onExtraDue(ClientSession session) {
+        if (!session.shards().isAwaiting() && shardSender.isConfirmedOnline(session)) {
+            session.delivery()
+                    .sendHeartbeat(new FrameDelivery.Standing(true, null, spreadMillis(nodeClients.getAsInt())));
         }
     }
 

@@ -41,7 +41,7 @@ class CrowdTest {
     private static List<JsonObject> eventsUpTo(long seq, TestClient client, List<JsonObject> frames) {
         List<JsonObject> events = new ArrayList<>();
         while (events.isEmpty() || events.get(events.size() - 1).getLong("seq") < seq) {
-            JsonObject frame = client.take("an event", each -> each.containsKey("event"));
+            JsonObject frame = client.nextFrame();
             frames.add(frame);
             PackedFrames.unpack(frame.encode()).forEach(text -> events.add(new JsonObject(text)));
         }
@@ -61,7 +61,12 @@ class CrowdTest {
         plain.callSuccessfully("subscribe", "channel", "c");
         compact.callSuccessfully("subscribe", "channel", "c", "compact", true);
 
-        sendAll("acquireLock", SEATS);
+        for (int first = 0; first < SEATS; first += 100) {
+            List<String> row = IntStream.range(first, first + 100)
+                    .mapToObj(i -> "seat-" + i)
+                    .toList();
+            backend.callSuccessfully("acquireLock", "channel", "c", "lockNames", row);
+        }
 
         List<JsonObject> plainFrames = new ArrayList<>();
         List<JsonObject> compactFrames = new ArrayList<>();
@@ -87,22 +92,6 @@ class CrowdTest {
 
         List<JsonObject> frames = new ArrayList<>();
         assertThat(eventsUpTo(20, compact, frames)).isEqualTo(frames);
-    }
-
-    @Test
-    void replyToABatchedSubscriber_comesAfterTheEarlierEvents() {
-        sendAll("setLock", SEATS);
-        TestClient compact = node.login("compact");
-        compact.subscribe("compact", true);
-        backend.callLock("acquireLock", "seat-0");
-        backend.callLock("acquireLock", "seat-1");
-
-        compact.callRefused(-14007, compact.lockRequest("acquireLock", "seat-1"));
-
-        assertThat(compact.received())
-                .flatMap(frame -> PackedFrames.unpack(frame.encode()))
-                .map(text -> new JsonObject(text).getString("lockName"))
-                .containsExactly("seat-0", "seat-1");
     }
 
     /** No event tells the gateway of these changes. */

@@ -48,6 +48,9 @@ import java.util.function.Consumer;
 /** One run of a node: the real gateway and shards with their real logs, on a simulated Vert.x. */
 public final class SimulatedNode {
 
+    /** So costly that a round to a few subscribers is followed by a long pause. */
+    private static final int WRITE_NANOS = 10_000_000;
+
     public static final int HEARTBEAT_MILLIS = 2_000;
     public static final int OFFLINE_AFTER_MILLIS = 6_000;
     static final int SESSION_RETENTION_MILLIS = 300_000;
@@ -92,7 +95,8 @@ public final class SimulatedNode {
         this.process = process;
         this.self = new Member(process.name(), incarnation);
         this.platform = new SimulatedVertx(process, simulation::routeMessage);
-        NodeClocks clocks = new NodeClocks(process::utcMillis, process::nanos, random);
+        process.setWriteCost(WRITE_NANOS);
+        NodeClocks clocks = new NodeClocks(process::utcMillis, process::nanos, process::cpuNanos, random);
         String nodeId = SimulatedMembership.nodeId(process.name(), incarnation);
         this.bus = new NodeBus(platform.asVertx(), nodeId);
         this.membership =
@@ -336,7 +340,7 @@ public final class SimulatedNode {
                 Times.REPLY_MILLIS,
                 simulation.has(Mode.OVERLOAD) ? 1 : UNLIMITED,
                 simulation.has(Mode.OVERLOAD) || simulation.has(Mode.SCARCE_ALLOWANCE) ? SCARCE_BACKLOG : UNLIMITED,
-                node.hashCode() % 2 == 0 ? FanOutLimits.STANDARD : new FanOutLimits(2, 2));
+                node.hashCode() % 2 == 0 ? FanOutLimits.STANDARD : new FanOutLimits(2, 1, 2));
     }
 
     /** The rates of a session have their defaults. No settings yield an allowance that is both small and not strict. */

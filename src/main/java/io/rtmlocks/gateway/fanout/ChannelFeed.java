@@ -41,7 +41,6 @@ final class ChannelFeed {
     /** A copy is of use only while subscribers keep arriving. */
     private static final int COPY_KEPT_MILLIS = 30_000;
 
-    private static final int SNAPSHOT_BYTES_PER_LOCK = 128;
     private static final long NO_READ = 0;
 
     /**
@@ -95,11 +94,6 @@ final class ChannelFeed {
 
     boolean isLarge() {
         return Math.max(lockCount, subscribers.size()) >= services.limits.largeFrom();
-    }
-
-    /** About the size of the last snapshot of the locks. */
-    long snapshotBytes() {
-        return (long) lockCount * SNAPSHOT_BYTES_PER_LOCK;
     }
 
     /** @return a subscriber that is stopped */

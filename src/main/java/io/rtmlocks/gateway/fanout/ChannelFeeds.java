@@ -8,6 +8,7 @@ import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.Context;
 import java.util.HashMap;
@@ -30,12 +31,13 @@ public final class ChannelFeeds {
             GatewayMeters meters,
             TimerWheel timers,
             Context context,
+            NodeClocks clocks,
             FanOutLimits limits,
             GatewayLoad load,
             ConnectionMemory memory,
             NodeFeeds nodeFeeds) {
         this.shardSender = shardSender;
-        this.scheduler = new FanOutScheduler(context, limits.writesPerTurn());
+        this.scheduler = new FanOutScheduler(context, limits.writesPerTurn(), clocks);
         this.services = new ChannelFeed.Services(
                 shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, memory, nodeFeeds);
     }

@@ -16,15 +16,13 @@ import org.jspecify.annotations.Nullable;
  * Sends the events of a channel to those of its subscribers at this gateway that have the same options.
  *
  * <p>It works in rounds. A round gives each subscriber, in one write, all events that came before the round began. So the longer a round
- * takes, the more events the next one carries for the same number of writes. Each subscriber has a cursor in the events: one that reads
- * slowly is passed over and continues later, until it lacks so much that a new snapshot is cheaper.
+ * and the {@linkplain FanOutScheduler#pause pause} after it take, the more events the next one carries for the same number of writes. Each
+ * subscriber has a cursor in the events: one that reads slowly is passed over and continues later, until it lacks so much that a new
+ * snapshot is cheaper.
  *
  * <p>An unexpected failure while writing to a subscriber ends its connection. After any other one, all subscribers get a new snapshot.
  */
 final class FanOut implements FanOutScheduler.Job {
-
-    /** The time between the rounds for {@code compact} subscribers of a large channel. */
-    private static final int BATCH_MILLIS = 250;
 
     /** Copying this much to a socket takes about as long as the call itself. */
     private static final int BYTES_PER_WRITE = 16 * 1024;
@@ -40,14 +38,21 @@ final class FanOut implements FanOutScheduler.Job {
     private EventBatch unsent = oldest;
 
     private @Nullable Round round;
-    private boolean isScheduled;
-    private boolean isPausing;
+
+    /** Whether a round is scheduled or under way, or the pause after it is not over. */
+    private boolean isBusy;
+
+    /** The length of the latest snapshot. */
+    private int snapshotBytes;
+
+    /** The bytes of all batches from {@link #oldest} up to {@link #unsent}. */
+    private long keptBytes;
 
     /** What is left of the budget during {@link #proceed}. */
     private int writesLeft;
 
     /** Sends the batches before {@link #unsent} to the remaining cursors. */
-    private record Round(Iterator<Cursor> remaining, long committedNanos) {}
+    private record Round(Iterator<Cursor> remaining, long committedNanos, long startNanos) {}
 
     FanOut(ChannelFeed feed, ChannelFeed.Services services, Subscriber.Options options) {
         this.feed = feed;
@@ -59,6 +64,7 @@ final class FanOut implements FanOutScheduler.Job {
     Cursor join(Subscriber subscriber, TextFrame snapshot, long seq) {
         Cursor cursor = new Cursor(subscriber, snapshot.retain(), seq);
         cursors.add(cursor);
+        snapshotBytes = snapshot.length();
         feed.countReceivers(options, 1);
         return cursor;
     }
@@ -79,8 +85,8 @@ final class FanOut implements FanOutScheduler.Job {
     }
 
     private void scheduleRound() {
-        if (!isScheduled && !isPausing && unsent.size() > 0) {
-            isScheduled = true;
+        if (!isBusy && unsent.size() > 0) {
+            isBusy = true;
             services.scheduler().add(this);
         }
     }
@@ -106,45 +112,49 @@ final class FanOut implements FanOutScheduler.Job {
     }
 
     private Round startRound() {
-        round = new Round(List.copyOf(cursors).iterator(), unsent.committedNanos);
+        round = new Round(
+                List.copyOf(cursors).iterator(),
+                unsent.committedNanos,
+                services.meters().nowNanos());
         latest = latest.end();
-        unsent = latest;
-        if (isBatching()) {
-            services.timers().after(BATCH_MILLIS, () -> {
-                isPausing = false;
-                scheduleRound();
-            });
-            isPausing = true;
+        for (; unsent != latest; unsent = Objects.requireNonNull(unsent.next())) {
+            keptBytes += unsent.bytes();
         }
         return round;
     }
 
-    private boolean isBatching() {
+    private boolean isPacking() {
         return options.isCompact() && feed.isLarge();
     }
 
     private void finishRound(Round finished) {
         round = null;
-        isScheduled = false;
         if (finished.committedNanos != EffectBatch.UNKNOWN_COMMIT_TIME) {
             services.meters().recordDeliveryLatency(services.meters().nowNanos() - finished.committedNanos);
         }
-        if (!cursors.isEmpty()) {
-            dropSentBatches();
-            scheduleRound();
+        if (cursors.isEmpty()) {
+            return;
         }
+        dropSentBatches();
+        if (options.isCompact() && cursors.size() >= services.limits().pausesFrom()) {
+            services.scheduler().pause(finished.startNanos, this::allowNextRound);
+        } else {
+            allowNextRound();
+        }
+    }
+
+    private void allowNextRound() {
+        isBusy = false;
+        scheduleRound();
     }
 
     /** Keeps the batches that slow subscribers still need, as long as they are smaller than a snapshot. */
     private void dropSentBatches() {
-        long bytes = 0;
-        for (EventBatch batch = oldest; batch != unsent; batch = Objects.requireNonNull(batch.next())) {
-            bytes += batch.bytes();
-        }
-        while (oldest != unsent && (oldest.readers == 0 || bytes > feed.snapshotBytes())) {
+
+        while (oldest != unsent && (oldest.readers == 0 || keptBytes > snapshotBytes)) {
             EventBatch dropped = oldest;
             oldest = Objects.requireNonNull(dropped.next());
-            bytes -= dropped.bytes();
+            keptBytes -= dropped.bytes();
             dropped.drop();
         }
     }
@@ -221,7 +231,7 @@ final class FanOut implements FanOutScheduler.Job {
                 subscriber.renew();
                 return;
             }
-            EventBatch.Encoding events = batch.encode(position, isBatching());
+            EventBatch.Encoding events = batch.encode(position, isPacking());
             position = batch.size();
             events.countsByKind().forEach(services.meters()::eventsDelivered);
             send(events.frame());

@@ -5,10 +5,11 @@ package io.rtmlocks.gateway.fanout;
  * How a gateway shares its time among subscribers. Tests use small numbers, so that a few clients make a crowd.
  *
  * @param largeFrom a channel with this many locks, or this many subscribers at the gateway, is large (protocol/channels.md)
+ * @param pausesFrom with fewer subscribers at the gateway, a channel never pauses between its rounds
  * @param writesPerTurn how many short writes to sockets one turn of the event loop makes; a long text counts as several
  */
-public record FanOutLimits(int largeFrom, int writesPerTurn) {
+public record FanOutLimits(int largeFrom, int pausesFrom, int writesPerTurn) {
 
     /** A turn takes a few milliseconds. */
-    public static final FanOutLimits STANDARD = new FanOutLimits(100, 512);
+    public static final FanOutLimits STANDARD = new FanOutLimits(100, 20, 512);
 }

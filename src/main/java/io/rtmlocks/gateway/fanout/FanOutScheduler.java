@@ -1,20 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
+import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Spreads the writes to subscribers over turns of the event loop, so that a crowd on one channel delays neither other channels nor the
  * shards on the same thread. Jobs take turns. Confined to the gateway's context.
+ *
+ * <p>It also measures the turns. Each one books {@value #TIME_PER_COST} times its CPU time, and a channel that has finished a round
+ * {@linkplain #pause pauses} until the booked time is over. So rounds leave most of the thread free, however many channels are busy, and
+ * events wait only while they follow each other faster than that. Elapsed time would also count garbage collections and other threads.
  */
 final class FanOutScheduler {
 
     /** Up to this many subscribers get their snapshots immediately, in the same write as their replies. */
     private static final int FEW_SUBSCRIBERS = 4;
+
+    private static final int TIME_PER_COST = 5;
+
+    /** The longest time from the start of one round to the next, unless the round itself takes longer. */
+    private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** Writes that can be interrupted. */
     interface Job {
@@ -25,13 +36,20 @@ final class FanOutScheduler {
 
     private final Context context;
     private final int writesPerTurn;
+    private final NodeClocks clocks;
     private final Queue<Job> jobs = new ArrayDeque<>();
     private final Queue<Subscriber> urgent = new ArrayDeque<>();
-    private boolean isScheduled;
 
-    FanOutScheduler(Context context, int writesPerTurn) {
+    private boolean isScheduled;
+    private long lastTurnEndNanos;
+    private long bookedUntilNanos;
+
+    FanOutScheduler(Context context, int writesPerTurn, NodeClocks clocks) {
         this.context = context;
         this.writesPerTurn = writesPerTurn;
+        this.clocks = clocks;
+        this.lastTurnEndNanos = clocks.nanos().getAsLong();
+        this.bookedUntilNanos = lastTurnEndNanos;
     }
 
     /** Begins after the present turn, so that one job covers all events of that turn. */
@@ -41,6 +59,20 @@ final class FanOutScheduler {
             isScheduled = true;
             context.runOnContext(v -> runTurn());
         }
+    }
+
+    /** Runs the action when a channel may begin its next round. Call it from the job that has finished the round. */
+    void pause(long roundStartNanos, Runnable action) {
+        // The cost of the present turn is booked before this timer fires.
+        context.owner().setTimer(1, id -> {
+            long endNanos = Math.min(bookedUntilNanos, roundStartNanos + PAUSE_NANOS_MAX);
+            long millis = TimeUnit.NANOSECONDS.toMillis(endNanos - lastTurnEndNanos) - 1;
+            if (millis > 0) {
+                context.owner().setTimer(millis, later -> action.run());
+            } else {
+                action.run();
+            }
+        });
     }
 
     /** Sends these subscribers their outstanding frames, without waiting for the next round of their channel. */
@@ -68,6 +100,7 @@ final class FanOutScheduler {
 
     private void runTurn() {
         try {
+            long startCpuNanos = clocks.cpuNanos().getAsLong();
             int budget = writesPerTurn;
             while (budget > 0 && !jobs.isEmpty()) {
                 Job job = jobs.remove();
@@ -76,6 +109,9 @@ final class FanOutScheduler {
                     jobs.add(job);
                 }
             }
+
+            // Most of the cost is in flushing the sockets, which is a task ahead of this one.
+            context.runOnContext(v -> bookTurn(clocks.cpuNanos().getAsLong() - startCpuNanos));
         } finally {
             isScheduled = !jobs.isEmpty();
             if (isScheduled) {
@@ -83,5 +119,13 @@ final class FanOutScheduler {
                 context.owner().setTimer(1, id -> runTurn());
             }
         }
+    }
+
+    private void bookTurn(long costNanos) {
+        lastTurnEndNanos = clocks.nanos().getAsLong();
+
+        bookedUntilNanos = Math.min(
+                Math.max(bookedUntilNanos, lastTurnEndNanos - costNanos) + TIME_PER_COST * costNanos,
+                lastTurnEndNanos + PAUSE_NANOS_MAX);
     }
 }

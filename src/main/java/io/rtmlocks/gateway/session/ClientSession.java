@@ -242,7 +242,7 @@ public final class ClientSession {
     /** Whether the client reads events as fast as they come. */
     public boolean keepsUp() {
         ClientSocket socket = delivery.socket();
-        return isOnline && (socket == null || !socket.isSlowConsumer());
+        return isOnline && (socket == null || socket.keepsUp());
     }
 
     /** Begins an epoch that is later than the given one. The shards have to confirm it. */

@@ -247,6 +247,7 @@ public final class FrameDelivery {
         if (socket == null) {
             return;
         }
+        socket.onHeartbeatSent(sentHeartbeat + 1);
         sentHeartbeat++;
         if (standing.isConfirmedOnline) {
             confirmedHeartbeat = acknowledged;

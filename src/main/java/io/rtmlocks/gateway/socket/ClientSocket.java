@@ -65,6 +65,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
         /** The heartbeat interval is over, and the client reads fast enough for another event. */
         void onHeartbeatDue();
 
+        /** The client has been sent many events, and a heartbeat should show how fast it reads them. */
+        void onExtraHeartbeatDue();
+
         /** No frame came for the time after which a client counts as offline. */
         void onIdle();
 
@@ -93,6 +96,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private final ViolationLimits violations;
     private final RateLimit inboundByteLimit;
     private final IdleTimeout idleTimeout;
+    private final ReadLag readLag;
     private final PartialMessage message = new PartialMessage();
 
     private Listener listener;
@@ -103,6 +107,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private boolean isPaused;
     private boolean isThrottled;
     private boolean wasJammed;
+    private boolean isExtraHeartbeatScheduled;
     private long queuedBytes;
     private Timer heartbeatTimer = Timer.NONE;
 
@@ -117,6 +122,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         this.violations = new ViolationLimits(
                 config.limits().badFramesPerMinute(), config.limits().refusalsInARow());
         this.idleTimeout = new IdleTimeout(timers, config.session(), () -> listener.onIdle(), this::disconnect);
+        this.readLag = new ReadLag(timers::millis);
         this.inboundByteLimit = new RateLimit(config.limits().bytesPerSecond(), idleTimeout.lastReceivedMillis());
     }
 
@@ -210,13 +216,20 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
+    public void onHeartbeatSent(long number) {
+        readLag.onHeartbeatSent(number);
+    }
+
     /**
      * The client has replied to a heartbeat, and is expected to reply to the next ones.
      *
      * @param isVisible whether the page is visible, in which case a dialog may block its scripts
      */
-    public void onHeartbeatReply(boolean isVisible) {
+    public void onHeartbeatReply(long number, boolean isVisible) {
         idleTimeout.onHeartbeatReply(isVisible);
+        if (readLag.onAnswer(number)) {
+            listener.onWritable();
+        }
     }
 
     /** Ignores frames after close. A client that goes on sending is cut off: Vert.x would answer its pings as long as the close takes. */
@@ -300,6 +313,21 @@ public final class ClientSocket implements FrameTransport.Receiver {
     public void send(TextFrame frame) {
         if (!frame.texts().isEmpty() && shouldSend(frame.texts().size(), frame.length())) {
             transport.write(frame);
+            readLag.onSent(frame.length());
+            scheduleExtraHeartbeat();
+        }
+    }
+
+    /** Waits for the next tick, so that each channel of a client that has just caught up gets its turn before the client is behind again. */
+    private void scheduleExtraHeartbeat() {
+        if (!isExtraHeartbeatScheduled && readLag.needsHeartbeat()) {
+            timers.after(0, () -> {
+                isExtraHeartbeatScheduled = false;
+                if (!isClosed && readLag.needsHeartbeat()) {
+                    listener.onExtraHeartbeatDue();
+                }
+            });
+            isExtraHeartbeatScheduled = true;
         }
     }
 
@@ -334,7 +362,12 @@ public final class ClientSocket implements FrameTransport.Receiver {
         close(CloseCode.OVERLOADED);
     }
 
-    /** Whether the client reads more slowly than the gateway writes. */
+    /** Whether the client may be sent more events. If not, {@link Listener#onWritable} says when. */
+    public boolean keepsUp() {
+        return !isSlowConsumer() && !readLag.isBehind();
+    }
+
+    /** Whether the buffers of the network are full, so that frames wait in the node's memory. */
     public boolean isSlowConsumer() {
         return !isClosed && transport.isOpen() && transport.isWriteQueueFull();
     }

@@ -15,6 +15,11 @@ record ScopedListener(ClientSocket.Listener listener, ClientSocket socket) imple
     }
 
     @Override
+    public void onExtraHeartbeatDue() {
+        socket.runOrClose(listener::onExtraHeartbeatDue);
+    }
+
+    @Override
     public void onIdle() {
         socket.runOrClose(listener::onIdle);
     }

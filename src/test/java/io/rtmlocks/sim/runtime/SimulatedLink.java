@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.harness.ClientLink;
 import io.vertx.core.Future;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -28,10 +29,21 @@ public final class SimulatedLink implements ClientLink, SimulatedConnection.Clie
     private Consumer<String> textHandler = text -> {};
     private Runnable closeHandler = () -> {};
     private int closeCode = NO_CODE;
+    private BiConsumer<String, Runnable> line = (text, arrival) -> arrival.run();
+    private double lineBusyUntilMillis;
 
     public SimulatedLink(Clock clock, Function<SimulatedLink, SimulatedConnection> connector) {
         this.clock = clock;
         this.connection = connector.apply(this);
+    }
+
+    /** Puts a slow line before the client. Its buffer has no limit, so the node's socket is always writable. */
+    public void limitRate(VirtualScheduler scheduler, int bytesPerMilli) {
+        line = (text, arrival) -> {
+            lineBusyUntilMillis = Math.max(lineBusyUntilMillis, (double) scheduler.nowMillis())
+                    + (double) text.length() / bytesPerMilli;
+            scheduler.after((long) lineBusyUntilMillis - scheduler.nowMillis(), arrival);
+        };
     }
 
     @Override
@@ -95,7 +107,7 @@ public final class SimulatedLink implements ClientLink, SimulatedConnection.Clie
 
     @Override
     public void onText(String text) {
-        textHandler.accept(text);
+        line.accept(text, () -> textHandler.accept(text));
     }
 
     @Override

@@ -25,6 +25,8 @@ public final class SimulatedProcess {
     private boolean isDead;
     private LoadFault fault = LoadFault.NONE;
     private int diskLatencyMillis;
+    private long writeNanos = 10_000;
+    private long cpuNanos;
 
     public SimulatedProcess(
             VirtualScheduler scheduler,
@@ -89,6 +91,19 @@ public final class SimulatedProcess {
     public long nanos() {
         failurePoints.pass();
         return monotonicMillis() * NANOS_PER_MILLI;
+    }
+
+    /** Only writes to WebSockets cost CPU time, and no other clock advances meanwhile. */
+    public long cpuNanos() {
+        return cpuNanos;
+    }
+
+    public void setWriteCost(long nanos) {
+        writeNanos = nanos;
+    }
+
+    void countWrite() {
+        cpuNanos += writeNanos;
     }
 
     public long utcMillis() {

@@ -209,6 +209,7 @@ public final class SimulatedWebSocket implements SimulatedConnection {
 
     private @Nullable Object write(String text) {
         serverProcess.failurePoints().pass();
+        serverProcess.countWrite();
         for (String frame : defect.toClient(clientName, text)) {
             client.onFrameSent(frame);
             toClient(() -> client.onText(frame));

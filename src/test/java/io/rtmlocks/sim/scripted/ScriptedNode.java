@@ -59,7 +59,7 @@ final class ScriptedNode {
         }
         platform = new SimulatedVertx(process, cluster::route);
         vertx = new HostingVertx(platform, cluster.repliers());
-        clocks = new NodeClocks(process::utcMillis, process::nanos, random);
+        clocks = new NodeClocks(process::utcMillis, process::nanos, process::cpuNanos, random);
         ClusterState state = new ClusterState(
                 self, config, config.cluster().size(), storedBootstraps(), () -> "bootstrap" + random.nextLong());
         core = new NodeCore(vertx.asVertx(), clocks, config, self, state::map, cluster.webhooks());

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.socket;
+
+import java.util.function.LongSupplier;
+
+/**
+ * Tells from a client's answers to heartbeats whether it has fallen behind its events. The socket cannot tell, because the buffers of the
+ * kernel and of proxies hold half a minute's worth of a slow line, and a grant would wait behind all of it.
+ *
+ * <p>An answer proves that the client has read everything before that heartbeat. One heartbeat is timed at a time, and the client is behind
+ * while its answer is overdue. Having been behind, it also gets a window for a while: no more may be unread than it reads in a second.
+ * Other clients have no window, so that they get a burst of events whole. A client that has never answered a heartbeat is never behind.
+ */
+final class ReadLag {
+
+    /** Any client may have this much unread. More calls for a heartbeat. */
+    private static final int WINDOW_BYTES_MIN = 32 * 1024;
+
+    /** An answer is overdue after a second with 256 KiB unread, after four seconds with 64 KiB, and so on. */
+    private static final long OVERDUE_BYTE_MILLIS = 256 * 1024 * 1_000;
+
+    /** Allows for the round trip. */
+    private static final int OVERDUE_MILLIS_MIN = 250;
+
+    private static final int WINDOW_MILLIS = 1_000;
+    private static final int LIMITED_MILLIS = 30_000;
+    private static final long NONE = 0;
+
+    private final LongSupplier clockMillis;
+    private boolean hasAnswered;
+    private long unreadBytes;
+
+    private long timedHeartbeat = NONE;
+    private long heartbeatSentMillis;
+    private long bytesBeforeHeartbeat;
+
+    private long windowBytes;
+    private long limitedUntilMillis = Long.MIN_VALUE;
+
+    ReadLag(LongSupplier clockMillis) {
+        this.clockMillis = clockMillis;
+    }
+
+    void onSent(int bytes) {
+        unreadBytes += bytes;
+    }
+
+    /** Whether a heartbeat should be sent ahead of its time. */
+    boolean needsHeartbeat() {
+        return timedHeartbeat == NONE && unreadBytes > WINDOW_BYTES_MIN;
+    }
+
+    void onHeartbeatSent(long number) {
+        if (timedHeartbeat == NONE) {
+            heartbeatSentMillis = clockMillis.getAsLong();
+            timedHeartbeat = number;
+            bytesBeforeHeartbeat = unreadBytes;
+        }
+    }
+
+    /** @return whether events may have been held back, and can be sent now */
+    boolean onAnswer(long number) {
+        if (timedHeartbeat == NONE || number < timedHeartbeat) {
+            return false;
+        }
+        hasAnswered = true;
+        boolean wasBehind = isBehind();
+        timedHeartbeat = NONE;
+        unreadBytes -= bytesBeforeHeartbeat;
+        windowBytes = bytesBeforeHeartbeat * WINDOW_MILLIS / Math.max(1, clockMillis.getAsLong() - heartbeatSentMillis);
+        return wasBehind;
+    }
+
+    /** Once true, this stays true until the answer. */
+    boolean isBehind() {
+        if (!hasAnswered || timedHeartbeat == NONE || unreadBytes <= WINDOW_BYTES_MIN) {
+            return false;
+        }
+        long nowMillis = clockMillis.getAsLong();
+        long waitedMillis = nowMillis - heartbeatSentMillis;
+        boolean isOverdue = waitedMillis > Math.max(OVERDUE_MILLIS_MIN, OVERDUE_BYTE_MILLIS / unreadBytes);
+        boolean isBehind = isOverdue || (nowMillis < limitedUntilMillis && unreadBytes > windowBytes);
+        if (isBehind) {
+            limitedUntilMillis = nowMillis + LIMITED_MILLIS;
+        }
+        return isBehind;
+    }
+}
