@@ -1175,7 +1175,7 @@ export interface LockApi {
    * returned function. Its first argument maps each lock name to the owner, or to `""` if the lock is free. The second maps each lock name
    * to all users who hold the lock, including those who share it. A removed lock is in neither. The method logs in automatically, retries
    * while the service is unreachable, and goes on after the next login. `onError` gets a permanent refusal, which otherwise goes to the
-   * console. Thousands of clients can watch one channel. With 100 or more locks or watchers, changes can lag by a quarter of a second.
+   * console. Thousands of clients can watch one channel. On a busy node, they can hear of a change a quarter of a second late.
    * @example const end = rtm.lock.watchOwners("shop", (owners) => render(owners.cart));
    */
   watchOwners(

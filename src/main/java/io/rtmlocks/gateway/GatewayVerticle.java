@@ -216,7 +216,10 @@ public final class GatewayVerticle extends VerticleBase {
         AlignedTimers sweeps = new AlignedTimers(vertx, shared.clocks.nanos());
         sweeps.scheduleMeasured(SWEEP_MILLIS, this::sweep);
         if (bus.isFirstGateway()) {
-            sweeps.schedulePeriodic(Accounts.SWEEP_MILLIS, shared.limits.accounts()::sweep);
+            sweeps.schedulePeriodic(Accounts.SWEEP_MILLIS, () -> {
+                shared.limits.accounts().sweep();
+                shared.limits.connections().forgetIdleAddresses(shared.clocks.monotonicMillis());
+            });
         }
         return bus.open();
     }
@@ -332,7 +335,6 @@ public final class GatewayVerticle extends VerticleBase {
         shared.exemptions.sweep(shared.clocks.monotonicMillis());
         shardSender.onTick(nowMillis);
         timeouts.sweep(nowMillis);
-        shared.limits.connections().forgetIdleAddresses(shared.clocks.monotonicMillis());
 
         requestForwarder.sweep();
         logins.sweep();

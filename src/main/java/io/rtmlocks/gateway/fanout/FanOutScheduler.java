@@ -22,7 +22,7 @@ final class FanOutScheduler {
     /** Up to this many subscribers get their snapshots immediately, in the same write as their replies. */
     private static final int FEW_SUBSCRIBERS = 4;
 
-    private static final int TIME_PER_COST = 5;
+    private static final int TIME_PER_COST = 4;
 
     /** The longest time from the start of one round to the next, unless the round itself takes longer. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);

@@ -7,7 +7,7 @@
  *
  * <p>A gateway has one {@link ChannelFeed} for each channel with subscribers. It fetches snapshots with {@code ReadChannel} commands, for a
  * large channel at most ten times a second. {@link FanOut} sends the events in rounds, encoded once for all sockets, and
- * {@link FanOutScheduler} spreads a round over several turns of the event loop.
+ * {@link FanOutScheduler} spreads a round over several turns of the event loop, and decides how long a channel pauses after it.
  */
 @NullMarked
 package io.rtmlocks.gateway.fanout;
