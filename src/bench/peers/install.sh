@@ -8,7 +8,7 @@ set -euo pipefail
 command -v apt-get > /dev/null || { echo "install.sh: needs Debian's apt-get" >&2; exit 1; }
 
 wanted=()
-for package in etcd-server etcd-client zookeeper; do
+for package in etcd-server etcd-client zookeeper nats-server; do
   dpkg-query -W -f '${Status}' "$package" 2> /dev/null | grep -q '^install ok installed' || wanted+=("$package")
 done
 [ "${#wanted[@]}" -gt 0 ] || { echo "install.sh: all there"; exit 0; }

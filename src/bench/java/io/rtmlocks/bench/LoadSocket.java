@@ -20,6 +20,7 @@ final class LoadSocket {
     private static final int HEADER_BYTES_MAX = 8;
     private static final int CONTINUATION = 0;
     private static final int TEXT = 1;
+    private static final int BINARY = 2;
     private static final int CLOSE = 8;
     private static final int PING = 9;
     private static final int PONG = 10;
@@ -128,7 +129,8 @@ final class LoadSocket {
 
     private void onFrame(int head, int from, int length) {
         switch (head) {
-            case 0x80 | TEXT -> onText.accept(new String(unread, from, length, StandardCharsets.ISO_8859_1));
+            case 0x80 | TEXT, 0x80 | BINARY ->
+                onText.accept(new String(unread, from, length, StandardCharsets.ISO_8859_1));
             case TEXT, CONTINUATION -> fragments.append(new String(unread, from, length, StandardCharsets.ISO_8859_1));
             case 0x80 | CONTINUATION -> {
                 String text = fragments + new String(unread, from, length, StandardCharsets.ISO_8859_1);

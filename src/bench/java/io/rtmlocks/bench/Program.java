@@ -3,6 +3,8 @@ package io.rtmlocks.bench;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
+import io.vertx.core.Future;
+import io.vertx.core.net.NetClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +36,10 @@ interface Program {
 
     default Servers launch() throws IOException {
         return Servers.start(commands());
+    }
+
+    default Future<PushClient> connect(NetClient net, Endpoint endpoint, String user, FirstFailure failure) {
+        return LoadSession.login(net, endpoint, user, failure).map(PushClient.OfService::new);
     }
 
     /** A main class of the benchmarks. */

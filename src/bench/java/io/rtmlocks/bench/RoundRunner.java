@@ -54,12 +54,12 @@ final class RoundRunner {
 
     private void open(Workload workload, Target target, Map<Target, Workload.Work> open) {
         try {
-            if (workload.warmUp() != Workload.WarmUp.NOTHING && warmedUpTargets.add(target.name())) {
+            if (workload.warmUp().includesServers() && warmedUpTargets.add(target.name())) {
                 warmUpTarget(target);
             }
             Workload.Work work = target.open(stage, workload);
             open.put(target, work);
-            if (workload.warmUp() == Workload.WarmUp.SERVERS_AND_WORKLOAD) {
+            if (workload.warmUp().includesWorkload()) {
                 warmUp(target, work);
             }
         } catch (Exception e) {

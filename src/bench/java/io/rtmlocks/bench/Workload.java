@@ -16,7 +16,17 @@ interface Workload {
         /** Each window starts servers of its own. */
         NOTHING,
         SERVERS,
-        SERVERS_AND_WORKLOAD
+        /** For targets that have no locks. */
+        WORKLOAD,
+        SERVERS_AND_WORKLOAD;
+
+        boolean includesServers() {
+            return this == SERVERS || this == SERVERS_AND_WORKLOAD;
+        }
+
+        boolean includesWorkload() {
+            return this == WORKLOAD || this == SERVERS_AND_WORKLOAD;
+        }
     }
 
     default WarmUp warmUp() {

@@ -21,6 +21,8 @@ final class WorkloadPlan {
     private final List<Target> floor =
             List.of(new Target.ServiceTarget(new Program.TestProgram("floor", BaselineServer.class)));
     private final List<Target> peers = List.of(new Target.PeerTarget("etcd"), new Target.PeerTarget("zookeeper"));
+    private final List<Target> nats =
+            List.of(new Target.ServiceTarget(new Nats("nats", 1)), new Target.ServiceTarget(new Nats("nats-3", 3)));
     private final List<Target> inMemory = new ArrayList<>();
     private final List<Target> onDisk = new ArrayList<>();
     private final List<Target> threeNodes = new ArrayList<>();
@@ -39,7 +41,9 @@ final class WorkloadPlan {
         add(new FirstMinute.OfNewCluster("first-minute"), List.of(threeNodes));
         add(new FirstMinute.OfRestartedNode("restarted-minute"), List.of(threeNodes));
         add(new HandOff("handoff-8", 8), List.of(floor, inMemory));
-        add(new FanOut("fanout-1000", 1000), List.of(floor, inMemory));
+        add(new SteadyPush("push-rooms", 300, 10, 600), List.of(nats, floor, inMemory, threeNodes));
+        add(new SteadyPush("push-hall-10", 1, 1_000, 10), List.of(nats, floor, inMemory, threeNodes));
+        add(new SteadyPush("push-hall-100", 1, 1_000, 100), List.of(nats, floor, inMemory, threeNodes));
         add(new HeldLocks("held-50000", 5_000, 10), List.of(inMemory));
         add(new StartUp("start"), List.of(onDisk));
         add(new Restart("restart-50000", 5_000, 10), List.of(onDisk));
