@@ -8,14 +8,12 @@ import io.rtmlocks.gateway.session.Signatures;
 import io.rtmlocks.gateway.socket.HttpConnections;
 import io.rtmlocks.gateway.socket.HttpConnections.Response;
 import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /**
  * Forwards a client's HTTP request to the gateway that has its connection, and relays the response. If a part of the response is lost, or
@@ -27,12 +25,6 @@ import java.util.regex.Pattern;
 final class RequestForwarder implements HttpConnections.Gateways {
 
     private static final char SEPARATOR = '/';
-
-    /**
-     * Nodes of the previous release do not sign their ids. This pattern matches every gateway address that such a node can have, and limits
-     * the number of addresses that a client can invent.
-     */
-    private static final Pattern UNSIGNED_GATEWAY = Pattern.compile("(([1-9][0-9]{0,2}|10[0-2][0-9])[.])?node[.].+");
 
     /** Longer than a response takes. */
     private static final int TIMEOUT_MILLIS = 30_000;
@@ -83,10 +75,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
         return ("connection " + name).getBytes(StandardCharsets.UTF_8);
     }
 
-    private boolean isIssued(String connection, String gateway) {
-        if (bus.liveNodes().versionFor(gateway) < FormatVersion.SIGNED_CONNECTION_IDS) {
-            return UNSIGNED_GATEWAY.matcher(gateway).matches();
-        }
+    private boolean isIssued(String connection) {
         int end = connection.lastIndexOf(SEPARATOR);
         return signatures.isValid(signedPartOf(connection.substring(0, end)), connection.substring(end + 1));
     }
@@ -94,7 +83,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
     @Override
     public boolean forward(String connection, Buffer body, Response response) {
         String receiver = connection.substring(0, Math.max(0, connection.indexOf(SEPARATOR)));
-        if (receiver.equals(bus.address()) || !bus.liveNodes().isLive(receiver) || !isIssued(connection, receiver)) {
+        if (receiver.equals(bus.address()) || !bus.liveNodes().isLive(receiver) || !isIssued(connection)) {
             return false;
         }
         long deadlineMillis = timers.millis() + TIMEOUT_MILLIS;

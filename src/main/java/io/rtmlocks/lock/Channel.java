@@ -10,6 +10,7 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StorageEvent;
+import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -104,14 +105,14 @@ final class Channel {
 
     /** @return why a write with this guard is rejected; null if the guard names no lock, or its lock has the required owner */
     @Nullable
-    Rejection checkGuard(Request.LockGuard guard, Session session) {
+    Rejection checkGuard(Request.LockGuard guard, Session session, ApplyContext context) {
         if (guard.lockName().isEmpty()) {
             return null;
         }
         Lock lock = locks.get(guard.lockName());
         String reason = guard.ticketUserId().isEmpty()
                 ? problemOfOwner(lock == null ? null : lock.grantOf(session), guard)
-                : problemOfTicket(lock == null ? null : lock.firstGrant(), guard);
+                : problemOfTicket(lock == null ? List.of() : lock.grants.toList(), guard, context);
         return reason == null ? null : Rejection.of(Rejection.Kind.LOCK_GUARD, reason);
     }
 
@@ -128,10 +129,11 @@ final class Channel {
     }
 
     /** A ticket is valid only for the grant for which it was issued. */
-    private static @Nullable String problemOfTicket(@Nullable Grant grant, Request.LockGuard guard) {
-        boolean isOwned = grant != null
-                && grant.fencingToken == guard.fencingToken()
-                && grant.session.userId.equals(guard.ticketUserId());
+    private static @Nullable String problemOfTicket(List<Grant> grants, Request.LockGuard guard, ApplyContext context) {
+        boolean isOwned = grants.stream()
+                .limit(context.knows(FormatVersion.SHARED_GUARDS) ? grants.size() : 1)
+                .anyMatch(grant -> grant.fencingToken == guard.fencingToken()
+                        && grant.session.userId.equals(guard.ticketUserId()));
         return isOwned
                 ? null
                 : "the ticket is outdated: '" + guard.ticketUserId() + "' does not own the lock '" + guard.lockName()

@@ -220,7 +220,7 @@ final class RequestExecution {
     private void getLock(Request.GetLock request) {
         Channel channel = channels.getOrNew(request.channel());
         Request.LockGuard guard = new Request.LockGuard(request.lockName(), request.fencingToken(), false, "");
-        Rejection rejection = channel.checkGuard(guard, session);
+        Rejection rejection = channel.checkGuard(guard, session, context);
         if (rejection != null) {
             context.reject(session, rejection);
             return;
@@ -238,7 +238,7 @@ final class RequestExecution {
         Channel channel = channels.getOrNew(request.channel());
         Rejection rejection = Metadata.checkKeys(Metadata.changesOf(request));
         if (rejection == null) {
-            rejection = channel.checkGuard(request.guard(), session);
+            rejection = channel.checkGuard(request.guard(), session, context);
         }
         if (rejection == null) {
             rejection = channels.checkRoomFor(channel.key, context.limits);

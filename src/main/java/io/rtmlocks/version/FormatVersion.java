@@ -15,17 +15,17 @@ public final class FormatVersion {
      * The format of this build. It equals the last released format, which is frozen, until a change opens the next one by adding 1 here.
      * {@code src/test/resources/wire/released-formats.txt} lists the released formats; add-a-field.md explains the steps.
      */
-    public static final int CURRENT = 18;
+    public static final int CURRENT = 19;
 
     /**
      * The format before {@link #CURRENT}, and the oldest that shares a cluster with this build. A leader raises an older table to it before
      * it serves, so only the table itself and its log need to know earlier formats.
      */
-    public static final int PREVIOUS = 17;
+    public static final int PREVIOUS = 18;
 
     /** What an operator does about an older format. */
     public static final String UPGRADE_ROUTE = "a rolling upgrade starts from format " + PREVIOUS
-            + " (release 1.0.0): upgrade all nodes to that format first, or stop all nodes and upgrade them together";
+            + " (release 1.1.0): upgrade all nodes to that format first, or stop all nodes and upgrade them together";
 
     /** The oldest version that can stand in the header of a message or a stored record. */
     public static final int OLDEST = 11;
@@ -63,9 +63,6 @@ public final class FormatVersion {
     /** The version since which an acquire makes a lock permanent only if its sender has the right {@code set}. */
     public static final int PERMANENCE_RIGHT = 18;
 
-    /** The version since which a gateway signs the ids of its connections over HTTP. */
-    public static final int SIGNED_CONNECTION_IDS = 18;
-
     /** The version since which a table does not execute a skipped request whose id is among those of dropped replies. */
     public static final int STRICT_SKIPS = 18;
 
@@ -77,6 +74,9 @@ public final class FormatVersion {
 
     /** The version since which a user at {@code limits.locksPerUser} can move a lock, and reclaim a list of kept locks. */
     public static final int OWN_LOCKS_COUNT_ONCE = 18;
+
+    /** The version since which a storage write in the name of a user can be guarded by any grant of a shared lock, not only the first. */
+    public static final int SHARED_GUARDS = 19;
 
     private FormatVersion() {}
 

@@ -10,7 +10,6 @@ import io.rtmlocks.TestSize;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,8 +41,7 @@ class RollingUpgradeIT {
                 TestSize.CURRENT == TestSize.DEEP
                         || PackagedJar.findPreviousRelease().isPresent(),
                 PackagedJar.NO_PREVIOUS_RELEASE);
-        // Nodes of release 1.0.0 can fail if they create the parent of their folders at the same time.
-        Path data = Files.createDirectory(directory.resolve("data"));
+        Path data = directory.resolve("data");
         Map<String, String> settings =
                 new TreeMap<>(Map.of("RTM_DATA_DIR", data.toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
         settings.put(ProcessCluster.JAR, PackagedJar.previousRelease().toString());

@@ -51,7 +51,7 @@ class MixedReleasesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {FormatVersion.PREVIOUS, FormatVersion.CURRENT})
-    void acquireWithoutTheRightSet_keepsItsLockTemporaryOnceTheShardKnowsHow(int format) {
+    void acquireWithoutTheRightSet_keepsItsLockTemporary(int format) {
         gateway.announceLeader(2, format);
         TestClient page = gateway.connect();
         page.callSuccessfully("login", "userId", "bob", "token", "c=acquire");
@@ -62,8 +62,7 @@ class MixedReleasesTest {
                 .until(() -> gateway.received(Command.ClientRequest.class), sent -> !sent.isEmpty())
                 .get(0)
                 .request();
-        assertThat(((Request.AcquireLock) request).newLock().keepsTemporary())
-                .isEqualTo(format == FormatVersion.CURRENT);
+        assertThat(((Request.AcquireLock) request).newLock().keepsTemporary()).isTrue();
     }
 
     @Test

@@ -22,8 +22,6 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A request goes to another gateway only if that one has issued its connection id. */
 class RequestForwarderTest {
@@ -67,17 +65,9 @@ class RequestForwarderTest {
                 .isFalse();
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "node.old/x, true",
-        "1.node.old/x, true",
-        "1023.node.old/x, true",
-        "01.node.old/x, false",
-        "2000.node.old/x, false",
-        "x.node.old/x, false"
-    })
-    void unsignedIdOfThePreviousRelease_isForwardedIfItsNodeCanHaveThatGateway(String connection, boolean isExpected) {
-        assertThat(isForwarded(connection)).isEqualTo(isExpected);
+    @Test
+    void unsignedIdOfThePreviousRelease_isNotForwarded() {
+        assertThat(isForwarded("node.old/x")).isFalse();
     }
 
     @Test

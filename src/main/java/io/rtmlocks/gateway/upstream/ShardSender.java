@@ -16,7 +16,6 @@ import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
 import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,24 +116,13 @@ public final class ShardSender {
         }
         Caller caller = session.caller(pending == null ? 0 : pending.number());
         long outputBytesMax = pending == null ? 0 : pending.outputBytesMax();
-        add(shard, new Command.ClientRequest(caller, inFormatOf(shard, request), null, outputBytesMax), pending);
+        add(shard, new Command.ClientRequest(caller, request, null, outputBytesMax), pending);
     }
 
     /** Sends or repeats a call. */
     public void sendCall(Caller caller, Call call, PendingRequest pending) {
         int shard = shardOf(pending.request().channel());
-        add(
-                shard,
-                new Command.ClientRequest(caller, inFormatOf(shard, pending.request()), call, pending.outputBytesMax()),
-                pending);
-    }
-
-    /** Until all nodes are upgraded, an acquire does what it did in the previous release, instead of being refused. */
-    private Request inFormatOf(int shard, Request request) {
-        return stream(shard).version() < FormatVersion.PERMANENCE_RIGHT
-                        && request instanceof Request.AcquireLock acquire
-                ? acquire.withKeepsTemporary(false)
-                : request;
+        add(shard, new Command.ClientRequest(caller, pending.request(), call, pending.outputBytesMax()), pending);
     }
 
     /** Sends a command that belongs to no session. It is lost with its stream. */

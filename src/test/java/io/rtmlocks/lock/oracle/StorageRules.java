@@ -54,12 +54,11 @@ final class StorageRules {
         return own != null && (isShared || !own.isShared) && (fencingToken == 0 || fencingToken == own.fencingToken);
     }
 
-    /** Only the owner that has had a lock longest counts: there are no tickets for shared locks. */
     private boolean isTicketValid(Request.WriteMetadata command) {
         ModelLock lock = model.findLock(command.channel(), command.lockName());
         List<ModelHolder> owners = lock == null ? List.of() : model.holdersOf(lock);
-        return !owners.isEmpty()
-                && owners.get(0).fencingToken == command.guard().fencingToken()
-                && owners.get(0).session.userId.equals(command.guard().ticketUserId());
+        return owners.stream()
+                .anyMatch(owner -> owner.fencingToken == command.guard().fencingToken()
+                        && owner.session.userId.equals(command.guard().ticketUserId()));
     }
 }
