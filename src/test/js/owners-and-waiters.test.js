@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What owners and waiters of a lock tell each other (protocol/waiting.md). */
+/** What owners and waiters of a lock tell each other (protocol/locks.md). */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { inWorld, standing } from "./support/page.js";

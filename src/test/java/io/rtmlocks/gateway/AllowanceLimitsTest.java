@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The allowance of a user and of an address, as clients meet it (protocol/limits.md). */
+/** The allowance of a user and of an address, as clients meet it (reference/limits.md). */
 @Tag(Tags.SLOW)
 class AllowanceLimitsTest {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Frames over HTTP have the limits and the end of those over a WebSocket (protocol/http.md). */
+/** Frames over HTTP have the limits and the end of those over a WebSocket (protocol/http-transport.md). */
 class FramesOverHttpTest {
 
     private static final String LOGIN = "{\"id\":1,\"op\":\"login\",\"userId\":\"alice\"}\n";

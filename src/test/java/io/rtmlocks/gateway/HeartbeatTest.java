@@ -9,7 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Which frames keep a session online, and what heartbeats say (protocol/heartbeats.md). */
+/** Which frames keep a session online, and what heartbeats say (protocol/sessions.md). */
 class HeartbeatTest {
 
     private final SimulatedCluster cluster = SimulatedCluster.of(

@@ -11,7 +11,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Each limit refuses the client that exceeds it, and no other (protocol/limits.md). */
+/** Each limit refuses the client that exceeds it, and no other (reference/limits.md). */
 class LimitsTest {
 
     private RunningNode node;

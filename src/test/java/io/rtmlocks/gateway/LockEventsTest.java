@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The events that subscribers get: their fields and their order (protocol/events.md). */
+/** The events that subscribers get: their fields and their order (protocol/channels.md). */
 class LockEventsTest {
 
     private final RunningNode node = RunningNode.withoutRateLimits("lock.ttlMinSeconds", "1");
@@ -207,7 +207,7 @@ class LockEventsTest {
         assertThat(watcher.subscribe().getLong("seq")).isEqualTo(3);
     }
 
-    /** Requests before the unsubscribe still take effect, and their events come (protocol/frames.md). */
+    /** Requests before the unsubscribe still take effect, and their events come (protocol/README.md). */
     @Test
     void unsubscribeRightAfterAChange_isAnsweredAfterItsEvent() {
         watcher.subscribe();

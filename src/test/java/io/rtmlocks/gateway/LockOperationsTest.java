@@ -10,7 +10,7 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The replies of the lock operations, with every rule and error (protocol.md). */
+/** The replies of the lock operations, with every rule and error (protocol/locks.md). */
 class LockOperationsTest {
 
     private final RunningNode node = RunningNode.withoutRateLimits();

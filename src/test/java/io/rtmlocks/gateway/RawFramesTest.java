@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every kind of frame, malformed ones included, has a defined outcome for its sender, and none for other clients (protocol/frames.md,
+ * Every kind of frame, malformed ones included, has a defined outcome for its sender, and none for other clients (protocol/README.md,
  * RFC 6455).
  */
 class RawFramesTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every mistake in a request has its error, and changes nothing (protocol.md). */
+/** Every mistake in a request has its error, and changes nothing (reference/errors.md). */
 class RequestValidationTest {
 
     private static final int NOT_LOGGED_IN = -10002;

@@ -10,7 +10,7 @@ import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A repeated request with the same id is applied once, and gets the first reply again (protocol/lock-rules.md, rule 6). */
+/** A repeated request with the same id is applied once, and gets the first reply again (protocol/locks.md, rule 6). */
 class RetriedRequestsTest {
 
     private final RunningNode node = RunningNode.withoutRateLimits();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A client that reads slowly gets a snapshot for the events that it missed, and does not slow down others (protocol/events.md). */
+/** A client that reads slowly gets a snapshot for the events that it missed, and does not slow down others (protocol/channels.md). */
 @Tag(Tags.SLOW)
 class SlowConsumerTest {
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The storage of a channel, guarded by its locks (protocol/storage.md). */
+/** The storage of a channel, guarded by its locks (protocol/channels.md). */
 class StorageTest {
 
     private final RunningNode node = RunningNode.withoutRateLimits();

@@ -18,7 +18,7 @@ import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The owner of a lock gets a ticket, and anybody gets the key that verifies it (protocol/tickets.md). */
+/** The owner of a lock gets a ticket, and anybody gets the key that verifies it (protocol/tokens.md). */
 class TicketTest {
     private static final int NOT_OWNER = -12008;
     private static final int NO_TICKET = -14001;

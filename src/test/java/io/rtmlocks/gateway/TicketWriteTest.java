@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A backend writes to the storage of a channel with the ticket of a user (protocol/storage.md). */
+/** A backend writes to the storage of a channel with the ticket of a user (protocol/channels.md). */
 class TicketWriteTest {
     private static final String SECRET = "0123456789012345678901234567890123456789";
     private static final int TICKET_REFUSED = -12008;

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A client is warned before its login token expires, and is disconnected unless it renews the token (protocol/login-tokens.md). */
+/** A client is warned before its login token expires, and is disconnected unless it renews the token (protocol/tokens.md). */
 class TokenExpiryTest {
     private static final String SECRET = "a secret that is long enough to sign";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Login tokens: who may log in, and with which rights (protocol.md). */
+/** Login tokens: who may log in, and with which rights (protocol/tokens.md). */
 class TokenLoginTest {
 
     private static final String SECRET = "a secret that is long enough to sign";

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Frames, the order of replies, and the ends of connections (protocol.md). */
+/** Frames, the order of replies, and the ends of connections (protocol/README.md). */
 class TransportTest {
 
     private static final int FRAME_BYTES_MAX = 64 * 1024;

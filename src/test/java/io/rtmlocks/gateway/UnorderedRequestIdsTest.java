@@ -7,7 +7,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Ids need not ascend. A request that is repeated at another node never fails as not applied (protocol/lock-rules.md). */
+/** Ids need not ascend. A request that is repeated at another node never fails as not applied (protocol/locks.md). */
 class UnorderedRequestIdsTest {
     private static final long HIGH = 1_000_000;
 

@@ -21,7 +21,7 @@ import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Frames over HTTP, as protocol.md describes them: one request for what comes, and one at a time for what goes. */
+/** Frames over HTTP, as protocol/http-transport.md describes them: one request for what comes, and one at a time for what goes. */
 public final class HttpLink implements ClientLink {
 
     private static final int BATCH_BYTES = 32 * 1_024;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Decodes packed frames for the clients in tests, as protocol.md describes it. */
+/** Decodes packed frames for the clients in tests, as protocol/channels.md describes it. */
 public final class PackedFrames {
 
     private PackedFrames() {}

@@ -6,7 +6,7 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Reply;
 
 /**
- * Each grant of a lock has a higher token than all earlier ones, also after the lock was removed (protocol/lock-rules.md, rule
+ * Each grant of a lock has a higher token than all earlier ones, also after the lock was removed (protocol/locks.md, rule
  * 2). Its {@code previousToken} never hides one of them.
  */
 final class FencingTokensIncrease implements Invariant {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A lock goes to the online waiter that has waited longest; a new request never overtakes it (protocol/lock-rules.md, rule 3). Only a
+ * A lock goes to the online waiter that has waited longest; a new request never overtakes it (protocol/locks.md, rule 3). Only a
  * session for which that one waits, directly or through others, may pass it, and a user to whom the owner releases the lock. Who takes the
  * lock over comes first, and so does the user for whom the lock is kept.
  */

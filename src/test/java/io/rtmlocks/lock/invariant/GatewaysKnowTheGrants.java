@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * From the effects for a session alone, its gateway knows exactly which grants it has while it is online (protocol/heartbeats.md,
- * heartbeat).
+ * From the effects for a session alone, its gateway knows exactly which grants it has while it is online (protocol/sessions.md,
+ * "Heartbeats").
  */
 final class GatewaysKnowTheGrants implements Invariant {
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * A session that loses a lock without releasing it gets LOCK_LOST before anyone else is granted the lock, or first
- * thing when it is online again (protocol/events.md).
+ * thing when it is online again (protocol/channels.md).
  */
 final class LockLostBeforeNextGrant implements Invariant {
 

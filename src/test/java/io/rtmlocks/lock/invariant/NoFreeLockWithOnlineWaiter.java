@@ -3,7 +3,7 @@ package io.rtmlocks.lock.invariant;
 
 import java.util.List;
 
-/** A free lock has no online waiter, except one that needs other locks as well (protocol/lock-rules.md, rule 3). */
+/** A free lock has no online waiter, except one that needs other locks as well (protocol/locks.md, rule 3). */
 final class NoFreeLockWithOnlineWaiter implements Invariant {
 
     @Override

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A lock is granted only while it is free, or while all its owners share it, and only its owner loses it. A lock that is kept for a user
- * goes to nobody else. All views agree on the owner (protocol/lock-rules.md, rule 1).
+ * goes to nobody else. All views agree on the owner (protocol/locks.md, rule 1).
  */
 final class OneOwner implements Invariant {
 

@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Each request gets one reply: at once, or when the wait of an acquire ends (protocol/frames.md). */
+/** Each request gets one reply: at once, or when the wait of an acquire ends (protocol/README.md). */
 final class OneReplyPerRequest implements Invariant {
 
     private final long sessionRetentionMillis;

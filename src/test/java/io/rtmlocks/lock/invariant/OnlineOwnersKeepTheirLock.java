@@ -6,7 +6,7 @@ import io.rtmlocks.lock.model.LockEvent;
 
 /**
  * A lock expires only after its owner has been offline or unsubscribed for the whole ttl, and one that is kept when that time is over
- * (protocol/lock-rules.md).
+ * (protocol/locks.md).
  */
 final class OnlineOwnersKeepTheirLock implements Invariant {
 

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Reply;
 
-/** ACQUIRED follows a reply to the owner with the same token, and the owner is online (protocol/lock-rules.md, rule 3). */
+/** ACQUIRED follows a reply to the owner with the same token, and the owner is online (protocol/locks.md, rule 3). */
 final class OnlyOnlineSessionsAreGranted implements Invariant {
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Set;
 
 /**
  * The lock events of a channel are numbered without gaps, and every view of the channel has the last number
- * (protocol/events.md). A channel without locks may be evicted; its numbers may be higher then, never lower.
+ * (protocol/channels.md). A channel without locks may be evicted; its numbers may be higher then, never lower.
  */
 final class SeqWithoutGaps implements Invariant {
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A simple model of protocol/storage.md: one list with the storage of all channels. */
+/** A simple model of protocol/channels.md: one list with the storage of all channels. */
 final class ModelStorage {
 
     private static final int KEY_LENGTH_MAX = 32;

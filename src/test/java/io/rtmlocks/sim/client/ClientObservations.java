@@ -10,7 +10,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Records the frames that a client gets in its session, and checks them against the protocol (protocol.md). */
+/** Records the frames that a client gets in its session, and checks them against the protocol (protocol/README.md). */
 public final class ClientObservations {
 
     private final Simulation simulation;

@@ -254,7 +254,7 @@ public final class ClientRequests {
         }
     }
 
-    /** A change of a subscription is not resent after a later one, which it would undo (protocol/events.md). */
+    /** A change of a subscription is not resent after a later one, which it would undo (protocol/channels.md). */
     private void sendLater(PendingRequest request, long millis) {
         scheduler.after(millis, () -> {
             if (pendingRequests.get(request.id()) != request) {
@@ -383,7 +383,7 @@ public final class ClientRequests {
         }
     }
 
-    /** A shard that is not upgraded does not note which releases it has refused (protocol/lock-rules.md, rule 6). */
+    /** A shard that is not upgraded does not note which releases it has refused (protocol/locks.md, rule 6). */
     private boolean mayBeDecidedAgain(PendingRequest request) {
         return request.op().equals("releaseLock")
                 && simulation.has(Mode.LITTLE_MEMORY)

@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks that a client believes to own, and how long it may trust each (protocol/heartbeats.md): until its ttl can have passed, until
+ * The locks that a client believes to own, and how long it may trust each (protocol/sessions.md): until its ttl can have passed, until
  * its {@linkplain GrantEnds latest end}, and only while none of the client's {@linkplain Releases releases} can have ended it.
  */
 public final class HeldLocks {

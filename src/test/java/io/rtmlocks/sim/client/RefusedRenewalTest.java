@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * The previous token stays in force when a renewal is refused (protocol/login-tokens.md). A simulated client that overlooked this would
+ * The previous token stays in force when a renewal is refused (protocol/tokens.md). A simulated client that overlooked this would
  * never get back its right to release, and the waiters for its locks would get no reply.
  */
 class RefusedRenewalTest {

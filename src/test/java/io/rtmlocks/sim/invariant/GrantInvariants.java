@@ -231,7 +231,7 @@ final class GrantInvariants {
 
     /**
      * From the reply to a login until the next token, a session gets no lock and takes none over without the right to do so, in each shard
-     * that has heard of the token (protocol/login-tokens.md). A complete login reaches the shards that knew the session before it was sent,
+     * that has heard of the token (protocol/tokens.md). A complete login reaches the shards that knew the session before it was sent,
      * and a later request reaches its own.
      */
     static final class WaitsNeedTheirRights implements Invariant {

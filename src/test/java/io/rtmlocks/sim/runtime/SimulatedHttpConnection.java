@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection over HTTP requests, by the rules of protocol.md. A load balancer may send each request to another node, and a proxy cuts
- * some responses.
+ * A connection over HTTP requests, by the rules of protocol/http-transport.md. A load balancer may send each request to another node, and a
+ * proxy cuts some responses.
  */
 public final class SimulatedHttpConnection implements SimulatedConnection {
 
