@@ -37,7 +37,8 @@
  * log, the undo log and a copy for another replica all get their snapshots from a scan, and the lists for operators are searched in slices
  * too.
  *
- * <p>Only this package and {@code log} replay stored commands, so only they have code for formats older than that of the previous release.
+ * <p>Only this package and {@code log} replay stored commands, so they keep the code for all earlier formats. Outside them,
+ * {@code api.Callers} must keep the hash of format 15, because it is part of the request id of every HTTP call with an idempotency key.
  */
 @NullMarked
 package io.rtmlocks.lock;
