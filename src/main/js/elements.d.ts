@@ -48,19 +48,19 @@ export type TextName =
 export const texts: Record<TextName, string>;
 
 /**
- * Makes the elements use the app's own client. Call it in the module that imports them, before any `await`. Otherwise they share one that
- * is made from `url`, `token-url` and `user-id` of the first element that names a user, and logs out two seconds after the last one is
- * gone.
+ * Makes the elements use the app's own client. Call it in the module that imports them, before any `await`. Otherwise the elements create a
+ * shared client from `url`, `token-url` and `user-id` of the first element that names a user. That client logs out two seconds after the
+ * last element is removed.
  */
 export function setClient(rtm: RTM): void;
 
-/** What `<rtm-lock>` needs to know of a widget. Only `read` is required. */
+/** The adapter through which `<rtm-lock>` reads, restores and locks a widget. Only `read` is required. */
 export interface Widget<Value = any> {
   /** Returns the content, as anything that JSON can represent, or nothing if it cannot be read. */
   read(): Value;
   /** Shows a value that `read` has returned on an earlier page. Without it, a draft can be copied, but has no button "Use". */
   write?(value: Value): void;
-  /** Without it, the element locks the controls inside the widget, and stops the user's events. */
+  /** Switches the widget's read-only mode. Without it, the element locks the controls inside the widget, and blocks the user's events. */
   setReadOnly?(isReadOnly: boolean): void;
   /** Calls the listener when the content may have changed. Needed for edits in a frame, or some time after the user's event. */
   onEdit?(listener: () => void): void;
@@ -68,13 +68,13 @@ export interface Widget<Value = any> {
   field?: Element | null;
   /** Returns the content as plain text, for the list of drafts. Not needed if `read` returns such a text. */
   text?(): string;
-  /** Whether `write` can show this value, if it cannot show all. */
+  /** Whether `write` can restore this value. Needed only if it cannot restore every value. */
   canWrite?(value: Value): boolean;
 }
 
 /**
- * Adds an adapter for a widget, which comes before the built-in ones. `attach` is called for each element that matches the selector. While
- * it returns nothing, because the widget is not ready, it is called again.
+ * Adds an adapter for a widget, which takes precedence over the built-in ones. `attach` is called for each element that matches the
+ * selector. If the widget is not ready yet, return nothing, and `attach` is called again later.
  *
  * Adapters are built in for TinyMCE 5 or later, CKEditor 4 and 5, Trix, Tiptap, Lexical, CodeMirror 5 and 6, select2 4, Quill and Monaco.
  * `<rtm-lock>` treats these widgets like ordinary fields: they become read-only, count as user activity, and get drafts. If you bundle
@@ -112,7 +112,7 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  *   this attribute, such as "Save as new" or "Export", needs no lock, and the element neither delays nor drops its submissions.
  * - `data-rtm-token` on a hidden field or a `<meta>` marks an anti-forgery token. With the value `keep`, it is never replaced.
  *
- * Next to `token-url`, the attribute `user-id` counts only if the token has a claim with that value.
+ * If `token-url` is set too, the attribute `user-id` is used only if the token has a claim with that value.
  *
  * For `idle-seconds`, changes that a script makes on a timer do not count as input. Only a script's first change after the user's own input
  * can count, because it may be the answer to that input. A submission or a call of `ticket()` does count, so a script that saves on a timer
@@ -141,10 +141,10 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * is back, one user gets the lock, and the others wait with their text. To have a bar on pages that are opened during an outage, serve the
  * script yourself and set `url`.
  *
- * **Stale forms.** When it gets the lock, it fetches `src` or the page's URL, and finds the `<rtm-lock>` with the same `channel` and `name`
- * in the response. It leaves that out if the tab has had the lock all along and the form cannot be a refused submission. A form that does
- * not wait for the lock, as in the modes, is compared when it starts and whenever the other editors change. With `warn-only`, it is also
- * compared before each submission once another editor has been seen.
+ * **Stale forms.** When the element gets the lock, it fetches `src` or the page's URL, and finds the `<rtm-lock>` with the same `channel`
+ * and `name` in the response. It skips this check if the tab has had the lock all along and the form cannot be a refused submission. A form
+ * that does not wait for the lock, as with `lock-on-edit` or `warn-only`, is compared when it starts and whenever the other editors change.
+ * With `warn-only`, it is also compared before each submission once another editor has been seen.
  *
  * - The form is stale if its `lock_version` differs. A version can end with `;rows=` and the versions of its rows, separated by dots. The
  *   response may then list further rows.
@@ -155,10 +155,10 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * - If the fetch fails, the form is stale if somebody else has had the lock. Otherwise your backend's check has the last word.
  * - A form is stale if morphing updates its version but leaves out a field that somebody else has changed.
  *
- * The values are compared because a version can miss a part of its form. That does not replace your backend's check: the comparison sees
- * only values that are in the HTML, and it does not notice a writer that takes no lock.
+ * The values are compared because a version may not cover all fields of its form. That does not replace your backend's check: the
+ * comparison sees only values that are in the HTML, and it does not notice a writer that takes no lock.
  *
- * The page takes over the anti-forgery tokens of the response (`src/docs/reference/elements.md#anti-forgery-tokens`), and no other value.
+ * The element copies the anti-forgery tokens of the response (`src/docs/reference/elements.md#anti-forgery-tokens`), and no other value.
  *
  * A waiter who has typed nothing on the page gets the current form when their turn comes, because the element reloads the page. If `src`
  * has another path than the page, it fires `rtm-lock-reload` and offers a button instead. It also reloads a form that the browser may have
@@ -221,7 +221,7 @@ export class RtmLockElement extends HTMLElement {
   readonly editable: boolean;
   /** Resolves to a fresh ticket, for a request that your own script sends. Rejects unless the page gets the lock and may save. */
   ticket(): Promise<string>;
-  /** Says that the latest submission, or the request of the latest `ticket`, has been saved, so that its values leave no drafts. */
+  /** Confirms that the latest submission, or the request with the latest `ticket`, has been saved, so that it leaves no drafts. */
   confirmSave(): void;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Defines `<rtm-lock>` and `<rtm-lock-owner>`: `import "rtm-locks/elements"`. They use only the public API of the SDK.
+ * Defines `<rtm-lock>` and `<rtm-lock-owner>`: `import "rtm-locks/elements"`. They use only the public API of the SDK. In these modules, a
+ * *rendering* is one copy of a form as the server has produced it, and a *part* is a widget or a group of fields with the same name.
  *
  * | module in elements/ | what it is                                                    |
  * |---------------------|---------------------------------------------------------------|
@@ -37,7 +38,7 @@ export { setClient } from "./elements/page-client.js";
 export { texts } from "./elements/texts.js";
 export { RtmLockElement, RtmLockOwnerElement };
 
-// A microtask later, so that the importing module can first call `setClient` and change `texts`. A server has no registry.
+// Wait a microtask, so that the importing module can first call `setClient` and change `texts`. `customElements` is missing on a server.
 queueMicrotask(() => {
   if (!globalThis.customElements || customElements.get("rtm-lock")) return;
   customElements.define("rtm-lock", RtmLockElement);

@@ -14,7 +14,7 @@ export interface LockState<Value = any>
     Pick<LockHandle<Value>, "acquire" | "release" | "save" | "edit" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give"> {
   /** Whether this page holds the lock: `status` is `held` or `ending`. */
   mine: boolean;
-  /** False until the service has said who has the lock, and while it cannot. Do not show the lock as free then. */
+  /** Whether `owner` is known. It is false until the service has answered, and while it cannot. Do not show the lock as free then. */
   ownerKnown: boolean;
   /** The user ID of the owner, or an empty string if the lock is free. It needs the right `subscribe`, like the next three fields. */
   owner: string;
@@ -48,7 +48,7 @@ export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | 
 
 /**
  * Gives the component a handle for a lock. By default, it waits for the lock and holds it while the component is mounted. With `null`, it
- * wants nothing. Components that ask for the same lock share one grant.
+ * asks for no lock. Components that ask for the same lock share one grant.
  *
  * On a server, the hooks ask for nothing, and render the status `idle` or `loading`. They also work in `StrictMode` and in the client
  * components of Next.js.
@@ -57,7 +57,7 @@ export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | 
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<NotInferred<Value>>> | null | undefined,
 ): LockState<Value>;
-/** The same. `ReturnType<typeof useLock>` reads this signature, and so has an untyped value. */
+/** An overload for `ReturnType<typeof useLock>`, which uses the last signature and so gets an untyped value. */
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<StatedOrAny<Value>>> | null | undefined,
 ): LockState<StatedOrAny<Value>>;

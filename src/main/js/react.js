@@ -12,7 +12,8 @@ import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
  */
 
 /**
- * Only options that have been committed reach the store, and a store that is being replaced keeps those of its own last render.
+ * Subscribes a component to a store. The options are passed in an effect, so the store never sees those of a render that React discards. A
+ * store that is being replaced keeps its last options.
  * @template State, Options
  * @param {StoreKind<State, Options>} kind @param {RTM | null | undefined} rtm @param {Options | null | undefined} options
  * @returns {State}

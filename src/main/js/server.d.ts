@@ -138,7 +138,7 @@ export type VerificationCode =
 
 /** A ticket or a webhook was not accepted. The message contains no secret, so you can send it in the response. */
 export class VerificationError extends Error {
-  /** Why not. */
+  /** The reason why the verification failed. */
   code: VerificationCode;
   /** The HTTP status to answer with: 503 for `SERVICE_UNAVAILABLE`, and otherwise 403. */
   status: number;

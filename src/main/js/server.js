@@ -12,7 +12,7 @@ export function createBackend(options) {
   const missing = (/** @type {string} */ option) => async () => {
     throw new TypeError(`this call needs the option '${option}' of createBackend`);
   };
-  // An option that is present but undefined, as from a variable that is not set, fails now instead of at the first request.
+  // Test with `in`, so that an undefined option, as from an unset environment variable, fails now instead of at the first request.
   return {
     loginToken: "secret" in options ? createTokenSigner(options.secret) : missing("secret"),
     verifyTicket: "url" in options ? createTicketVerifier(options) : missing("url"),

@@ -23,15 +23,15 @@ export type OptionsSource<T> = Source<T | { [Key in keyof T]: T[Key] | Readonly<
 export function useClient(options: OptionsSource<Loose<RTMOptions>>): Readonly<Ref<RTM | null>>;
 
 /**
- * Gives the component a handle for a lock. By default, it waits for the lock and holds it while the component is mounted and not put aside
- * by `<KeepAlive>`. In a Pinia store or another effect scope, it does so until that scope ends. Components that ask for the same lock share
- * one grant.
+ * Gives the component a handle for a lock. By default, it waits for the lock and holds it while the component is mounted and not
+ * deactivated by `<KeepAlive>`. In a Pinia store or another effect scope, it does so until that scope ends. Components that ask for the
+ * same lock share one grant.
  * @example const lock = useLock(rtm, () => ({ channel: "documents", lockName: props.id, load, save }));
  */
 export function useLock<Value = any>(
   rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<NotInferred<Value>>>>,
 ): Readonly<Ref<LockState<Value>>>;
-/** The same. `ReturnType<typeof useLock>` reads this signature, and so has an untyped value. */
+/** An overload for `ReturnType<typeof useLock>`, which uses the last signature and so gets an untyped value. */
 export function useLock<Value = any>(
   rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<StatedOrAny<Value>>>>,
 ): Readonly<Ref<LockState<StatedOrAny<Value>>>>;

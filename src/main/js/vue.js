@@ -18,7 +18,10 @@ import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
 /** Vue has `toValue` only since 3.3. @template T @param {Api.Source<T>} source @returns {T} */
 const valueOf = (source) => (source instanceof Function ? source() : unref(source));
 
-/** A copy that depends on each field, be it reactive or a ref. @template T @param {Api.OptionsSource<T>} source @returns {T | null} */
+/**
+ * Copies the options and unwraps their refs. Reading each field makes Vue track it.
+ * @template T @param {Api.OptionsSource<T>} source @returns {T | null}
+ */
 function optionsOf(source) {
   const options = valueOf(source) || null;
   if (!options || !isOptions(options)) return /** @type {T | null} */ (options);
@@ -26,8 +29,8 @@ function optionsOf(source) {
 }
 
 /**
- * Reports when the caller's scope begins and ceases to want things. A component wants them while it is mounted and not put aside by
- * `<KeepAlive>`. Any other scope wants them at once, except on a server. That includes a Pinia store, whose setup runs inside whichever
+ * Reports when the caller's effect scope becomes active or inactive. A component is active while it is mounted and not deactivated by
+ * `<KeepAlive>`. Any other scope is active at once, except on a server. That includes a Pinia store, whose setup runs inside whichever
  * component uses it first, and which outlives that component.
  * @param {(isActive: boolean) => void} report
  */
@@ -74,7 +77,7 @@ function useStore(kind, client, source) {
     show();
   };
 
-  // A change of route reaches a component before that is unmounted or put aside, and must not make it ask for the next page's lock.
+  // Wait a tick. A component sees a new route before it is unmounted or deactivated, and must not ask for the next page's lock.
   watch([wanted, options], () => nextTick(follow));
   followScope((isNowActive) => {
     isActive = isNowActive;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A page claim, as `keepLock` and the handles use it. It logs in by itself, even after a logout. Its listener is called in order, each time
- * in a separate microtask, so the listener may run code of the app.
+ * Wraps a page claim (claim-policies.js), the lasting request for a lock behind `keepLock` and the handles. It logs the client in, even
+ * after a logout. Its listener is called in order, each time in a separate microtask, so the listener may run the app's code.
  */
 import { readTakeOver } from "../base/arguments.js";
 import { BUSY, refusal } from "../base/errors.js";
@@ -58,7 +58,7 @@ export function createKeeper(session, options, listener) {
 
     cancelTakeOver: () => claims.takeOver(claim, undefined),
 
-    /** Resolves when the lock is released. @param {boolean} staysReserved for a grant with `keepSeconds` */
+    /** Resolves when the lock is released. @param {boolean} staysReserved whether a kept lock stays reserved for the user */
     end(staysReserved) {
       connection.refusalListeners.delete(onLoginRefused);
       claims.withdraw(claim, staysReserved);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Watching who has a lock: `owner` for one lock, `watchOwners` for all of a channel. Both log in by themselves, also after a logout. */
+/** Implements `owner`, which watches one lock, and `watchOwners`, which watches a channel. Both log the client in, even after a logout. */
 import { readWatch } from "../base/arguments.js";
 import { createStore, guarded } from "../base/events.js";
 import { ignore } from "../base/promises.js";

@@ -29,7 +29,7 @@ const NAMES = {
 /** @param {string} method @param {Call} run */
 const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) => {
   if (isOptions(args[0])) {
-    // `map` and `forEach` pass three arguments.
+    // Only check a second argument if it is the last, because `map` and `forEach` pass an index and an array too.
     if (args.length === 2) readStray(method, args[1], args[0]);
     return run(/** @type {never} */ (args[0]));
   }
@@ -40,7 +40,7 @@ const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) =>
   const fields = hasOptions ? { ...Object(options) } : {};
   // Other SDKs use an empty `lockName` as the default of this option, where it means no lock.
   if (fields.lockName === "") delete fields.lockName;
-  // An owner among the options still guards the call.
+  // If the positional `owner` is missing, keep the one in the options. Otherwise the call would revoke anybody's grant.
   keys.forEach((key, i) => (fields[key] = key === "owner" ? (args[i] ?? fields.owner) : args[i]));
   try {
     if (!hasOptions) readStray(method, options, fields);
@@ -56,16 +56,22 @@ const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) =>
 export const withPositionalForm = (api) =>
   Object.fromEntries(Object.entries(api).map(([method, run]) => [method, inBothForms(method, run)]));
 
-/** The calls for locks in both forms and under all their names. @param {import("./lock-api.js").LockApi["lock"]} api */
+/**
+ * Returns the lock API with support for positional arguments, and with the aliases of its methods.
+ * @param {import("./lock-api.js").LockApi["lock"]} api
+ */
 export const withLockAliases = (api) => {
-  // A grant of the positional form has `channelName`.
+  // The app may pass a grant from a positional call, which has `channelName` instead of `channel`.
   const releaseLock = (/** @type {LockRef & Partial<LockAnswer>} */ lock) =>
     api.releaseLock({ ...lock, channel: lock.channel ?? lock.channelName });
   const lock = withPositionalForm({ ...api, releaseLock });
   return { ...lock, getLocks: lock.getLock, getLockLock: lock.getLock, revokeLockLock: lock.revokeLock, removeLockLock: lock.removeLock };
 };
 
-/** `withMetadata` is `withStorage`. @param {(channel: string, options: SubscribeOptions) => Promise<unknown>} subscribe */
+/**
+ * Accepts `withMetadata` as an alias of `withStorage`.
+ * @param {(channel: string, options: SubscribeOptions) => Promise<unknown>} subscribe
+ */
 export const withSubscribeAlias = (subscribe) => (/** @type {string} */ channel, /** @type {SubscribeOptions | undefined} */ options) =>
   subscribe(channel, { ...options, withStorage: options?.withStorage ?? options?.withMetadata });
 

@@ -108,9 +108,9 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
     arrivals: () => (arrivals.size ? Promise.all(arrivals) : undefined),
 
     /**
-     * Does nothing for a claim that needs no stand-in.
+     * Starts a stand-in for the claim, if the claim is a writer that is waiting for readers of this page.
      * @param {Claim} claim one that has begun @param {ClaimOptions} options
-     * @returns {() => void} call it when the claim has the lock, or is over
+     * @returns {() => void} ends the stand-in; call it when the claim has the lock or has ended
      */
     keepPlace(claim, options) {
       if (!waitsForOwnReaders(claim) || !isOnline()) return ignore;

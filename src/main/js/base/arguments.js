@@ -28,7 +28,10 @@ function asCall(op, read) {
   }
 }
 
-/** For the calls that report a refusal instead of throwing it. @template T @param {() => T} read @returns {T | RtmError} */
+/**
+ * Returns a refusal instead of throwing it, for calls that report errors to a listener.
+ * @template T @param {() => T} read @returns {T | RtmError}
+ */
 function orRefusal(read) {
   try {
     return read();
@@ -80,7 +83,10 @@ function namesIn({ lockName, lockNames = [] }) {
 /** The fields that name these locks in a request: `lockName` for one, and `lockNames` for several. @param {string[]} names */
 const naming = (names) => (names.length > 1 ? { lockName: undefined, lockNames: names } : { lockName: names[0], lockNames: undefined });
 
-/** A duration that only the SDK uses. @param {string} name @param {unknown} given @returns {number | undefined} */
+/**
+ * Reads a duration that only the SDK uses, and warns if it is invalid.
+ * @param {string} name @param {unknown} given @returns {number | undefined}
+ */
 export function readDuration(name, given) {
   const value = typeof given === "number" ? given : asJson(given);
   const duration = typeof value === "string" && value.trim() ? Number(value) : value;
@@ -107,19 +113,19 @@ export function readLogin(given) {
   return { token: asJson(given?.token) };
 }
 
-/** @param {string} op @param {unknown} stray an argument that the call has no place for @param {unknown} options */
+/** @param {string} op @param {unknown} stray an extra argument that the call does not take @param {unknown} options */
 export const readStray = (op, stray, options) => asCall(op, () => reviewStray(op, stray, options));
 
-/** For a call that sends its options as they are. @param {string} op @param {Json} given @returns {Json} */
+/** Validates the options of a call that maps directly to one request. @param {string} op @param {Json} given @returns {Json} */
 export const readRequest = (op, given) => asCall(op, () => checked(op, copyOf(op, given)));
 
-/** A write to the storage, or a removal. @param {string} op @param {Json} given @returns {Json} */
+/** Validates the options of a storage write or removal. @param {string} op @param {Json} given @returns {Json} */
 export const readWrite = (op, given) => asCall(op, () => {
   const options = { ...given };
   const fields = copyOf(op, options);
   // If a grant was spread into the call, `ticket` is the grant's method and not a ticket.
   if (typeof fields.ticket === "function" && "lockName" in fields) delete fields.ticket;
-  // As in the service, null does not mean "all keys" or "no guard".
+  // Keep a null, so that the check refuses it as the service would. Dropping it would remove all keys, or leave the write unguarded.
   if (options.data === null) fields.data = null;
   if (options.ticket === null && options.lockName === undefined) fields.ticket = null;
   const write = checked(op, fields);
@@ -128,7 +134,10 @@ export const readWrite = (op, given) => asCall(op, () => {
   return write;
 });
 
-/** Any call that gets a lock. @param {Json} given @param {Partial<ClaimOptions>} [defaults] @returns {ClaimOptions} */
+/**
+ * Validates the options of any call that acquires a lock.
+ * @param {Json} given @param {Partial<ClaimOptions>} [defaults] @returns {ClaimOptions}
+ */
 export const readClaim = (given, defaults) => asCall("acquireLock", () => {
   const { signal, onWaiting, onWanted, ...rest } = withoutUnset(given);
   if (signal !== undefined && !signal.addEventListener) throw new TypeError("'signal' is not an AbortSignal");
@@ -160,7 +169,10 @@ export const readPageClaim = (given) => orRefusal(() => {
   return /** @type {ClaimOptions} */ ({ ...readClaim({ ...rest, retry: true }), takeOver: asJson(takeOver) });
 });
 
-/** Other properties, such as those of an event, are ignored. @param {Json} how @returns {TakeOver} */
+/**
+ * Picks the options of a take-over. It ignores other properties, because the argument may be a click event.
+ * @param {Json} how @returns {TakeOver}
+ */
 export const readTakeOver = (how) => ({ noticeSeconds: asJson(how?.noticeSeconds), reason: asJson(how?.reason), own: asJson(how?.own) });
 
 /** Reads the argument of `owner` or `watchOwners`. @param {Json} given @param {boolean} isOfLock @returns {LockRef | RtmError} */
@@ -170,7 +182,10 @@ export const readWatch = (given, isOfLock) => orRefusal(() => asCall("subscribe"
   return checked(isOfLock ? "getTicket" : "subscribe", asRef(given));
 }));
 
-/** One release for each lock. @param {Json} given @returns {(Ref & ReleaseOptions)[]} */
+/**
+ * Validates the options of `releaseLock`, and returns one request for each lock.
+ * @param {Json} given @returns {(Ref & ReleaseOptions)[]}
+ */
 export const readReleases = (given) => asCall("releaseLock", () => {
   const fields = copyOf("releaseLock", given);
   const { keep, to, lockNames, locks = lockNames && locksIn({ ...fields, lockNames: namesIn(fields) }) } = fields;

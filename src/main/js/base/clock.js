@@ -14,14 +14,15 @@ const runtime = globalThis;
 /** The fraction of a duration from the service that the client relies on, because clocks differ in speed and timers fire late. */
 export const VALID_PART = 0.98;
 
-/** Browsers round both clocks, some to 100 ms. A smaller difference is no jump. */
+/** Browsers round both clocks, some to 100 ms, so a difference below this does not count as a jump. */
 const JUMP_MS_MIN = 200;
 
 /** The longest sleep that can go unnoticed. Before it, the clocks may have drifted apart by almost `JUMP_MS_MIN` in the other direction. */
 export const UNNOTICED_MS_MAX = 2 * JUMP_MS_MIN;
 
 /**
- * In a visible page, a longer gap between two readings of the clock counts as a dialog. A client with a lock reads the clock more often.
+ * If a visible page has not read the clock for this long, a dialog is assumed to have blocked it. A client with a lock normally reads the
+ * clock more often than this.
  */
 const DIALOG_MS_MIN = 1000;
 
@@ -46,7 +47,7 @@ export const activation = () => {
   return new Promise((resolve) => document.addEventListener("prerenderingchange", resolve, { once: true }));
 };
 
-/** @returns {number} this moment */
+/** @returns {number} the current time on the SDK's clock */
 export function now() {
   const aheadMs = wallAheadMs();
   const ms = aheadMs - expectedAheadMs;
@@ -83,7 +84,7 @@ export const startTimer = (run, delayMs, ...args) => {
 };
 
 /**
- * Makes a callback of the app run in the zone that it comes from, as the browser's own events do, so that Angular updates the page.
+ * Binds an app's callback to the current zone of zone.js, so that Angular updates the page after the callback has run.
  * @template Callback
  * @param {Callback} callback
  */

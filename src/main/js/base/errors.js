@@ -14,10 +14,10 @@ export const NO_SUCH_LOCK = -14008;
 export const UNAVAILABLE = -14009;
 export const FORBIDDEN = -14010;
 export const STORAGE_FORBIDDEN = -12020;
-/** The request may have had its effect. */
+/** After these errors, the request may or may not have taken effect. */
 export const OUTCOME_UNKNOWN = [-14002, -12018];
 
-/** No shard has decided yet: the same request, with the same id, may still succeed. */
+/** These errors are not final: a retry with the same id may still succeed. */
 export const UNDECIDED = [...OUTCOME_UNKNOWN, UNAVAILABLE, RATE_LIMITED, -12019];
 
 /**
@@ -25,7 +25,7 @@ export const UNDECIDED = [...OUTCOME_UNKNOWN, UNAVAILABLE, RATE_LIMITED, -12019]
  * @typedef {Partial<Api.RtmError> & { errorCode: number }} ErrorFields
  */
 
-/** A refusal by the service, with the fields of its reply, or by the SDK. */
+/** An error from the service, with the fields of its reply, or from the SDK itself. */
 export class RtmError extends Error {
   /** @type {Api.RtmError["name"]} */
   name = "RtmError";
@@ -54,7 +54,7 @@ export class LockLostError extends RtmError {
 }
 
 /**
- * A refusal by the SDK.
+ * Creates the error for a call that the SDK refuses without asking the service.
  * @param {string} operation
  * @param {number} errorCode
  * @param {string} reason

@@ -4,7 +4,7 @@ import type {
   AcquireOptions, ChannelRef, Grant, GrantFields, LockLostError, LockRef, LockReply, LoginReply, ReleaseOptions, RTMOptions, RtmError,
 } from "../rtm-locks.js";
 
-/** What `JSON.parse` has made of a frame or of stored text. The code that receives it says which shape it expects. */
+/** A parsed frame or stored value, not yet typed. The code that receives it declares the shape that it expects. */
 export type Json = any;
 
 export type Timer = ReturnType<typeof setTimeout> | undefined;
@@ -22,11 +22,11 @@ export interface Settings extends RTMOptions {
   connectTimeoutMs: number;
   requestTimeoutMs: number;
   suspendAfterMs: number;
-  /** The session is not the tab's, and is not stored for its next page. */
+  /** Marks the second session of api/stand-in.js, which is not stored for the tab's next page. */
   isStandIn?: boolean;
 }
 
-/** What the client needs of a `WebSocket`. */
+/** The part of the `WebSocket` interface that the client uses. */
 export interface Socket {
   readyState: number;
   onopen: ((event: object) => void) | null;
@@ -86,21 +86,21 @@ export interface Fields extends Partial<Ref>, Pick<AcquireOptions, "retry" | "mo
   message?: string;
 }
 
-/** Any call that gets a lock. `message` is for the owner, as soon as the call waits at the service. */
+/** The options of any call that acquires a lock. `message` is sent to the owner once the call waits at the service. */
 export interface ClaimOptions extends Ref, AcquireOptions {
   message?: string;
 }
 
-/** How a claim tells the code that made it. The calls are synchronous, so they must not run code of the app. */
+/** Receives the events of a claim. Its methods are called synchronously, so they must not run the app's code. */
 export interface ClaimListener {
-  /** It waits for other claims of this client. */
+  /** The claim is waiting for other claims of this client. */
   onQueued?(): void;
-  /** It asks the service. */
+  /** The claim is about to send its acquire request. */
   onAsk?(): void;
   onGrant(grant: Grant): void;
   onLoss?(error: LockLostError): void;
-  /** Something was refused, and the claim goes on. */
+  /** A request, such as a take-over, was refused, but the claim continues. */
   onRefusal?(error: RtmError): void;
-  /** It is over without having been withdrawn: refused with this error, or its last grant or the session has ended. */
+  /** The claim was refused with this error, or its last grant or its session has ended. Not called for a withdrawn claim. */
   onEnd(error?: RtmError): void;
 }

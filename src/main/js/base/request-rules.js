@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The service's rules for the fields of a request. The client checks its arguments with them, and the test service its frames. */
+/** The service's rules for the fields of a request. Both the client and the in-memory service validate requests with them. */
 import { digitsOf } from "./values.js";
 
 const NAME_BYTES_MAX = 256;
@@ -18,7 +18,7 @@ export class Refusal {
   }
 }
 
-/** Refusals name `setLock` as `RTMSetLockOperation`. @param {string} op */
+/** The name of an operation in error replies, such as `RTMSetLockOperation` for `setLock`. @param {string} op */
 export const operationOf = (op) => (op === "acquireLock" ? "RTMAcquireOperation" : `RTM${op[0].toUpperCase()}${op.slice(1)}Operation`);
 
 export const isObject = (/** @type {unknown} */ value) => !!value && typeof value === "object" && !Array.isArray(value);
@@ -38,7 +38,10 @@ export const mismatch = (expected, value, errorCode = -10014) => new Refusal(err
 
 const wellFormed = (/** @type {string} */ text) => text.replace(/[\ud800-\udfff]/gu, "\ufffd");
 
-/** PHP writes an empty object as an empty list. @param {unknown} value @param {string} expected @returns {any} */
+/**
+ * Requires an object. It accepts an empty list too, because PHP encodes an empty object that way.
+ * @param {unknown} value @param {string} expected @returns {any}
+ */
 const objectOf = (value, expected) => {
   if (Array.isArray(value) && !value.length) return {};
   if (!isObject(value)) throw mismatch(expected, value);

@@ -12,7 +12,7 @@ export const tryTo = (run) => {
   } catch {}
 };
 
-/** A frame shares its `sessionStorage` with the other pages of its tab and origin. */
+/** Whether this page is in an iframe, where it shares `sessionStorage` with the tab's other pages of the same origin. */
 export const isInFrame = () => !!globalThis.window && globalThis.window !== globalThis.window.top;
 
 /** @param {Storage | undefined} storage */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What happens to an option that a call does not know.
+ * Decides whether an unknown option is ignored, causes a warning, or makes the call fail.
  *
  * Apps spread grants, replies and their own objects into calls, and a newer service may have more fields, so such an option usually gets a
  * warning at most. It is refused if it seems to be meant as a *guard* that the call lacks: an option without which data can be lost.
@@ -58,7 +58,10 @@ const SYNONYMS = {
   noticeSeconds: /^notice|^seconds$/,
 };
 
-/** A typo adds, omits or replaces a letter, or swaps two. @type {(a: string, b: string, typos: number) => boolean} */
+/**
+ * Whether two names differ by at most `typos` typos. A typo adds, omits or replaces a letter, or swaps two.
+ * @type {(a: string, b: string, typos: number) => boolean}
+ */
 const isWithin = (a, b, typos) => {
   if (a === b) return true;
   if (a[0] === b[0]) return isWithin(a.slice(1), b.slice(1), typos);
@@ -83,7 +86,10 @@ function isMeantAs(guard, name, options) {
   return !KNOWN.has(name) && isWithin(letters, guard.toLowerCase(), guard.length < LONG_NAME_MIN ? 1 : TYPOS_MAX);
 }
 
-/** A write is guarded by a lock or by a ticket, never by both. @param {string} call @param {Json} options */
+/**
+ * The guards that a call accepts but was not given. `lockName` and `ticket` are alternatives, so either counts for both.
+ * @param {string} call @param {Json} options
+ */
 const missingGuards = (call, options) => (GUARDS[call] ?? []).filter((guard) =>
   (guard === "lockName" || guard === "ticket" ? (options.lockName ?? options.ticket) : options[guard]) === undefined);
 

@@ -10,7 +10,7 @@ const replaceBigint = (_key, value) => {
   return Number.isSafeInteger(Number(value)) ? Number(value) : String(value);
 };
 
-/** A copy of a value as the service would receive it; `undefined` for null and for what JSON lacks. @type {(value: unknown) => Json} */
+/** Copies a value through JSON. Returns `undefined` for null and for values that JSON cannot represent. @type {(value: unknown) => Json} */
 export const asJson = (value) => {
   if (typeof value === "string") return value;
   return tryTo(() => JSON.parse(JSON.stringify(value, replaceBigint) ?? "null")) ?? undefined;
@@ -19,7 +19,7 @@ export const asJson = (value) => {
 /** Converts an integer to a string, and returns any other value unchanged. @type {(value: unknown) => Json} */
 export const digitsOf = (value) => (typeof value === "number" && /^-?\d+$/.test(`${value}`) ? `${value}` : value);
 
-/** A name in the form in which replies and events contain it. @type {(value: unknown) => string} */
+/** Normalizes a name to the string that replies and events will contain. @type {(value: unknown) => string} */
 export const asName = (value) => digitsOf(asJson(value));
 
 /** Whether the value is an options object, as opposed to a list or a name. A name may be an object with `toJSON`. @param {Json} value */

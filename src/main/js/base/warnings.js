@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tells the developer of a mistake, in the console. */
+/** Prints warnings for the app's developer in the console, each only once. */
 
 const WARNINGS_MAX = 100;
 

@@ -13,7 +13,7 @@ import { startTimer } from "../base/clock.js";
  * @typedef {Pick<LockHolder, "userId" | "fencingToken"> & { isOwn: boolean }} Holder
  * @typedef {Pick<OwnerState, "users" | "note" | "profile" | "profiles" | "ownerOnline" | "waiters"> & { holders: Holder[] }} LockView
  *
- * @typedef {object} Self what this client knows of itself
+ * @typedef {object} Self lets the view recognize this client's own grants and requests
  * @property {string} userId
  * @property {(grant: GrantRef) => boolean} owns whether the grant is or was this tab's
  * @property {(lock: ChannelRef & { lockName: string }) => boolean} asksFor
@@ -125,7 +125,7 @@ export function createChannelView(channel, self, onChange) {
       } else if (event.eventType !== "SET" || !shown.has(lockName)) change(lockName, viewOf({ ...event, mode: event.mode }));
     },
 
-    /** A grant has turned out to be this tab's. @param {GrantRef} grant */
+    /** Marks a grant as this tab's own, if its event arrived before its reply. @param {GrantRef} grant */
     onOwnGrant({ lockName, fencingToken }) {
       const view = latest(lockName);
       if (view.holders.some((holder) => holder.fencingToken === fencingToken))

@@ -24,7 +24,7 @@ const readOnlySwitch = (isReadOnly, set, isLocked = false) => (/** @type {boolea
 const observe = (element, listener) =>
   new MutationObserver(listener).observe(element, { subtree: true, childList: true, characterData: true });
 
-/** @param {Element | undefined} source what an editor has replaced */
+/** @param {Element | undefined} source the element that an editor has replaced */
 const fieldOf = (source) => (source?.matches("textarea, input") ? source : undefined);
 
 /** @type {Adapter["attach"]} */
@@ -134,7 +134,7 @@ const tiptap = ({ editor }) => editor?.getJSON && {
     return last?.type === "paragraph" && !last.content ? { ...json, content: json.content.slice(0, -1) } : json;
   },
   text: () => editor.getText({ blockSeparator: "\n" }),
-  // Tiptap 2 takes the second argument as a flag.
+  // Tiptap 2 expects a boolean as the second argument, and treats this object as true.
   write: (content) => editor.commands.setContent(content, { emitUpdate: true }),
   setReadOnly: readOnlySwitch(() => !editor.isEditable, (locks) => editor.setEditable(!locks, false)),
   onEdit: (listener) => editor.on("update", () => listener()),
@@ -143,7 +143,7 @@ const tiptap = ({ editor }) => editor?.getJSON && {
 /** @type {Adapter["attach"]} */
 function lexical(element) {
   const editor = element.__lexicalEditor;
-  // These follow the caret and the rendering, and are not part of the content.
+  // Leave out the properties that change with the caret or the layout, because they are not part of the content.
   /** @type {(name: string, value: unknown) => unknown} */
   const withoutHints = (name, value) => (/^(direction|textFormat|textStyle)$/.test(name) ? undefined : value);
   return editor && {
@@ -170,7 +170,7 @@ function monaco(element) {
   };
 }
 
-/** An editor whose DOM has only the visible lines, and whose textarea only takes the keys. @type {Adapter["attach"]} */
+/** For an editor whose content cannot be read, because its DOM has only the visible lines. @type {Adapter["attach"]} */
 const unreadable = () => ({ read() {} });
 
 /**
@@ -194,14 +194,14 @@ function select2(element) {
     },
     setReadOnly(locks) {
       element.inert = locks;
-      // An open list is outside of the form, and closes at a click elsewhere.
+      // Close an open dropdown with a click elsewhere. It is attached outside the form, so `inert` does not affect it.
       if (locks && element.matches(".select2-container--open")) document.body.dispatchEvent(new MouseEvent("mousedown", { bubbles: true }));
     },
     onEdit: (listener) => observe(element, listener),
   };
 }
 
-/** Any other editor. Its text can be copied, but nothing is known of how to put it back. @type {Adapter["attach"]} */
+/** The fallback for unknown editors. Their drafts can be copied as text, but not restored. @type {Adapter["attach"]} */
 const richText = (element) => ({ read: () => element.innerText });
 
 /** An unknown editor in a frame. If the frame has another origin, only its focus can be observed. @type {Adapter["attach"]} */
@@ -248,7 +248,7 @@ export const adapterListeners = new Set();
 
 /** @type {typeof import("../elements.js").addWidget} */
 export function addWidget(selector, attach) {
-  // An invalid selector throws here, and not in each element.
+  // Try the selector now, so that an invalid one throws for the caller instead of later in each element.
   globalThis.document?.querySelector(selector);
   adapters.unshift({ selector, attach });
   for (const listener of adapterListeners) listener();

@@ -3,12 +3,12 @@
 /** @import { Basis } from "./ledger.js" */
 
 /**
- * @typedef {"button" | "turn" | "oldValues"} OwnReload why an element has loaded the latest version
+ * @typedef {"button" | "turn" | "oldValues"} OwnReload why the element itself has reloaded the page
  * @typedef {{ type: NavigationTimingType | OwnReload, isRedirected?: boolean }} Navigation
  *
  * What the earlier renderings of a lock's form in this tab have recorded.
  * @typedef {object} Trail
- * @property {Basis | null} [basis] the basis of the latest rendering; null if its fields may have had the values of other data
+ * @property {Basis | null} [basis] the basis of the latest rendering; null if the browser may have refilled it with outdated values
  * @property {number} [values] the hash of the values in the latest rendering that showed stored data
  * @property {string} [entry] the key of the latest rendering's entry in the tab's history
  * @property {boolean} [isMixed] the renderings did not all show the same data
@@ -37,14 +37,14 @@ export function arrive(trail, { basis, version, values }, { navigation, entry, i
   const isFromCache = isBack || !!isCopy;
   const isAnswer = !!submitted && !navigation?.isRedirected && !(version !== undefined && isOtherData);
   const showsSubmission = isAnswer || (isReload && !!trail.showsSubmission);
-  // A version can miss a part of its form.
+  // Compare the values too, because the version may not cover all fields of the form.
   const hasChanged = isOtherData || (!showsSubmission && trail.values !== undefined && trail.values !== values);
   const mayHaveOldValues = isBack ? previous === undefined || hasChanged || (!!isMixed && !isLatestEntry) : isReload && hasChanged;
   const isSurelyFresh = !isFromCache && (version !== undefined || !!navigation?.isRedirected);
   const isFresh = isInPlace || mayHaveOldValues ? false : isSurelyFresh || undefined;
   const isUnrecorded = navigation?.type === "navigate" && !navigation.isRedirected && !submitted && !!mayFollowSubmission;
   return {
-    /** For the next rendering. @type {Trail} */
+    /** What to store for the next rendering of this form. @type {Trail} */
     trail: {
       basis: mayHaveOldValues ? null : basis,
       values: showsSubmission ? trail.values : values,
@@ -71,5 +71,8 @@ export function arrive(trail, { basis, version, values }, { navigation, entry, i
   };
 }
 
-/** A page is back from the browser's cache, with its script running. @param {Arrival} arrival @param {Trail} trail @returns {Trail} */
+/**
+ * Returns the trail for a page that has been restored from the back/forward cache.
+ * @param {Arrival} arrival @param {Trail} trail @returns {Trail}
+ */
 export const returnTo = (arrival, { isMixed }) => ({ ...arrival.trail, isMixed });

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What both elements have in common: they run while they are in a document, and start again for another lock. */
+/** The base class of both elements. An element runs while it is in a document, and restarts when its attributes name another lock. */
 import { currentNavigation } from "./navigation.js";
 import { TEXT_ATTRIBUTES } from "./texts.js";
 
-/** A server that imports the elements has no DOM. */
+/** `HTMLElement` is missing when the elements are imported on a server. */
 const Base = globalThis.HTMLElement ?? Object;
 
 /** @type {Map<string, CSSStyleSheet>} */
@@ -11,7 +11,7 @@ const sheets = new Map();
 
 /** Unlike a `<style>`, a constructed style sheet needs no exception in a Content Security Policy. */
 export function adoptStyles(/** @type {DocumentOrShadowRoot} */ root, /** @type {string} */ css) {
-  // jsdom has none.
+  // jsdom does not support constructed style sheets.
   if (!root.adoptedStyleSheets) return;
   const sheet = sheets.get(css) ?? new CSSStyleSheet();
   if (!sheets.has(css)) sheet.replaceSync(css);
@@ -19,7 +19,7 @@ export function adoptStyles(/** @type {DocumentOrShadowRoot} */ root, /** @type 
   if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
 }
 
-/** When one of these changes, an element starts again. */
+/** An element restarts when one of these attributes changes. */
 const LOCK_ATTRIBUTES = ["channel", "name", "lock-on-edit", "warn-only"];
 
 export class BaseElement extends Base {
@@ -33,7 +33,10 @@ export class BaseElement extends Base {
 
   render() {}
 
-  /** Morphing removes attributes that the server has not rendered, so a change of `state` renders again. @param {string} state */
+  /**
+   * Sets the attribute `state`. DOM morphing, as in Turbo, removes it, so the element observes the attribute and sets it again.
+   * @param {string} state
+   */
   reflect(state) {
     if (this.getAttribute("state") !== state) this.setAttribute("state", state);
   }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The native fields of an `<rtm-lock>`, and their adapter: the fields of one name are one widget. */
+/** Finds, reads and writes the native fields of an `<rtm-lock>`. Fields with the same name are treated as one widget. */
 import { isSecretName } from "./secrets.js";
 /** @import { Widget } from "../elements.js" */
 
@@ -8,18 +8,21 @@ import { isSecretName } from "./secrets.js";
 export const TICKET_FIELD = "lock_ticket";
 export const VERSION_FIELD = "lock_version";
 
-/** A field named "matches" hides that method of its form, so call this first on whatever may be a form. @param {Element} element */
+/**
+ * Check this before calling `matches` on an element, because a field named "matches" shadows that method of its form.
+ * @param {Element} element
+ */
 export const isForm = (element) => element instanceof HTMLFormElement;
 
 /** @param {Element} element @returns {Element | null} */
 export function formOf(element) {
-  // A field named "form" would appear as that property of its form.
+  // Do not read `form.form`, which would return a field named "form".
   if (isForm(element)) return element;
   const form = Reflect.get(element, "form");
   return form instanceof Element ? form : element.closest("form");
 }
 
-/** The content of a nested `<rtm-lock>` belongs to that one alone. @param {Element} host @param {Element} element */
+/** Whether an element is inside the host, and not inside a nested `<rtm-lock>`. @param {Element} host @param {Element} element */
 export const isInside = (host, element) => element.closest("rtm-lock") === host;
 
 /**
@@ -37,9 +40,9 @@ export function isGuardedBy(host, element) {
   return owner === host && !isIgnoredBy(host, element);
 }
 
-/** Includes fields outside the element whose attribute `form` names one of its forms. @param {Element} host */
+/** The controls that the host guards, including outside fields whose attribute `form` names one of its forms. @param {Element} host */
 export function controlsOf(host) {
-  // A field named "elements" hides that property of its form.
+  // Use the prototype's getter, because a field named "elements" shadows that property of its form.
   const listed = [...host.querySelectorAll("form")].flatMap((form) => [...Reflect.get(HTMLFormElement.prototype, "elements", form)]);
   const all = new Set([...host.querySelectorAll("input, textarea, select, button, iframe, [contenteditable]"), ...listed]);
   return [...all].filter((control) => isGuardedBy(host, control));
@@ -49,7 +52,7 @@ export function controlsOf(host) {
 export const fieldsOf = (host) => /** @type {Field[]} */ (controlsOf(host)).filter((field) => field.matches("input, textarea, select")
   && !/^(submit|image|reset|button)$/.test(field.type) && field.name !== TICKET_FIELD && field.name !== VERSION_FIELD);
 
-/** Such a value must not be stored, or cannot be. @param {Element} field */
+/** Whether a field holds a credential, payment data or a file, which a draft must not store. @param {Element} field */
 export const isSecret = (field) => field.matches("[type=password], [type=file], [autocomplete*=cc- i]")
   || ["autocomplete", "name", "id"].some((attribute) => isSecretName(field.getAttribute(attribute) ?? ""));
 
@@ -65,7 +68,10 @@ export const isVisible = (/** @type {Field} */ field) => field.type !== "hidden"
 /** @param {Field} field @returns {field is HTMLInputElement} */
 export const isChoice = (field) => field.type === "checkbox" || field.type === "radio";
 
-/** Leaves out the hidden field that some frameworks add to a checkbox. @param {Field[]} fields @returns {Map<string, Field[]>} */
+/**
+ * Groups fields by name, without the hidden field that some frameworks add to a checkbox.
+ * @param {Field[]} fields @returns {Map<string, Field[]>}
+ */
 export function groupByName(fields) {
   /** @type {Map<string, Field[]>} */
   const groups = new Map();
@@ -73,7 +79,10 @@ export function groupByName(fields) {
   return new Map([...groups].map(([name, all]) => [name, all.some(isVisible) ? all.filter(isVisible) : all]));
 }
 
-/** A slider or a colour has a value even if none is rendered, and a time loses its zero seconds. @param {Field} field */
+/**
+ * The initial value as the browser normalizes it: a slider or a colour always has a value, and a time omits zero seconds.
+ * @param {Field} field
+ */
 function impliedValueOf(field) {
   const probe = document.createElement("input");
   for (const { name, value } of field.attributes) if (/^(min|max|step|value)$/.test(name)) probe.setAttribute(name, value);
@@ -107,7 +116,7 @@ export function textOf(label) {
 
 export const legendOf = (/** @type {Element} */ element) => textOf(element.closest("fieldset")?.querySelector("legend"));
 
-/** What the page calls a field or a widget; an empty text if it does not say. @param {Element} element @returns {string} */
+/** The label of a field or a widget, or an empty string if it has none. @param {Element} element @returns {string} */
 export function labelOf(element) {
   const root = /** @type {Document} */ (element.getRootNode());
   const cell = element.closest("td");
@@ -127,7 +136,7 @@ function textsOf(field) {
   return isChoice(field) ? valuesOf(field).map((value) => `✓ ${labelOf(field) || value}`) : valuesOf(field);
 }
 
-/** Tells the app's listeners, as the user's own change would. @param {Element} field */
+/** Fires the events that a change by the user would fire, so that the app's listeners run. @param {Element} field */
 export function announceChange(field) {
   for (const type of ["input", "change"]) field.dispatchEvent(new Event(type, { bubbles: true }));
 }
@@ -136,7 +145,7 @@ export function announceChange(field) {
 export const isCovered = (field) => field.matches("[aria-hidden=true], [tabindex='-1']") || getComputedStyle(field).display === "none";
 
 /**
- * The adapter for native fields. It has neither `setReadOnly` nor `onEdit`: the element does both for all native controls.
+ * The adapter for native fields. It needs no `setReadOnly` or `onEdit`, because `<rtm-lock>` locks and observes native controls itself.
  * @param {Field[]} fields of one name
  * @returns {Widget}
  */
@@ -158,9 +167,9 @@ export const nativeWidget = (fields) => ({
       if (field.type === "radio" && !values.includes(field.value)) return;
       const before = `${valuesOf(field)}`;
       if ("options" in field) for (const option of field.options) option.selected = values.includes(option.value);
-      // React notices a choice only at a click, which fires the other events too.
+      // React notices a change of a checkbox or radio button only through a click, which also fires `input` and `change`.
       else if (isChoice(field) && field.checked !== values.includes(field.value)) return field.click();
-      // Not through a setter that a framework has added, which would then ignore the event.
+      // Use the native setter. A framework that has wrapped it would record the value, and then ignore the event.
       else if (!isChoice(field)) Reflect.set(Object.getPrototypeOf(field), "value", values[i], field);
       if (`${valuesOf(field)}` !== before) announceChange(field);
     });

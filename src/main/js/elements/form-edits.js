@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Connects the parts of one rendering with its ledger: reads their values, and writes the drafts that the user chooses. */
+/**
+ * Connects a form's fields and widgets with its record of edits (ledger.js): reads their values, and restores the drafts that the user
+ * chooses.
+ */
 import { safely } from "../base/events.js";
 import { defaultsOf, formOf, isCovered, wasChangedByUser } from "./fields.js";
 import { idOf } from "./ledger.js";
@@ -18,7 +21,7 @@ const isHidden = (/** @type {Part} */ { kind }) => kind === "hidden";
 function readingOf(part) {
   const json = safely(() => JSON.stringify(part.widget.read()));
   if (json === undefined) return undefined;
-  // A copy, because a widget may change its value in place.
+  // Copy the value, because a widget may modify it in place.
   const value = JSON.parse(json);
   const text = () => safely(() => part.widget.text?.()) ?? (typeof value === "string" ? value : json);
   return { ...part, value, text };
@@ -38,9 +41,9 @@ function canTake({ widget }, value) {
 export function createFormEdits(ledger, { isFirst, isFromHistory }) {
   /** @type {Map<string, Part>} */
   let parts = new Map();
-  /** The fields whose draft has been put back after Back. @type {Set<string>} */
+  /** The fields whose draft has been restored after the user pressed Back. @type {Set<string>} */
   const restored = new Set();
-  /** The user's present action has added or removed fields. */
+  /** Whether the user's current action has added or removed fields. */
   let hasRearranged = false;
 
   /** @param {Part} part @param {() => Cause} findCause */
@@ -89,7 +92,8 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     },
 
     /**
-     * A change of an invisible field is an edit only if nothing else explains it. Such a field may mirror an editor, or count rows.
+     * Reads these parts into the ledger. A change of an invisible field counts as an edit only if no other change explains it, because such
+     * a field may merely mirror an editor or count rows.
      * @param {Part[]} some @param {(part: Part) => Cause} causeOf @param {Part} [origin] where the user has acted
      * @returns {Cause[]} the cause of each change
      */
@@ -113,7 +117,7 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       return !source || !part || formOf(part.widget.field ?? part.element) === formOf(source);
     }),
 
-    /** Keeps the values that differ from the stored ones. @param {Rendering} shown @param {Rendering} latest */
+    /** Records each shown value that differs from the stored one as an edit. @param {Rendering} shown @param {Rendering} latest */
     keepUnrecorded: (shown, latest) => differences(shown, latest).forEach(([part]) => ledger.keepUnrecorded(part)),
 
     /** The names of the fields in which a save would overwrite a newer value. @param {Rendering} known @param {Rendering} latest */
@@ -121,11 +125,14 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       .filter(([name, stored]) => ![...parts.values()].some((part) => part.name === name && ledger.reflects(part, stored)))
       .map(([name]) => name),
 
-    /** Whether the fields have followed a change of the data. @param {Rendering} former @param {Rendering} latest */
+    /**
+     * Rebases the edits after the stored data has changed. Returns whether all fields are based on the new data.
+     * @param {Rendering} former @param {Rendering} latest
+     */
     reconcile: (former, latest) =>
       differences(former, latest).map(([part, stored]) => stored === null || ledger.reconcile(part, stored)).every(Boolean),
 
-    /** After Back, puts the latest draft of each field back if the data is the same. @param {UserActions} actions */
+    /** After Back, restores each field's latest draft, unless the stored data has changed. @param {UserActions} actions */
     restore(actions) {
       for (const verdict of isFromHistory ? ledger.review().reverse() : []) {
         const { draft, isOfThisData } = verdict;

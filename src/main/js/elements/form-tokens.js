@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A backend may accept only the anti-forgery token that it has rendered last, so the page takes over those of a second rendering. */
+/**
+ * Renews the page's anti-forgery tokens after the element has fetched the form again, because a backend may accept only the latest ones.
+ */
 
 /** The names that frameworks give their tokens. elements.md lists them, so an app can tell which of its fields are replaced. */
 const TOKEN_NAMES = new Set([
@@ -24,7 +26,7 @@ function tokensIn(roots) {
   const found = new Map();
   for (const carrier of roots.flatMap((root) => [...root.querySelectorAll(CARRIERS)])) {
     if (!hasToken(carrier)) continue;
-    // A token can be valid for one action only.
+    // Include the form's action in the key, because a token may be valid for only one action.
     let key = JSON.stringify([carrier.closest("form")?.getAttribute("action"), carrier.getAttribute("name")]);
     while (found.has(key)) key += "+";
     found.set(key, carrier);
@@ -41,7 +43,10 @@ function tokensIn(roots) {
 export function renewTokens(host, latest) {
   const roots = new Set([/** @type {Document | ShadowRoot} */ (host.getRootNode()), document]);
   const [own, fresh] = [tokensIn([...roots]), tokensIn([latest])];
-  /** The new carrier by the old value. If the response is only a fragment, this renews the copies of a token in the rest of the page. */
+  /**
+   * Maps each old token to the element that has its replacement. If the response is only a fragment, this also renews the copies of a token
+   * in the rest of the page.
+   */
   const successors = new Map([...own].filter(([key]) => fresh.has(key)).map(([key, carrier]) => [valueOf(carrier), fresh.get(key)]));
   for (const [key, carrier] of own) {
     const value = valueOf(fresh.get(key) ?? successors.get(valueOf(carrier)));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Whether one rendering of a form still shows the stored data.
+ * A pure state machine that decides whether a rendered form still shows the stored data, or is stale.
  *
  * | status | what happens | next status |
  * | --- | --- | --- |
@@ -11,13 +11,13 @@
  * | checking | the server cannot be asked | stale if somebody else is known to have had the lock; otherwise current |
  * | checking, current | a grant that does not continue the previous one | checking; without a version, stale |
  * | any | the page neither owns the lock exclusively nor waits for it, and the server renders something else | stale |
- * | any | its fields may have the values of other data, see arrival.js | stale |
+ * | any | the browser may have refilled its fields with outdated values (arrival.js) | stale |
  *
  * The service cannot say whether an owner saved and left between the rendering and the start of the script. Only the server that rendered
  * the form can, which is why a first grant is checked. A stale form stays stale.
  *
- * A version can miss a part of its form, so a check compares the values too if somebody else may have had the lock. Otherwise it does not,
- * because a value such as the current time would make the form stale for a user who is alone.
+ * A version may not cover all fields of its form, so a check also compares the values if somebody else may have had the lock. It does not
+ * do so otherwise, because a value such as the current time would make the form stale even without another editor.
  */
 /** @import { HandleState } from "../rtm-locks.js" */
 
@@ -61,13 +61,16 @@ export function afterHandleChange(form, { status, grant }) {
   return { ...next, status: "checking", checks: form.checks + 1 };
 }
 
-/** The page has no grant of its own, and sees another editor. @param {Freshness} form @returns {Freshness} */
+/** Records that another user is editing while this page has no grant. @param {Freshness} form @returns {Freshness} */
 export const afterOtherEditor = (form) => ({ ...form, sawOtherEditor: true, comparesValues: true });
 
-/** The page has no grant of its own, and cannot see who edits. @param {Freshness} form @returns {Freshness} */
+/** Records that this page has no grant, and cannot see whether anybody is editing. @param {Freshness} form @returns {Freshness} */
 export const afterUnknownEditors = (form) => ({ ...form, comparesValues: true });
 
-/** Others can edit while the page has no connection, also before its first one. @param {Freshness} form @returns {Freshness} */
+/**
+ * Records that the page has been without a connection, so others may have edited unnoticed.
+ * @param {Freshness} form @returns {Freshness}
+ */
 export const afterOutage = (form) => ({ ...form, hadOutage: true });
 
 /**
@@ -82,7 +85,11 @@ export function afterCheck(form, check, isSame) {
   return { ...form, status: isCurrent ? "current" : "stale", hadOtherOwner: false, sawOtherEditor: false, comparesValues: false };
 }
 
-/** Without a version, a difference may be the user's own submission. @param {Freshness} form @returns {Freshness} */
+/**
+ * The server now renders different data. That makes the form stale only if it has a version, because otherwise the difference may come from
+ * the user's own submission.
+ * @param {Freshness} form @returns {Freshness}
+ */
 export const afterOtherData = (form) => (form.hasVersion ? { ...form, status: "stale" } : form);
 
 /** @param {Freshness} form @returns {Freshness} */

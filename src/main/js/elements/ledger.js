@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The record of what the user has changed in one rendering of a form, and the rules for the drafts of earlier ones. Pure: it is told what
- * the fields show and who has changed them, and knows no DOM and no clock.
+ * Records the user's changes to a form, and decides what happens to the drafts from earlier page loads. It is pure: the caller reports what
+ * the fields show and who has changed them.
  *
- * An *edit* has `before`, the field's value before the user's first change, and `value`, that after the latest. It exists while the two
- * differ. It becomes a *draft* when its rendering ends, or when anything but the user replaces its value. A draft is compared with
- * `stored`, the value with which the field is rendered now:
+ * An *edit* has two values: `before`, from before the user's first change, and the current `value`. It exists while the two differ. It
+ * becomes a *draft* when the form is replaced or unloaded, or when anything but the user replaces its value. A draft is compared with
+ * `stored`, the value that the server has now rendered for the field:
  *
  * | `stored` equals | the draft |
  * | --- | --- |
  * | its value, and this is a fresh rendering of newer data | is deleted |
  * | its value otherwise, as after a validation error | is an edit again, with the same `before` |
- * | `before`, or what the user had submitted on the way to its value | is offered with "Use" |
+ * | `before`, or an earlier state of this edit that the user had submitted | is offered with "Use" |
  * | anything else | is shown for copying |
  *
- * Apart from that, a draft goes only when the app confirms its save, the user discards it, or it expires.
+ * Otherwise, a draft is deleted only when the app confirms its save, the user discards it, or it expires.
  */
 import { isSecretName, looksLikePaymentData } from "./secrets.js";
 /** @import { Drafts } from "../handle/drafts.js" */
@@ -64,7 +64,10 @@ const isSame = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 const normalize = (/** @type {unknown} */ value) =>
   JSON.stringify(value, (_, each) => (typeof each === "string" ? each.replace(/\r\n?/g, "\n").trim() : each));
 
-/** Equal apart from surrounding space and line ends, which backends change. @param {unknown} a @param {unknown} b */
+/**
+ * Compares two values, ignoring surrounding whitespace and line endings, which backends often change.
+ * @param {unknown} a @param {unknown} b
+ */
 const isAlike = (a, b) => normalize(a) === normalize(b);
 
 const lettersOf = (/** @type {string} */ text) => text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
@@ -73,7 +76,11 @@ const lettersOf = (/** @type {string} */ text) => text.toLowerCase().replace(/[^
 const survivesIn = ({ text, before }, reading) =>
   !isSame(reading.value, before) && !!lettersOf(text) && lettersOf(reading.text()).includes(lettersOf(text));
 
-/** JSON writes a line break or a tab with a letter, which would hide the start of a number that follows it. @param {unknown} value */
+/**
+ * Returns the text to search for payment data. It undoes JSON's escapes for line breaks and tabs, because their letter would hide the word
+ * boundary before a number.
+ * @param {unknown} value
+ */
 const searchableTextOf = (value) => JSON.stringify(value).replace(/\\[nrt]/g, "\n");
 
 /** @param {Edit} edit */
@@ -91,13 +98,13 @@ const wasSent = (/** @type {Edit} */ { sent, value }) => isSame(sent?.value, val
 /** @param {Edit} edit @param {unknown} stored */
 const isBasedOn = ({ before, sent }, stored) => isAlike(before, stored) || (!sent?.isReplaced && isAlike(sent?.value, stored));
 
-/** The history of a value that replaces an edit instead of continuing it. @param {Edit} edit */
+/** The fields that a new edit inherits when its value replaces this edit, as when the user restores a draft. @param {Edit} edit */
 const historyAfter = ({ basis, before, sent }) => ({ basis, before, sent: sent && { ...sent, isReplaced: true } });
 
 /** @param {Drafts | undefined} drafts @returns {Edit[]} */
 const listOf = (drafts) => drafts?.list().map((json) => JSON.parse(json)) ?? [];
 
-/** The app has confirmed that it has saved a submission. @param {Drafts} drafts @param {number | undefined} submission */
+/** Deletes the drafts of a submission that the app has confirmed as saved. @param {Drafts} drafts @param {number | undefined} submission */
 export function removeSaved(drafts, submission) {
   for (const draft of listOf(drafts)) if (wasSent(draft) && draft.sent?.id === submission) drafts.remove(JSON.stringify(draft));
 }
@@ -172,7 +179,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
   /** Applies the first two rows of the table above. @param {Edit} draft @returns whether the form shows its value */
   const absorb = (draft) => {
     const own = fields.get(idOf(draft));
-    // A new row of a list has another key once it is saved.
+    // Fall back on the name, because a new row of a list gets another key when it is saved.
     const field = own ?? [...fields.values()].find(({ name }) => name && name === draft.name && wasSent(draft));
     if (!field) return carryOn(draft);
     const isInUse = edits.has(idOf(draft)) && isAlike(field.value, draft.value);
@@ -208,17 +215,17 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     discard,
     isEdited: (/** @type {FieldId} */ field) => edits.has(idOf(field)),
     hasEdits: () => hasUnreadEdits || openEdits().length > 0,
-    /** Whether the next page will have all that the user has entered, apart from passwords and files. */
+    /** Whether all the user's input, except passwords and files, is stored as drafts and so survives a reload. */
     keepsAll: () => !hasUnreadEdits
       && openEdits().every((edit) => mustBeRepeated(edit) || (drafts?.isStored() && drafts.has(JSON.stringify(edit)))),
     /** The labels of the passwords and files that the user has entered. */
     toRepeat: () => openEdits().filter(mustBeRepeated).map(({ label, name = "" }) => label || name),
-    /** Typing counts as an edit by itself if it goes into something whose value cannot be read. @param {FieldId} [field] */
+    /** Records that the user has typed. If the field cannot be read, that alone counts as an edit. @param {FieldId} [field] */
     noteTyping: (field) => void (hasUnreadEdits ||= !field || !fields.has(idOf(field))),
-    /** @param {boolean} isAsStored whether the server renders the same now */
+    /** @param {boolean} isAsStored whether fetching the form again has returned the same data */
     verify: (isAsStored) => void (isFresh ??= isAsStored),
 
-    /** @param {Drafts} store of the user and the lock */
+    /** @param {Drafts} store the drafts of this user and this lock */
     open(store) {
       drafts = store;
       backUp();
@@ -270,7 +277,10 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       backUp();
     },
 
-    /** The app has saved a submission. @param {number | undefined} submission */
+    /**
+     * Treats the values of a submission as stored, because the app has confirmed that it saved them.
+     * @param {number | undefined} submission
+     */
     confirm(submission) {
       for (const edit of [...edits.values()]) if (edit.sent && edit.sent.id === submission) rebase(edit, edit.sent.value);
       if (drafts) removeSaved(drafts, submission);
@@ -280,7 +290,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     reflects,
 
     /**
-     * The stored value of a field has changed, and the field has not been rendered anew.
+     * Rebases a field's edit after its stored value has changed without the field being rendered again.
      * @param {FieldId} id @param {unknown} stored
      * @returns whether the field's present value is based on the new stored value
      */
@@ -293,20 +303,20 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       return true;
     },
 
-    /** The page is back from the browser's cache. What the user has submitted here must not become a draft a second time. */
+    /** Call this when the page returns from the back/forward cache, so that submitted edits do not become drafts a second time. */
     resume() {
       for (const edit of edits.values()) if (isPublic(edit) && wasSent(edit) && !drafts?.has(JSON.stringify(edit))) settled.add(edit);
       isFresh = false;
       backUp();
     },
 
-    /** Applies the table. @returns {Verdict[]} the drafts to show, the oldest first */
+    /** Applies the table at the top of this file to all drafts. @returns {Verdict[]} the drafts to show, the oldest first */
     review() {
       listOf(drafts).filter(isSecret).forEach(discard);
       return listOf(drafts).reverse().filter((draft) => !absorb(draft)).reverse().map(judge);
     },
 
-    /** Turns the edits into drafts, because the rendering is gone. */
+    /** Turns the edits into drafts when the form is replaced or unloaded. */
     end: () => drafts?.giveUp(),
   };
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the elements leave in `sessionStorage` for the next page of the tab. None of it is the content of a field. */
+/** The state that the elements pass to the tab's next page through `sessionStorage`. It never includes the content of a field. */
 import { isInFrame, keysIn, tryTo } from "../base/storage.js";
 /** @import { LockRef } from "../rtm-locks.js" */
 
 /** @template T @typedef {{ read: () => T, write: (change: T) => void }} Memory */
 
-/** A tab can stay open for months, and shares its storage with the drafts and the app. This covers far more pages than Back can reach. */
+/**
+ * The entries need a limit, because a tab can stay open for months and shares its storage with the drafts and the app. This limit covers
+ * far more pages than Back can reach.
+ */
 const LOCK_ENTRIES_MAX = 2000;
 const LOCK_ENTRY = /^rtm-locks:(form|trail):/;
 
@@ -36,7 +39,7 @@ function createMemory(kind, ...names) {
 export const grantMemory = (userId, { channel, lockName }) => createMemory("form", userId, channel, lockName);
 
 /**
- * All users of the tab share this entry, because a browser restores fields before the user is known.
+ * The history of a lock's form in this tab. It is not stored per user, because the browser restores fields before the user is known.
  * @param {LockRef} lock @returns {Memory<import("./arrival.js").Trail & { submission?: number }>}
  */
 export const trailMemory = ({ channel, lockName }) => createMemory("trail", channel, lockName);

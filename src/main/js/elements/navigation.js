@@ -2,7 +2,7 @@
 /** How the document was opened. After Back, and in Firefox after a reload, a browser fills fields with the values that they had before. */
 import { reloadMemory } from "./memory.js";
 
-// A server has no document, and jsdom has no entries.
+// There is no document on a server, and jsdom has no navigation entries.
 const entries = globalThis.document && performance.getEntriesByType?.("navigation");
 const entry = /** @type {PerformanceNavigationTiming | undefined} */ (entries?.[0]);
 const ownReload = entry && reloadMemory.read().type;
@@ -18,7 +18,7 @@ export const restoration = new Promise((resolve) => {
   else addEventListener("pageshow", () => setTimeout(resolve), { once: true });
 }).then(() => (navigation = undefined));
 
-/** Undefined once the document has loaded, because a form that appears later was inserted by a script. */
+/** How this document was opened. Undefined once it has loaded, because a form that appears later was inserted by a script. */
 export const currentNavigation = () => navigation;
 
 /** @returns {string | undefined} */
@@ -33,7 +33,7 @@ export function mayFollowSubmissionOf(form) {
   const action = form?.getAttribute("action");
   if (action) return new URL(action, document.baseURI).pathname === here.pathname;
   const { pathname, search } = new URL(previous?.url || document.referrer || "/", document.baseURI);
-  // A referrer policy can leave only the origin, or nothing.
+  // The referrer policy may have hidden the previous page's path, so a submission cannot be ruled out.
   if (!previous?.url && pathname === "/") return true;
   // The form is sent to the address of its page, unless a button names another one.
   return pathname === here.pathname && (search === here.search || !!document.querySelector("[formaction]"));
@@ -58,7 +58,7 @@ export function loadAgain(type) {
   if (type !== "button" && reloadMemory.read().type !== type) return false;
   expectsOwnNavigation = true;
   addEventListener("beforeunload", onBeforeUnload, { capture: true });
-  // Unlike `reload`, this neither repeats a POST nor restores fields. With a fragment, it would only scroll.
+  // Unlike `reload`, this neither repeats a POST nor restores fields. Remove the URL's fragment, or the browser would only scroll.
   location.replace(location.href.split("#")[0]);
   return true;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `<rtm-lock-owner>`. It is no live region, because a list of them would keep a screen reader talking. */
+/** `<rtm-lock-owner>` shows who has a lock. It is not an ARIA live region, because a list of them would keep a screen reader talking. */
 import { createDrafts } from "../handle/drafts.js";
 import { BaseElement } from "./base-element.js";
 import { removeSaved } from "./ledger.js";

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The one client of a page's elements. It is made from the attributes of the first element that says who the user is, and logs out soon
- * after the last element has gone: with Turbo, another user can sign in without a page load.
+ * The SDK client that all elements of a page share. It is configured by the first element that has `token-url` or `user-id`. It logs out
+ * soon after the last element is removed, because with Turbo another user can sign in without a page load.
  */
 import { TOKEN_REFUSED } from "../base/errors.js";
 import RTM from "../rtm-locks.js";
@@ -23,7 +23,7 @@ const LOGOUT_AFTER_MS = 2000;
 /** How the client's `reason` begins when `getToken` has failed. */
 const NO_TOKEN = "could not get a login token";
 
-/** What precedes `/sdk/` in this script's URL, if a node serves it. The stack has that URL in modules and classic scripts alike. */
+/** The URL of the node that served this script, if any. It is read from a stack trace, which works in modules and classic scripts. */
 const [, nodeUrl] = /(http[^\s()]*)\/sdk\/(dist\/)?elements[./]/.exec(`${new Error().stack}`) ?? [];
 
 /** @type {Set<(link: Link) => void>} */
@@ -84,7 +84,7 @@ function outageAfter({ reason, errorCode = 0 }) {
 function use(rtm) {
   rtm.addEventListener("linkState", (/** @type {LinkStateEvent} */ event) => {
     if (link.rtm !== rtm || event.currentState === "CONNECTING") return;
-    // Only the outcome of an attempt counts, because a page that is being left goes offline too.
+    // Only record the outcome of a connection attempt. A page that is unloading goes offline too, although the service is up.
     if (event.previousState === "CONNECTING" && !event.reason.startsWith("the page is ")) serviceMemory.write({ isDown: !rtm.online });
     publish({ rtm, outage: rtm.online ? undefined : outageAfter(event) });
   });

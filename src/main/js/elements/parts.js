@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the parts of an `<rtm-lock>`: its widgets and its other fields, each with what identifies it in another rendering. */
+/** Finds the *parts* of an `<rtm-lock>`, which are its widgets and native fields. Each gets a key that identifies it across page loads. */
 import { safely } from "../base/events.js";
 import { adapterListeners, adapters } from "./adapters.js";
 import {
@@ -14,11 +14,11 @@ import { identitiesOfRows, rowIn, rowOf } from "./rows.js";
  * @typedef {object} Part
  * @property {Widget} widget
  * @property {Element} element
- * @property {Field[]} [fields] of a native widget
- * @property {string} name that of its field, if it has one
+ * @property {Field[]} [fields] set only if the part consists of native fields
+ * @property {string} name the name of its field, or an empty string
  * @property {string} kind parts of one kind can take each other's values
  * @property {string} key
- * @property {boolean} isPositional its key may mean something else once the data has changed
+ * @property {boolean} isPositional its key depends on its position, so it may identify another field once the data has changed
  * @property {boolean} isPrivate its value must not be stored
  * @property {() => string} label
  * @property {() => import("./rows.js").Row | undefined} row
@@ -30,7 +30,7 @@ import { identitiesOfRows, rowIn, rowOf } from "./rows.js";
 const RETRY_MS = 200;
 const RETRIES_MAX = 150;
 
-/** A button "Show" changes the type of a password field, so secret fields are remembered. @type {WeakSet<Element>} */
+/** The fields that have ever been secret, because a "Show password" button changes a field's type. @type {WeakSet<Element>} */
 const secrets = new WeakSet();
 
 /** @param {Element} element */

@@ -64,7 +64,10 @@ function undoOf(field) {
   return () => void (field.type === "file" || Reflect.get(field, property) === value || Reflect.set(field, property, value));
 }
 
-/** A command of an editor changes it even while it is read-only. @param {Part} part @returns {() => void} */
+/**
+ * Returns a function that restores a widget's current value. An editor's commands can change it even while it is read-only.
+ * @param {Part} part @returns {() => void}
+ */
 function undoOfWidget({ widget }) {
   const read = () => safely(() => JSON.stringify(widget.read()));
   const json = read();
@@ -92,7 +95,10 @@ export function createReadOnly(host, signal) {
    * @type {Map<Element, () => void>}
    */
   const undos = new Map();
-  /** The widgets that lock themselves, with what each has been told. @type {Map<Widget, { element: Element, isLocked: boolean }>} */
+  /**
+   * The widgets that have `setReadOnly`, each with the value last passed to it.
+   * @type {Map<Widget, { element: Element, isLocked: boolean }>}
+   */
   let told = new Map();
   /** @type {Part[]} */
   let widgets = [];
@@ -122,12 +128,12 @@ export function createReadOnly(host, signal) {
     setTimeout(() => isFormLocked && all.forEach((undo) => undo()));
   };
 
-  /** @param {Event} event @param {Element} target @returns nothing if the event may pass, or else whether to cancel its default too */
+  /** @param {Event} event @param {Element} target @returns nothing to allow the event, or else whether to prevent its default too */
   const judge = (event, target) => {
-    // An editor has shortcuts of its own. The browser's, such as that for copying, still work.
+    // Keep shortcuts from reaching an editor, but allow the browser's default action, such as copying.
     const isInEditor = !locksItself(target) && widgets.some(({ element }) => element.contains(target));
     if (isShortcut(event)) return isInEditor ? { isCancelled: false } : undefined;
-    // The submission is stopped later, with an explanation.
+    // Allow the click. submits.js stops the submission, and the user gets an explanation.
     if (target.closest(SUBMIT_BUTTON)) return undefined;
     const control = target.closest(`[${MARKER}][aria-disabled]`);
     if (control && undos.has(control)) return event.isTrusted || !/^(input|change)$/.test(event.type) ? { isCancelled: true } : undefined;
@@ -143,7 +149,7 @@ export function createReadOnly(host, signal) {
     if (!isFormLocked || !(target instanceof Element) || target === host || !isGuardedBy(host, target)) return;
     const verdict = judge(event, target);
     if (!verdict) return;
-    // A finger must still scroll the page.
+    // Do not cancel touch events, so that the user can still scroll.
     if (verdict.isCancelled && !event.type.startsWith("touch")) event.preventDefault();
     event.stopImmediatePropagation();
     if (event.type === "input") undos.get(target)?.();

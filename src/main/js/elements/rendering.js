@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A form as the server has rendered it, and as it would render it now. */
+/** Reads a *rendering*, the version and values with which the server has rendered a form, and fetches the latest one for comparison. */
 import { warnOnce } from "../base/warnings.js";
 import {
   VERSION_FIELD, defaultsOf, fieldsOf, formOf, groupByName, hashOf, isGuardedBy, isIgnoredBy, isInside, isVisible,
@@ -12,13 +12,13 @@ import { rowIn } from "./rows.js";
 const FETCH_TIMEOUT_MS = 30_000;
 /** In a version, this separates the version of the record from those of its rows. */
 const ROWS_IN_VERSION = ";rows=";
-/** What a token looks like, as JSON: one value without spaces or markup. */
+/** Matches the JSON of a value that could be an anti-forgery token: a single string without spaces or markup. */
 const TOKEN_VALUE = /^\["[\w+/=.:%|~$-]+"\]$/;
 
-/** Renderings are requested one at a time, so that the page ends up with the tokens of the last one. @type {Promise<unknown>} */
+/** Forms are fetched one at a time, so that the page ends up with the latest anti-forgery tokens. @type {Promise<unknown>} */
 let requests = Promise.resolve();
 
-/** Resolves when no request for a rendering can outdate the page's tokens any more. */
+/** Resolves when the pending fetches have finished. Until then, the page's anti-forgery tokens may be outdated. */
 export const pendingRenderings = () => requests;
 
 /**
@@ -40,15 +40,18 @@ export function renderingOf(host) {
     .filter(([, all]) => all.some(isVisible) === areVisible && (areVisible || !all.some(hasToken)))
     .map(([name, all]) => [name, JSON.stringify(all.flatMap(defaultsOf))]));
   const [visible, hidden] = [valuesOf(true), valuesOf(false)];
-  /** Leaves out multiple selects, because widgets may rebuild them either before or after this script runs. */
+  /** A hash of the visible values. It omits multiple selects, because widgets may rebuild them before or after this script runs. */
   const values = hashOf(`${groups.filter(([name, [first]]) => visible.has(name) && !first.matches("[multiple]"))
     .map(([name]) => visible.get(name))}`);
-  /** Equal for renderings of the same data. It leaves out hidden fields, which can differ between them. */
+  /** Identifies the stored data. It omits hidden fields, which can differ between two renderings of the same data. */
   const basis = version ?? hashOf(`${[...visible]}`);
   return { form, version, visible, hidden, values, basis };
 }
 
-/** Unlike `DOMParser`, this works under a policy that requires Trusted Types. @param {string} url @returns {Promise<Document | null>} */
+/**
+ * Fetches and parses a page. Unlike `DOMParser`, `XMLHttpRequest` works under a policy that requires Trusted Types.
+ * @param {string} url @returns {Promise<Document | null>}
+ */
 const fetchPage = (url) => new Promise((resolve, reject) => {
   const request = new XMLHttpRequest();
   request.open("GET", url);
@@ -60,7 +63,7 @@ const fetchPage = (url) => new Promise((resolve, reject) => {
   request.send();
 });
 
-/** Whether loading the page again brings the form back, which it does not for a dialog. @param {Element} host */
+/** Whether a reload of the page shows the form again. That is not so for a form from another URL, as in a dialog. @param {Element} host */
 export const comesWithPage = (host) => new URL(host.getAttribute("src") ?? location.href, document.baseURI).pathname === location.pathname;
 
 /** @param {Element} host @param {string} url */
@@ -86,7 +89,10 @@ export const possibleTokens = (earlier, later) => [...earlier.hidden].flatMap(([
   return from !== to && TOKEN_VALUE.test(from) && TOKEN_VALUE.test(to) && !rowIn(name) ? name : [];
 });
 
-/** Only the app knows whether such a value must be renewed or kept. @param {Rendering} shown @param {Rendering} latest */
+/**
+ * Warns about changed hidden fields that look like tokens. Only the app knows whether they must be renewed.
+ * @param {Rendering} shown @param {Rendering} latest
+ */
 function warnOfUnknownTokens(shown, latest) {
   if (shown.basis !== latest.basis) return;
   for (const name of possibleTokens(shown, latest)) {
@@ -103,7 +109,10 @@ export function latestRenderingOf(host) {
   return request;
 }
 
-/** A row that the form does not have is no conflict. @param {string} version @param {string | undefined} latest */
+/**
+ * Whether the record and the form's rows are unchanged. A row that somebody has added is not a conflict.
+ * @param {string} version @param {string | undefined} latest
+ */
 export function isCurrentVersion(version, latest) {
   const [[record, rows], [latestRecord, latestRows]] = [version, latest].map((each) => each?.split(ROWS_IN_VERSION) ?? []);
   const stored = new Set(latestRows?.split("."));
@@ -117,7 +126,8 @@ export function showsSameData(rendering, latest) {
 }
 
 /**
- * Leaves out what the page's scripts own: fields that they add or remove outside of lists, and hidden ones that are rendered empty.
+ * The fields that differ between two renderings. It ignores fields that the page's scripts probably manage: those that are added or removed
+ * outside a list, and hidden ones that the server renders empty.
  * @param {Pick<Rendering, "visible" | "hidden">} earlier @param {Pick<Rendering, "visible" | "hidden">} later
  * @returns {[name: string, later: unknown][]} the value is null if the field is gone
  */

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rows of a list in a form, such as the lines of an order: which record a row shows, and what its user would call it. */
+/** Identifies and labels the rows of a list in a form, such as the lines of an order. */
 import { groupByName, hashOf, isForm, isVisible, textOf } from "./fields.js";
 /** @import { Field } from "./fields.js" */
 
 /** @typedef {{ position: number, title?: string }} Row */
 
-/** `items-0-` in Django, `order[items][0]` in Rails and PHP, `items[0]` in Spring. */
+/** Matches the row in a field's name: `items-0-` in Django, `order[items][0]` in Rails and PHP, `items[0]` in Spring. */
 const ROW = /^.*[-_.[]\d+[-_.\]](?=.)/;
 const TITLE_LENGTH_MAX = 60;
 
-/** The part of a field's name that stands for its row, if it is in one. @param {string} name */
+/** The prefix of a field's name that identifies its row, if the field is in a list. @param {string} name */
 export const rowIn = (name) => ROW.exec(name)?.[0];
 
 /**
@@ -37,7 +37,7 @@ function titleOf(field, others) {
   return title?.querySelector("input:not([type=hidden]), select, textarea") ? undefined : textOf(title)?.slice(0, TITLE_LENGTH_MAX);
 }
 
-/** @param {Element} field @param {Field[]} fields all of the element @returns {Row | undefined} */
+/** @param {Element} field @param {Field[]} fields all fields of the `<rtm-lock>` @returns {Row | undefined} */
 export function rowOf(field, fields) {
   const row = rowIn(field.getAttribute("name") ?? "");
   if (!row) {

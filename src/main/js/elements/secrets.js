@@ -33,6 +33,10 @@ const startsWithIban = (match) => match.split(" ").map((_, i, words) => words.sl
 /** @param {string} text @param {RegExp} pattern */
 const matchesIn = (text, pattern) => [...text.matchAll(pattern)].map(([, match]) => match);
 
-/** A number that stands alone counts even with a typing error. Within a text, its check digits have to be right. @param {string} text */
+/**
+ * Whether a text contains a card number or an IBAN. A number within other text must have valid check digits, whereas a number on its own
+ * counts even with a typo.
+ * @param {string} text
+ */
 export const looksLikePaymentData = (text) => /^([2-6]\d{13,18}|[a-z]{2}\d{2}[a-z]{0,4}\d{10,26})$/i.test(text.replace(/[\s-]/g, ""))
   || matchesIn(text, CARD_NUMBER).some(passesLuhnCheck) || matchesIn(text, IBAN).some(startsWithIban);

@@ -3,8 +3,8 @@
  * Delays each submission until there is a fresh ticket, and then repeats it with the same submitter. The listeners of the app, of Turbo
  * and of htmx see only the repetition. Requests that htmx makes without a submission are delayed in the same way.
  *
- * A double click posts a form once, because the second request would carry the version that the first one is replacing. Any other click
- * counts: no event tells a page whether the browser is still waiting for an answer, or has got a download or a 204.
+ * A double click posts a form only once, because the second request would carry an outdated version. Any later click posts it again,
+ * because a page cannot tell whether the browser is still waiting for the response, or has got a download or a 204.
  */
 import { TICKET_FIELD, isGuardedBy, isIgnoredBy } from "./fields.js";
 
@@ -24,7 +24,7 @@ function replacesPage({ defaultPrevented, submitter }, form) {
   return !defaultPrevented && /^post$/i.test(method) && /^(_self|_parent|_top)?$/.test(target);
 }
 
-/** The app may have disabled the button since the click, which would drop its value. */
+/** Repeats a submission. It briefly enables a button that the app has disabled since the click, so that the button's value is sent. */
 function submitAgain(/** @type {Element} */ form, /** @type {HTMLElement | null} */ submitter) {
   const wasDisabled = submitter?.hasAttribute("disabled");
   submitter?.removeAttribute("disabled");
@@ -46,10 +46,10 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
   let passing;
   /** The form that has been posted since the latest single click. @type {Element | undefined} */
   let posted;
-  /** Whether the browser is handling a further click of a double click. */
+  /** Whether the browser is handling the second or a later click of a double click. */
   let isDoubleClick = false;
   /**
-   * The sources whose request is waiting for a ticket. A button with its own action or target counts apart from its form.
+   * The forms and other elements whose request is waiting for a ticket. A button with its own action or target has a separate entry.
    * @type {Set<Element>}
    */
   const waiting = new Set();
@@ -80,7 +80,7 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
     if (event.target instanceof Element && isGuardedBy(host, event.target)) listener(event, event.target);
   }, { capture, signal });
 
-  // The clicked element may be outside the form, and submit it with a click of its own.
+  // Listen on the window, because the user may click an element outside the form whose script then clicks the submit button.
   addEventListener("click", ({ detail: clickCount, isTrusted }) => {
     if (!isTrusted) return;
     isDoubleClick = clickCount > 1;
@@ -134,7 +134,7 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
   listen("htmx:configRequest", ({ detail: { parameters } }) => {
     if (!passing) return;
     parameters[TICKET_FIELD] = passing.ticket;
-    // htmx forgets the button when it loses the focus.
+    // Add the submit button's value, because htmx forgets the button once it has lost the focus.
     const name = passing.submitter?.getAttribute("name");
     if (name) parameters[name] ??= passing.submitter?.getAttribute("value") ?? "";
   });

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tells the user's changes from those of scripts, by reading the form before and after each of the user's events. Editors differ too much
- * in the events that they fire for anything else to work.
+ * Distinguishes the user's changes from those of scripts, by reading the form before and after each user event. The events of editors
+ * differ too much to rely on. Below, an *announcement* is a change event that a script or widget fires, and the cause `answer` means that a
+ * script has made the change in response to the user.
  *
  * | a part changes | the cause |
  * | --- | --- |
@@ -66,7 +67,10 @@ export function watchUserActions(host, form, signal) {
     }
   };
 
-  /** An action in a native field can fill in others, such as a slug. @param {Part | undefined} origin @param {Part} part */
+  /**
+   * Whether an action in `origin` can change `part`. One native field can fill in another, as a title fills in a slug.
+   * @param {Part | undefined} origin @param {Part} part
+   */
   const reaches = (origin, part) => !origin || (origin.fields ? !!part.fields : origin.element === part.element);
   const hasFocusInFrame = (/** @type {Part} */ { element }) =>
     root.activeElement?.localName === "iframe" && element.contains(root.activeElement);
@@ -104,13 +108,13 @@ export function watchUserActions(host, form, signal) {
     timer = undefined;
   };
 
-  /** Also reads what a pop-up window has filled in without an event. */
+  /** Finishes the current action, and reads the parts that a pop-up window may have filled in without an event. */
   const flush = () => {
     finish();
     form.read(form.parts().filter(({ element }) => opened.has(element)), causeOf);
   };
 
-  /** Later changes are not attributed to the user's earlier actions. */
+  /** Forgets the user's actions, so that later changes are not attributed to them. */
   const reset = () => {
     flush();
     latest = undefined;
@@ -130,14 +134,14 @@ export function watchUserActions(host, form, signal) {
     timer = setTimeout(finish, part && !part.fields ? WIDGET_ACTION_MS : 0);
   };
 
-  /** A script says that a part may have changed. @param {Part | undefined} part */
+  /** Handles a change event that comes from a script or a widget, and not directly from the user. @param {Part | undefined} part */
   const announce = (part) => {
     if (!part) return;
     if (form.acceptsInput() && hasFocusInFrame(part)) {
       begin(part, { hasChanged: true });
       form.onTyping(part);
     } else if (!timer || !reaches(latest?.part, part)) form.read([part], () => causeOf(part, true), latest?.part);
-    // Outside an action, the announcement may come from a script's timer, so it does not show that the user is there.
+    // Only count this as activity during a user's action. At other times, the event may come from a script's timer.
     if (timer && form.acceptsInput()) form.onActivity();
   };
 
@@ -165,7 +169,7 @@ export function watchUserActions(host, form, signal) {
   for (const type of REPLACING_EVENTS) root.addEventListener(type, reset, { capture: true, signal });
   root.addEventListener("reset", () => setTimeout(readAround), { signal });
   for (const type of ["focus", "pagehide", "visibilitychange"]) addEventListener(type, flush, { signal });
-  // The user enters a frame, whose events do not arrive here.
+  // The window loses the focus when the user enters an iframe. Read that part now, because its own events do not arrive here.
   addEventListener("blur", () => form.read(form.parts().filter(hasFocusInFrame), () => (timer ? "user" : "script")), { signal });
   // A browser may update `activeElement` only after the event.
   addEventListener("blur", () => setTimeout(noteOtherFrame), { signal });
@@ -175,12 +179,12 @@ export function watchUserActions(host, form, signal) {
     flush,
     reset,
     isActing: () => !!timer,
-    /** Whether a reload would cost the user text outside this element. */
+    /** Whether the user has typed outside this element, and would lose that text in a reload. */
     hasTypedElsewhere: () => hasTypedElsewhere,
-    /** Notices what scripts have changed. */
+    /** Reads all parts to pick up changes by scripts, unless a user's action is in progress. */
     refresh: () => void (timer || readAround(undefined)),
 
-    /** @param {Part} part @param {() => void} write puts a draft into it */
+    /** @param {Part} part @param {() => void} write writes a draft into the part */
     use(part, write) {
       finish();
       begin(part, { cause: "use" });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads the options of a handle, separates its own from those of its acquire request, and keeps the latest ones. */
+/** Reads and stores the options of a handle, and separates the handle's own options from those of its acquire request. */
 import { NEXT_RENDER } from "../api/handle-port.js";
 import { asRef } from "../base/values.js";
 /** @import { ClaimOptions } from "../base/internal.js" */
@@ -21,7 +21,7 @@ const OWN = [...CALLBACKS, ...DURATIONS, ...FLAGS, "value"];
 export function readHandleOptions({ readDuration, readPageClaim }, given) {
   const lock = asRef(given);
   const options = { ...lock };
-  // The app's object may have getters, and methods that use `this`.
+  // Read each option on demand instead of copying it, because the app's object may have getters, and methods that use `this`.
   const define = (/** @type {string | symbol} */ name, /** @type {() => unknown} */ get) => Object.defineProperty(options, name, { get });
   define("value", () => given.value);
   for (const name of CALLBACKS) define(name, () => given[name]?.bind?.(given) ?? (given[name] || undefined));

@@ -3,7 +3,7 @@
 /** @import { ClaimOptions, Fields } from "../base/internal.js" */
 /** @import { Claim } from "./lock-turns.js" */
 
-/** The time limits in these options, as text. The `terms` of a page claim start with this text, and end with its note. */
+/** Serializes the time limits. They form the prefix of a page claim's `terms`, so that a change of only the note can be recognized. */
 export const timesOf = (/** @type {ClaimOptions} */ { maxHoldSeconds, keepSeconds, minHoldSeconds }) =>
   `${[maxHoldSeconds, keepSeconds, minHoldSeconds]} `;
 

@@ -21,14 +21,14 @@ import { NO_SUCH_LOCK, WAITS_ALREADY, causeOf, inUse } from "../base/errors.js";
  * app can change its options meanwhile, and a grant with `keepSeconds` can stay reserved for the user after it has ended
  * @property {boolean} admitsGuests tasks of the same client may use its grant
  * @property {(options: ClaimOptions, isShared: boolean) => Pick<ClaimRequest, "takeOver" | "readerKey">} requestOf
- * @property {(claim: Claim, options: ClaimOptions) => Fields & { renew?: false }} fieldsOf overrides fields of the acquire
- * @property {(grant: Grant, options: ClaimOptions) => boolean} isLastGrant whether the claim ends at this grant's latest end
+ * @property {(claim: Claim, options: ClaimOptions) => Fields & { renew?: false }} fieldsOf overrides fields of the request
+ * @property {(grant: Grant, options: ClaimOptions) => boolean} isLastGrant whether the claim ends when this grant's time is up
  * @property {(claim: Claim, cause: string) => "LEAVE_LOCK" | "REMOVE" | "END" | "RETRY" | "PAUSE"} afterLoss
  * @property {(claim: Claim, error: RtmError) => "END" | "RETRY" | "RELEASE_AND_RETRY" | "PAUSE"} afterRefusal
  * @property {(claim: Claim, error: RtmError) => RtmError} errorOf the error for the app when a refusal ends the claim
  */
 
-/** After these losses the service may still have the lock for this client. */
+/** After a loss with one of these causes, the service may still regard this client as the owner. */
 const MAY_STILL_OWN = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
 
 /** The lock was removed during the wait, and the next acquire creates it again. @param {Claim} claim @param {RtmError} error */

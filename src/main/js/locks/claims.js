@@ -69,7 +69,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   /** @type {WeakMap<Claim, Claimant>} */
   const claimants = new WeakMap();
   const claimantOf = (/** @type {Claim} */ claim) => /** @type {Claimant} */ (claimants.get(claim));
-  /** The standing claims that have begun and not ended. @type {Set<Claim>} */
+  /** The active page claims. @type {Set<Claim>} */
   const pages = new Set();
   let isRunning = false;
 
@@ -155,7 +155,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   // Acquire
 
   /**
-   * What is left of `timeoutMs`, which covers both the wait in this client and the wait at the service. A page ignores that option.
+   * The rest of `timeoutMs`, which covers both the wait in this client and the wait at the service. Page claims have no timeout.
    * @param {Claim} claim
    */
   const timeLeftMs = (claim) => {
@@ -200,7 +200,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /**
-   * Records the reply to an acquire. It may have changed a grant's latest end, no matter which claim sent the request.
+   * Records the reply to an acquire. Whichever claim sent the request, it may have changed the time at which a grant must end.
    * @param {AcquireReply} reply @param {Request} request
    */
   const recordReply = (reply, { sentAt = 0 }) => {
@@ -322,7 +322,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
    */
   const release = async (locks) => (await input(() => Promise.all(locks.map(releaseOne)))())[0];
 
-  /** The app loses its grants whatever the outcome, so a failed commit is followed by a release. @param {Ref & CommitOptions} fields */
+  /**
+   * Sends a commit. The app's grants end even if it fails, so a failed commit is followed by a release.
+   * @param {Ref & CommitOptions} fields
+   */
   const commit = (fields) => {
     const locks = locksIn(fields).map((lock) => ({ ...lock, fencingToken: lock.fencingToken ?? machine.tokenOf(lock) }));
     const outcome = deferred();
@@ -394,7 +397,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     },
 
     /**
-     * Releases the grant of a basic call that ended before the app got it. The service may still have it, and the app will not release it.
+     * Releases a grant of `acquireLock` that ended before the app received it. The session may still own the lock, and the app would never
+     * release it.
      */
     giveBack: input((/** @type {Claim} */ claim, /** @type {Grant & { locks?: Grant[] }} */ grant) => {
       machine.withdraw(claim);
@@ -442,7 +446,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
         const claimant = claimantOf(page);
         claimant.listener.onLoss?.(error);
         if (!page.isLast) return;
-        // The page may be offline when the end comes.
+        // Use a local timer, because the client may be offline at the deadline and get no event.
         claimant.deadlineAt = endsAt;
         claimant.deadline = startTimer(input(machine.expire), endsAt - now(), page);
       });

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tracks the latest end of each grant, which comes from its maximum hold time or from the notice period of a take-over.
+ * Tracks the *latest end* of each grant: the time by which its maximum hold time or the notice period of a take-over will end it.
  *
  * Each reply or event that states an end gives a bound on the local clock, and the earliest bound applies. A reply may be a cached copy of
  * an old one, so it replaces only the bounds that were known before its request was first sent. A bound may arrive before its grant.
@@ -15,7 +15,7 @@ import { keyOf, lockRefOf } from "../base/lock-ref.js";
  * @typedef {{ lock: GrantRef, bounds: Bound[], learnedAt: number, revocation?: Revocation }} End
  */
 
-/** The client asks the shard for a better bound if its own may be too early by more than both this time and this part of the time left. */
+/** The client asks the shard again if its bound may be too early by more than both this time and this fraction of the time left. */
 const SLACK_MS_MAX = 500;
 const SLACK_PART = 0.05;
 
@@ -40,8 +40,8 @@ export function createGrantEnds(roundTripMs) {
 
   /**
    * @param {StatedGrant} lock as the service states it
-   * @param {number} madeAt the service made the statement at this moment or later
-   * @param {number} askedAt the statement replaces the bounds that were known at this moment
+   * @param {number} madeAt the earliest time at which the service can have created the reply or event
+   * @param {number} askedAt the bounds that were known by this time are replaced
    */
   const learn = (lock, madeAt, askedAt = madeAt) => {
     const { fencingToken, endsInMs } = lock;
@@ -57,13 +57,13 @@ export function createGrantEnds(roundTripMs) {
 
   return {
     learn,
-    /** `Infinity` when no end is known. */
+    /** The local time at which a grant ends, or `Infinity` if no end is known. */
     endsAt,
     /** When the end was last updated. The reply to a query that is sent at this moment or later replaces all bounds. */
     learnedAt: (/** @type {GrantRef} */ lock) => find(lock)?.learnedAt ?? -Infinity,
 
     /**
-     * The cause of the grant's latest end. A notice that was withdrawn still applies until the shard has stated the end again.
+     * The cause to report when the grant reaches its end. A cancelled take-over still limits the grant until the shard confirms a new end.
      * @param {GrantRef} lock
      * @returns {{ cause: string } & Partial<Revocation>}
      */
@@ -73,7 +73,7 @@ export function createGrantEnds(roundTripMs) {
       return { cause: end?.bounds.some(({ at, isNotice }) => isNotice && at === endsAt(lock)) ? "UNCERTAIN" : "MAX_HOLD" };
     },
 
-    /** Whether the bound may be much earlier than what the service has stated just now. @param {StatedGrant} lock */
+    /** Whether the known bound is much earlier than the end that the service has just reported. @param {StatedGrant} lock */
     isVague: (lock) =>
       boundOf(now(), lock.endsInMs ?? Infinity) - endsAt(lock) > Math.max(SLACK_MS_MAX, SLACK_PART * (lock.endsInMs ?? 0)),
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The locks and waits of the previous page, in the session that this page has resumed.
+ * Tracks the locks and waits that this page has inherited by resuming the previous page's session, and gives up those that it does not use.
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
@@ -143,7 +143,7 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
       for (const key of keys) {
         const wait = unclaimed.get(key);
         if (!isWait(wait)) continue;
-        // An earlier release states neither the mode nor a take-over.
+        // Older nodes report neither `mode` nor `takeOver`.
         const { requestId: id, mode, takeOver } = wait;
         const isSame = `${takeWait(id)}` === `${keys}` && fields.retry && (!mode || mode === modeOf(fields));
         if (!isSame) {
@@ -157,11 +157,11 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
       return undefined;
     },
 
-    /** The app has the lock, or has released it. */
+    /** Stops tracking a lock, because the app has acquired or released it. */
     forget: (/** @type {Ref} */ lock) => void unclaimed.delete(keyOf(lock)),
 
     /**
-     * Gets every reply. A reply to a request of the previous page ends that request's wait.
+     * Called for every reply. A reply to a request of the previous page ends that request's wait.
      * @param {AcquireReply & { id: number }} reply
      */
     onReply(reply) {

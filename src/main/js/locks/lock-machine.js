@@ -13,7 +13,7 @@
  * | QUEUED | it is a reader, and the acquire of a reader with equal options is answered | the same as that reader |
  * | QUEUED | it does not wait and another claim is in its way, or `cancelAcquire` | DONE |
  * | ASKING | granted | HOLDING |
- * | ASKING | a reader would prolong the client's share while other clients wait | QUEUED, at the end |
+ * | ASKING | a reader would prolong the client's shared grant while other clients wait | QUEUED, at the end |
  * | ASKING | a lock that it may create is removed, its take-over is refused, or the session owns a part of its list | QUEUED |
  * | ASKING | a list is part of a deadlock, and claims of this client are behind it | QUEUED, at the end |
  * | ASKING | a page is refused temporarily | PAUSED |
@@ -49,7 +49,7 @@ import { isEarlierRelease, isTakeOverRefused, mayChangeLater } from "./refusals.
  *   | { type: "END", claim: Claim, error?: RtmError }} Step
  */
 
-/** A standing claim begins paused, so that the app can still change it. @param {ClaimRequest} request @returns {Claim} */
+/** Creates a claim. A page claim starts paused, so that the app can still change it. @param {ClaimRequest} request @returns {Claim} */
 export const claimOf = (request) => ({ ...request, phase: request.policy.isStanding ? "PAUSED" : "QUEUED", locks: [], arrival: 0 });
 
 export function createLockMachine() {
@@ -99,7 +99,7 @@ export function createLockMachine() {
       changed.add(lock);
       if (phase === "ASKING" || phase === "HOLDING") lock.users.add(claim);
       else lock.users.delete(claim);
-      // The lists that are queued behind this claim are open now, so later claims may overtake them.
+      // Queued claims for several locks now wait for this one, so they may be overtaken. Check all their locks again.
       if (phase === "ASKING") for (const list of lock.claims.filter(isWaitingList)) list.locks.forEach((other) => changed.add(other));
     }
     if (phase === "PAUSED") orders.push({ type: "PAUSE", claim });
@@ -148,7 +148,7 @@ export function createLockMachine() {
     switch (claim.policy.afterLoss(claim, cause)) {
       case "LEAVE_LOCK":
         leave(claim, lock);
-        // The next login lists what a hidden page still has.
+        // Forget the grant of a hidden page. If the session still has it, the next login reply lists it.
         if (cause === "PAGE_HIDDEN") return setGrant(lock);
         // An abandoned acquire may have got a newer grant. The app does not know that one, so it cannot release it.
         lock.isLeftToApp = (claim.token ?? Infinity) >= (lock.token ?? 0);
@@ -173,7 +173,8 @@ export function createLockMachine() {
   };
 
   /**
-   * A claim that does not wait must stay ahead of the open lists that it overtakes, because they may close before it can start.
+   * Moves a claim that does not wait ahead of the queued claims for several locks. It may overtake them now, but they could stop allowing
+   * that before its request is sent (see lock-turns.js), and it would then have to wait.
    * @param {Claim} claim
    */
   const moveAheadOfLists = (claim) => {
@@ -229,7 +230,8 @@ export function createLockMachine() {
   };
 
   /**
-   * The step, if any, that keeps a list from blocking a task for which the list itself is waiting.
+   * Avoids a deadlock between a claim for several locks and a task that it is waiting for. Returns a step that cancels the claim's wait, or
+   * that lets others overtake it after a delay, if either is needed.
    * @param {Lock} lock @returns {Step | undefined}
    */
   const stepOfList = (lock) => {
@@ -280,7 +282,7 @@ export function createLockMachine() {
     claimsIn: (/** @type {ChannelRef} */ channel) =>
       [...new Set([...(channels.get(channelKeyOf(channel))?.values() ?? [])].flatMap(({ claims }) => claims))],
 
-    // What the app wants
+    // Inputs from the app
 
     /** @param {Claim} claim */
     add(claim) {
@@ -316,13 +318,13 @@ export function createLockMachine() {
 
     resume: (/** @type {Claim} */ claim) => void (claim.phase === "PAUSED" && move(claim, "QUEUED")),
 
-    /** Reopens a closed list when the timer of its `OPEN_LATER` step fires. @param {Claim} list */
+    /** Lets others overtake a claim for several locks again, when its `OPEN_LATER` timer fires. @param {Claim} list */
     openAgain(list) {
       Object.assign(list, { opensLater: false, awaited: usersOf(list) });
       for (const lock of list.locks) changed.add(lock);
     },
 
-    // What the service says
+    // Inputs from the service
 
     /** @param {Claim} claim one that is asking */
     onDeadlock(claim) {
@@ -351,7 +353,7 @@ export function createLockMachine() {
       const isReader = claim.isShared && claim.policy.isManaged && !claim.hasGrant;
       const riders = ridersOf(claim);
       if (isReader && grant.wanted && claim.locks.some(isProlonging)) return [claim, ...riders].forEach(yieldToOthers);
-      // The service does not count repeated acquires, so a basic call adds nothing to a grant that the client has.
+      // One release frees a lock however often it was acquired, so `acquireLock` needs no claim on a lock that is already held.
       for (const lock of claim.locks) if (!claim.policy.isManaged && lock.claims.some(isHolding)) leave(claim, lock);
       if (!claim.locks.length) return;
       for (const each of [claim, ...riders]) {
@@ -370,7 +372,7 @@ export function createLockMachine() {
     onRefusal(claim, error) {
       const { policy, isReplacing, askedTakeOver } = claim;
       if (isReplacing && causeOf(error) === "CANCELLED") return claim.locks.length > 1 ? queueAgain(claim) : move(claim, "QUEUED");
-      // A take-over that has reached the service ends with its wait.
+      // A take-over that was added with `changeWait` ends with that wait, so the next acquire must not repeat it.
       if (claim.takeOver === claim.sentTakeOver && claim.takeOver !== askedTakeOver) claim.takeOver = undefined;
       const next = policy.afterRefusal(claim, error);
       if (next === "RETRY") return move(claim, "QUEUED");
@@ -386,7 +388,7 @@ export function createLockMachine() {
       }
       if (next === "PAUSE") return move(claim, "PAUSED");
       const reason = policy.errorOf(claim, error);
-      // A timeout does not end the riders, because each has its own time limit.
+      // The readers that share this request fail with it, except after a timeout, because each has its own time limit.
       const riders = causeOf(error) === "TIMEOUT" ? [] : ridersOf(claim);
       for (const each of [claim, ...riders]) end(each, reason);
     },
@@ -427,17 +429,20 @@ export function createLockMachine() {
       }
     },
 
-    /** The service no longer has this grant, or an earlier one. @param {LockRef & { fencingToken?: number, cause?: string }} grant */
+    /**
+     * Records that the service has ended this grant and all earlier ones.
+     * @param {LockRef & { fencingToken?: number, cause?: string }} grant
+     */
     onGone(grant) {
       const { fencingToken = Infinity, cause } = grant;
       const lock = open(grant);
       if ((lock.token ?? 0) <= fencingToken) setGrant(lock);
-      // A lock can get its deadline after it was granted. The claim then does not know that this grant was its last.
+      // A deadline can be set on a lock that is already held. The claim's `isLast` is then false, so end the claim here.
       if (cause === "DEADLINE") lock.claims.filter(({ policy, token }) => policy.isStanding && token === fencingToken).forEach(expire);
     },
 
     /**
-     * A release, a cancellation or a change is being sent.
+     * Records that a release, a cancellation or a change is in flight.
      * @param {LockRef} ref @param {unknown} request identifies it in `onOutcome`
      */
     onSent: (ref, request) => void open(ref).inFlight.add(request),
@@ -459,7 +464,7 @@ export function createLockMachine() {
       }
     },
 
-    /** The client has logged out, or another page has its session. */
+    /** Ends all page claims and forgets all grants, because the client has logged out or another page has taken its session. */
     onClientEnd() {
       for (const lock of all()) {
         for (const claim of lock.claims) if (claim.policy.isStanding) end(claim);

@@ -12,11 +12,12 @@
  * | a writer whose place at the service is kept by a stand-in (stand-in.js) | like any other, once the stand-in has the lock |
  * | any other | when the claims before it and those under way have left or share the lock with it, and no request is in flight |
  *
- * A claim for several locks is called a *list*. It joins all their queues in one step, so no two claims wait for each other. The service
- * lets a session overtake a list that is waiting for that session. A client cannot tell which task makes a claim, so a list that is waiting
- * for an earlier claim is *open*: any claim may overtake it. Once only such overtakers are in its way, the list is *closed*, so that it
- * cannot starve. However, an overtaker may need another lock of the list in order to finish. After a delay that doubles each time, the list
- * therefore opens again until the current owners are done. `TurnOrder.java` has the same rule.
+ * A claim for several locks is called a *list*. It joins all their queues in one step, so no two claims wait for each other. But a task
+ * that holds lock A and then asks for B would deadlock with a list that waits for A and B. The service avoids that by letting the owner
+ * overtake the list. A client cannot tell which task makes a claim, so a list that is waiting for an earlier claim is *open*: any claim may
+ * overtake it. Once only such overtakers are in its way, the list is *closed*, so that it cannot starve. However, an overtaker may need
+ * another lock of the list in order to finish. After a delay that doubles each time, the list therefore opens again until the current
+ * owners are done. `TurnOrder.java` has the same rule.
  *
  * Three kinds of claim do not wait for the request in flight. That request could take hours: the service does not acknowledge a wait, so
  * the client cannot tell an acquire that is about to be answered from one that is queued. The first kind is basic calls. They promise the
@@ -28,7 +29,7 @@
 /** @import { ClaimPolicy } from "./claim-policies.js" */
 
 /**
- * What this client knows and wants of one lock.
+ * This client's state of one lock.
  * @typedef {object} Lock
  * @property {LockRef} ref
  * @property {Claim[]} claims in the order of their turns
@@ -38,28 +39,28 @@
  * @property {Set<unknown>} inFlight the releases, cancellations and changes that have no outcome yet; an acquire is a claim that is ASKING
  * @property {boolean} [isReserved] the grant outlives its session
  * @property {boolean} [staysReserved] the lock stays reserved for the user after its release
- * @property {boolean} [isUsed] a claim has had the grant, and has left
+ * @property {boolean} [isUsed] a claim that held the current grant has ended
  * @property {boolean} [isLeftToApp] no claim has the grant, and it is up to the app to release it
  *
- * What some code of the app wants.
+ * What the app has asked for in a claim.
  * @typedef {object} ClaimRequest
  * @property {ClaimPolicy} policy
  * @property {LockRef[]} refs
  * @property {boolean} isShared
  * @property {boolean} waits
  * @property {boolean} [creates]
- * @property {boolean} [mayJoin] may become a guest
+ * @property {boolean} [mayJoin] it may use the grant of a page claim, as a guest
  * @property {boolean} [steals]
  * @property {TakeOver} [takeOver] set on a page claim or on a task with a stand-in, until the claim has the lock
  * @property {boolean} [isPostponed] its stand-in is still waiting
  * @property {string} [terms] the options of a page claim that can change while it has the lock, as text
- * @property {string} [readerKey] equal for the reading tasks that one acquire can serve
+ * @property {string} [readerKey] equal for shared tasks that can use the same acquire request
  *
- * How far a claim has got.
+ * The state of a claim.
  * @typedef {object} Progress
  * @property {"QUEUED" | "ASKING" | "HOLDING" | "PAUSED" | "DONE"} phase
  * @property {Lock[]} locks
- * @property {number} arrival grows with each claim that joins the queues
+ * @property {number} arrival a sequence number, assigned when the claim joins the queues
  * @property {Claim[]} [awaited] the later claims that were in the way of this list when it opened again
  * @property {boolean} [opensLater] a timer is running that will reopen this list
  * @property {boolean} [isDeadlocked] the service has found its wait in a deadlock
@@ -135,14 +136,17 @@ export function blockerOf(claim) {
 /** @param {Lock} lock */
 export const isQuiet = ({ inFlight, claims }) => !inFlight.size && !claims.some(isAsking);
 
-/** The claim whose acquire may be waiting. The service does not acknowledge a wait, so its reply may never come. @param {Lock} lock */
+/**
+ * The claim whose acquire may be queued at the service. The client cannot be sure, because a wait is not acknowledged.
+ * @param {Lock} lock
+ */
 const waiterOf = ({ claims }) => (claims.some(isHolding) ? undefined : claims.find((claim) => isAsking(claim) && claim.waits));
 
 /** The claim for this lock that can start now, if any. @param {Lock} lock */
 export function nextInTurn(lock) {
   const waiter = waiterOf(lock);
   const queued = lock.claims.filter(isQueued);
-  // The service refuses a second wait of a session.
+  // The service lets a session wait for a lock only once, so hold back a second shared call that would wait.
   const calls = queued.filter((claim) => !takesTurns(claim) && !(waiter?.isShared && claim.isShared && claim.waits));
   const guest = queued.find(({ isGuest }) => isGuest);
   const tries = waiter && !lock.inFlight.size ? queued.filter(({ isShared, waits }) => isShared && !waits) : [];

@@ -16,7 +16,7 @@ export function createOwnTokens(onChange) {
   return {
     has: (/** @type {GrantRef} */ grant) => latest.get(keyOf(grant))?.token === grant.fencingToken,
 
-    /** The session has this grant, whether or not the app gets to see it. @param {StatedGrant} grant */
+    /** Records a grant of the session, even one that the app never sees. @param {StatedGrant} grant */
     add(grant) {
       const { fencingToken: token, previousToken } = grant;
       const before = latest.get(keyOf(grant));
@@ -27,7 +27,7 @@ export function createOwnTokens(onChange) {
       onChange(grant);
     },
 
-    /** The app gets this grant. @param {GrantRef} grant @returns whether the lock has changed hands */
+    /** Records that the app has received this grant. @param {GrantRef} grant @returns whether the lock has changed hands */
     show(grant) {
       const known = latest.get(keyOf(grant));
       if (known?.token !== grant.fencingToken) return true;
@@ -38,7 +38,7 @@ export function createOwnTokens(onChange) {
       return !isUnbroken;
     },
 
-    /** The client no longer trusts this grant, although it has not released it. @param {GrantRef} grant */
+    /** Records that the client no longer trusts this grant, although it has not released it. @param {GrantRef} grant */
     lose(grant) {
       const known = latest.get(keyOf(grant));
       if (known?.token === grant.fencingToken) known.isLost = true;

@@ -14,7 +14,7 @@ import { ignore } from "../base/promises.js";
 
 /** How many answered heartbeats to remember. The service acknowledges only recent ones. */
 const HEARTBEATS_MAX = 64;
-/** A client with more locks in a channel asks for all of the channel at once. */
+/** A client with more locks than this in a channel queries the whole channel instead of each lock. */
 const NAMED_LOCKS_MAX = 8;
 
 /**
@@ -76,7 +76,10 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       heartbeats.set(0, sentAt);
     },
 
-    /** Answers at once: the acknowledgement in a later heartbeat extends the validity of the grants. @param {Heartbeat} heartbeat */
+    /**
+     * Answers a heartbeat at once, because the grants are extended when a later heartbeat acknowledges the answer.
+     * @param {Heartbeat} heartbeat
+     */
     onHeartbeat({ n = 0, acked = 0, quorum = false, returnMs = 0, held }) {
       const answeredAt = now();
       const visible = isVisible() || undefined;

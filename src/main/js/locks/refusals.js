@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a refusal means for a claim: the conditions of the transitions in lock-machine.js. */
+/** Classifies the service's errors for the transitions in lock-machine.js. */
 import { NOT_LOGGED_IN, UNDECIDED, WAITS_ALREADY, causeOf, isNotWaiting } from "../base/errors.js";
 /** @import { RtmError } from "../rtm-locks.js" */
 /** @import { Claim } from "./lock-turns.js" */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends releases, and detects the acquires that cross them, which means that the two may take effect in either order.
+ * Sends releases, and detects acquires that race with them. An acquire *crosses* a release if the two may take effect in either order.
  *
  * A release names the latest acquire to which it applies. Older versions of the service ignore that, so there a repeated release can end a
  * later grant. An acquire that crosses a release of its lock therefore never becomes a grant for the app, and the lock that it got is
@@ -43,7 +43,7 @@ export function createReleases({ requests, grants, start, onReleased }) {
   return {
     /**
      * @param {Ref & ReleaseOptions} fields
-     * @param {boolean} endsAtOnce otherwise the grant ends when the service agrees
+     * @param {boolean} endsAtOnce whether the grant ends now, or only when the service confirms the release
      * @returns {Promise<Reply>}
      */
     async release(fields, endsAtOnce) {
@@ -61,7 +61,10 @@ export function createReleases({ requests, grants, start, onReleased }) {
       return start("releaseLock", { ...lock, to, keep }, { onReply, onRefusal }).promise;
     },
 
-    /** Ends the grants at once. @param {Ref & CommitOptions} fields @param {(LockRef & Ref)[]} locks @returns {Promise<Reply>} */
+    /**
+     * Sends a commit, and ends the grants without waiting for the reply.
+     * @param {Ref & CommitOptions} fields @param {(LockRef & Ref)[]} locks @returns {Promise<Reply>}
+     */
     async commit({ storage, majorRevision, then }, locks) {
       const { channel, channelType } = locks[0];
       const onReply = (/** @type {Reply & { id: number }} */ reply) => {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who else in this tab may have written the data that a lock protects. A fencing token cannot tell, because the handles and tasks of a
- * page share one grant, and the pages of a tab share one session.
+ * Tracks whether other code in this tab may have written the data that a lock protects. Fencing tokens do not show that, because the
+ * handles and tasks of a page share one grant, and the pages of a tab share one session.
  *
  * Loads, saves and tasks that use the same grant take turns. Each save and each task gives its lock a new stamp, so a handle knows that its
  * data is current as long as the stamp has not changed.
@@ -20,13 +20,13 @@ import { deferred } from "../base/promises.js";
  */
 
 /**
- * Above this number, a lock whose handles are all idle is forgotten, because an app need not close its handles. A forgotten lock counts as
- * written.
+ * Beyond this many locks, one whose handles are all idle is evicted, because an app need not close its handles. The data of an evicted lock
+ * counts as changed.
  */
 const LOCKS_MAX = 1000;
 
 export function createWriters() {
-  /** Only locks that a handle has asked about. @type {Map<string, Entry>} */
+  /** An entry for each lock that a handle has used. @type {Map<string, Entry>} */
   const entries = new Map();
   let latestStamp = 0;
   let otherPages = 0;

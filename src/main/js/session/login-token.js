@@ -70,7 +70,7 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
       needsToken = false;
     },
 
-    /** The token was refused. @returns whether the next login has another one */
+    /** Discards a token that the service has refused. @returns whether the next login has another one */
     discard() {
       if (used === offered) offered = undefined;
       needsToken = !!getToken;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The session of a tab, in its `sessionStorage`, where the next page of the tab finds it.
+ * Stores the session in `sessionStorage`, so that the tab's next page can resume it.
  *
- * A stored session belongs to the page that wrote it. A page that unloads adds a ticket, and the page that redeems the ticket gets the
- * session. Browsers copy `sessionStorage` into duplicated tabs and into tabs that `window.open` creates. If the original page is still
- * running, the copy has no ticket. If a ticket is copied, only the first tab can redeem it, because redeemed tickets are recorded in
- * `localStorage`.
+ * A stored session belongs to the page that wrote it. When that page unloads, it adds a random one-time *transfer code*, and the page that
+ * redeems the code gets the session. The code is stored as `ticket`, but is unrelated to the tickets of locks. It is needed because
+ * browsers copy `sessionStorage` into duplicated tabs and into tabs that `window.open` creates. If the original page is still running, the
+ * copy has no code. If a code is copied, only the first tab can redeem it, because redeemed codes are recorded in `localStorage`.
  *
  * Each client of a page has its own slot, so a second client of the same user does not adopt the first one's session. A client that a hot
  * reload has recreated takes the slot of the client that it replaces. Frames have their own slots too, separate from those of the top page.
@@ -18,7 +18,7 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
  * @typedef {object} Stored
  * @property {string} [resumeToken]
  * @property {number} [attempts]
- * @property {string} [ticket]
+ * @property {string} [ticket] the transfer code
  * @property {number} [savedAt]
  * @property {number} nextId
  * @property {string} [address]
@@ -27,7 +27,7 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
  */
 
 const REDEEMED = "rtm-locks:redeemed";
-/** How many redeemed tickets to remember. It exceeds the number of tabs that could have a copy. */
+/** How many redeemed transfer codes to remember. It exceeds the number of tabs that could have a copy. */
 const REDEEMED_MAX = 100;
 /** Request ids start at the time of the page's load in microseconds, so they are higher than those of all earlier pages. */
 const IDS_PER_MS = 1000;
@@ -35,8 +35,8 @@ const IDS_PER_MS = 1000;
 const ATTEMPTS_MAX = 1000;
 
 /**
- * How often, and for how long, a restored page checks whether the page that followed it has left. That page may run in another process, and
- * get its `pagehide` late.
+ * A page that returns from the back/forward cache polls at this interval, and for at most this long, until the page that it replaces has
+ * passed the session on. That page may run in another process, and get its `pagehide` late.
  */
 const LEAVING_MS = 50;
 const LEAVING_MS_MAX = 1000;
@@ -46,7 +46,7 @@ const SECOND_CLIENT = "rtm-locks: this page has created two clients";
 /** The clients of this page, by their slot. @type {Map<string, { modules: Map<string, string>, onReplaced: () => void }>} */
 const slots = new Map();
 
-/** Redeems a ticket. Returns false if another page has already done so. */
+/** Redeems a transfer code. Returns false if another page has already done so. */
 const redeem = (/** @type {string} */ ticket) => {
   /** @type {string[]} */
   const redeemed = tryTo(() => JSON.parse(localStorage.getItem(REDEEMED) ?? "[]")) ?? [];
@@ -75,7 +75,7 @@ const randomId = () => crypto.getRandomValues(new Uint32Array(4)).join();
 const pageAddress = () => globalThis.location?.href;
 
 /**
- * Whether the page that stored this session is gone. A tab that the browser has discarded had no chance to add a ticket.
+ * Whether the page that stored this session is gone. A tab that the browser has discarded had no chance to add a transfer code.
  * @param {Stored} stored
  */
 const isLeft = ({ ticket }) => !!ticket || !!(/** @type {Runtime} */ (globalThis).document?.wasDiscarded);
@@ -231,7 +231,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
       leaveSlot();
     },
 
-    /** The next login begins a new session. */
+    /** Drops the resume token, so that the next login begins a new session. */
     forget() {
       resumeToken = ticket = undefined;
     },

@@ -14,7 +14,7 @@ export class Channel {
   seq = 0;
   /** The fencing token of the latest grant. */
   token = 0;
-  /** No lock that was removed had a higher token. */
+  /** The highest fencing token of any lock that has been removed. */
   removedToken = 0;
   /** Counts the removals that have been scheduled. */
   removals = 0;

@@ -10,7 +10,7 @@ const STEPS_MAX = 100;
 /** The clocks that have replaced the global one, the oldest first. @type {FakeTimers[]} */
 const installed = [];
 
-/** Lets every promise that can settle do so; no timer needs to run. */
+/** Runs pending promise callbacks, without advancing the time. */
 export const settle = async () => {
   for (let step = 0; step < STEPS_MAX; step++) await undefined;
 };
@@ -36,7 +36,7 @@ export class FakeTimers {
   monotonicMs = Math.ceil(performance.now());
   /** Milliseconds that have passed since `wallMs` and `monotonicMs`. */
   elapsed = 0;
-  /** In the order of their start. @type {Set<Timer>} */
+  /** The pending timers, in the order in which they were started. @type {Set<Timer>} */
   timers = new Set();
   /** The replaced globals, by name. @type {Record<string, any>} */
   real = {};

@@ -15,7 +15,10 @@ export class Lock {
   waiters = [];
   /** @type {{ waiter: Waiter, endsAt: number, revocation: object, isMove: boolean, notice?: import("./service.js").Timer } | undefined} */
   takeOver = undefined;
-  /** The end of the hold time that a user gets back after an early release. @type {{ userId: string, endsAt: number } | undefined} */
+  /**
+   * The deadline that still applies if this user releases the lock early and acquires it again.
+   * @type {{ userId: string, endsAt: number } | undefined}
+   */
   remainder = undefined;
   /** Orders the temporary locks of a channel by the time at which their removal was scheduled. */
   removalRank = 0;
@@ -31,12 +34,12 @@ export class Lock {
     this.maxHoldSeconds = isAcquired ? 0 : maxHoldSeconds;
     this.maxHolders = maxHolders;
     this.renewable = isAcquired || renewable !== false;
-    /** No grant of the lock had a higher token. */
+    /** An upper bound on the fencing tokens of this lock's grants so far. */
     this.lastToken = channel.removedToken;
     this.notifier = new QueueNotifier(this);
   }
 
-  // Questions
+  // Queries
 
   /** False before the channel has added the lock, and after its removal. */
   get exists() {
@@ -60,7 +63,7 @@ export class Lock {
     return this.waiters.find((waiter) => waiter.session === session);
   }
 
-  /** A take-over goes to the head of the queue, a plain wait to the place that its arrival gives it. @param {Waiter} waiter */
+  /** Puts a take-over at the head of the queue, and any other waiter in order of arrival. @param {Waiter} waiter */
   place(waiter) {
     const others = this.waiters.filter((each) => each !== waiter);
     const before = others.filter(({ isAhead, arrival }) => !waiter.isAhead && (isAhead || arrival < waiter.arrival));
@@ -122,7 +125,7 @@ export class Lock {
     return { maxHoldSeconds: maxHoldSeconds || undefined, maxHolders: maxHolders || undefined, renewable: renewable ? undefined : false };
   }
 
-  /** Whether an acquire renews a grant, reclaims a kept lock, or moves a lock within its user. @param {Waiter} waiter */
+  /** Whether an acquire renews a grant, reclaims a kept lock, or moves a lock between one user's sessions. @param {Waiter} waiter */
   isHeldByCaller({ session, request }) {
     const isMove = request.takeOver?.own && this.owners[0]?.session.userId === session.userId;
     return !!(isMove || this.ownerOf(session) || this.keptFor(session));
@@ -175,7 +178,7 @@ export class Lock {
   }
 
   /**
-   * The session of an owner loses the lock; others may have room now.
+   * Ends a session's grant. Unless the lock is kept, waiters can get it at the end of the command.
    * @param {Owner} owner
    * @param {string} eventType
    * @param {string} cause
@@ -214,7 +217,7 @@ export class Lock {
   }
 
   /**
-   * The owners learn of their loss first, then the caller, then the subscribers.
+   * Revokes these grants. The owners are notified first, then the caller, then the subscribers.
    * @param {Owner[]} owners @param {string} publisher @param {object} revocation @param {() => void} [reply]
    */
   revoke(owners, publisher, revocation, reply) {
@@ -224,7 +227,7 @@ export class Lock {
     for (const owner of revoked) this.endOwnership(owner, "RELEASED", "REVOKED", { publisher, revocation });
   }
 
-  /** Waiters may have room at the end of the command. */
+  /** Marks the lock, so that the settlement at the end of the command checks whether a waiter can have it. */
   touch() {
     this.service.settlement.touched.push(this);
   }

@@ -8,12 +8,12 @@ import { BROKEN } from "./service.js";
 /**
  * @param {import("./service.js").Service} service
  * @param {Set<unknown>} cut users whose network drops everything
- * @param {Map<unknown, (() => void)[]>} frozen users whose device sleeps, with the deliveries that wait for it
+ * @param {Map<unknown, (() => void)[]>} frozen users whose device is asleep, each with the postponed deliveries
  */
 export const createSocketClass = (service, cut, frozen) =>
   class MemorySocket {
     readyState = 0;
-    /** Known from the login on. @type {string | undefined} */
+    /** Set when the client sends its login. @type {string | undefined} */
     userId = undefined;
     /** @type {any} */
     onopen = null;
@@ -77,7 +77,7 @@ export const createSocketClass = (service, cut, frozen) =>
 
     // What the network does
 
-    /** Both sides notice that the connection is gone. */
+    /** Simulates a broken connection that both sides notice. */
     break() {
       service.ended(this, BROKEN);
       Promise.resolve().then(() => this.closed(BROKEN, ""));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What each request of a channel does: it replies, waits, or throws a refusal (protocol/README.md). */
+/** The handlers of the requests for a channel. Each replies, queues the request or throws a refusal (protocol/README.md). */
 import { Lock } from "./lock.js";
 import { GatewayRefusal, Refusal } from "./requests.js";
 import { Storage } from "./storage.js";
@@ -252,7 +252,7 @@ const checkMayWait = (waiter, busy) => {
 };
 
 /**
- * The wait of the session, unless a later acquire began it.
+ * The session's wait for this lock, unless it comes from a later request than `acquireId`.
  * @param {Lock} lock @param {Session} session @param {{ acquireId?: number }} request
  */
 const waitMeant = (lock, session, { acquireId = Infinity }) => {
@@ -277,7 +277,7 @@ const grantToRelease = (lock, session, { fencingToken, keep, acquireId = Infinit
   return own;
 };
 
-/** The waiter that gets the lock from its owner, whatever its position. @param {import("./owner.js").Owner} owner @param {string} to */
+/** Finds the waiter to whom an owner hands the lock over, or throws. @param {import("./owner.js").Owner} owner @param {string} to */
 const heirOf = (owner, to) => {
   const { lock } = owner;
   const others = lock.owners.filter((each) => each !== owner);

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An owner of a lock, with the times that end its grant: the ttl, the maximum hold time, and the keep (`lock/Keep.java`). */
+/**
+ * An owner of a lock, with its timers: the ttl, the maximum hold time, and the *keep*, which is the time from `keepSeconds` or
+ * `minHoldSeconds` (`lock/Keep.java`).
+ */
 
 const WARNING_MS_MIN = 10_000;
 
 export class Owner {
   /** The session has unsubscribed from the channel, so the ttl runs. */
   isUnsubscribed = false;
-  /** The session has left the lock, which stays taken until the keep ends. */
+  /** The session no longer holds the lock, but `keepSeconds` or `minHoldSeconds` keeps it taken. */
   isLeft = false;
   expiresAt = 0;
   /** The end of the maximum hold time. */
@@ -61,7 +64,7 @@ export class Owner {
 
   // The ttl
 
-  /** The ttl runs while the owner is not online. */
+  /** Starts the ttl when the owner goes offline, and stops it when the owner is back. */
   presenceChanged() {
     if (this.isOnline === !this.expiry) return;
     if (this.expiry) this.stopExpiry();
@@ -169,7 +172,7 @@ export class Owner {
     return cause === "LOGOUT" || cause === (keep.isForUser ? "OFFLINE" : "RELEASED");
   }
 
-  /** Until when the lock stays taken whatever becomes of the session; 0 without a keep. */
+  /** The time until which the lock is kept even without its session, or 0 if it is not kept. */
   keptUntil() {
     return Math.min(this.keep?.endsAt ?? 0, this.endsAt);
   }

@@ -4,7 +4,7 @@
 const NOTICE_MS = 250;
 const QUEUE_PUBLISHED_MAX = 20;
 export const OWNERS_SHOWN_MAX = 100;
-/** An estimate rests on how long the last owners had the lock. */
+/** The waiting time is estimated from this many recent hold times. */
 const HOLDS_MIN = 3;
 const HOLDS_MAX = 10;
 const SPREAD_MAX = 4;
@@ -81,7 +81,7 @@ export class QueueNotifier {
     session.send({ event: "session", type: "WAITING", requestId: request.id, ...ref, position, waiters: waiters.length, expectedWaitMs });
   }
 
-  /** Tells the waiters once when the estimate has proved wrong. */
+  /** Sends the waiters an update when the owner has held the lock for so long that the estimate no longer applies. */
   watchEstimate() {
     const { lock, service } = this;
     const validMs = () => estimateOf(this.holds, lock.owners[0], service.now)?.validMs;

@@ -16,14 +16,14 @@ export class GatewayRefusal extends Refusal {}
 
 const isOperation = (/** @type {unknown} */ op) => typeof op === "string" && Object.hasOwn(CHECKS, op);
 
-/** The reply to a refused request, as far as a gateway writes it. @param {any} request @param {any} refusal */
+/** The fields that every error reply has. @param {any} request @param {any} refusal */
 export const refusalFrame = ({ id, op }, { errorCode, reason, detail }) => {
   const operation = isOperation(op) ? operationOf(op) : "RTMOperation";
   const code = operation.includes("ChannelMetadata") ? STORAGE_CODES[errorCode] ?? errorCode : errorCode;
   return { id, errorCode: code, operation, reason, detail, retryable: RETRYABLE.includes(code) };
 };
 
-/** The frame as an object. @param {string} frame @returns {any} */
+/** Parses a frame, or throws a refusal. @param {string} frame @returns {any} */
 export const parse = (frame) => {
   let parsed;
   try {
@@ -32,17 +32,17 @@ export const parse = (frame) => {
     throw malformed("the frame is not JSON");
   }
   if (!isObject(parsed)) throw malformed("a frame must be a single JSON object");
-  // Without `data` a removal removes every key, and without `ticket` a write has no guard.
+  // Keep these nulls, so that they are refused. Without `data`, a removal removes every key, and without `ticket`, a write is unguarded.
   return withoutNulls(parsed, "lockName" in parsed ? ["data"] : ["data", "ticket"]);
 };
 
-/** Throws when the frame is no request at all. @param {any} frame */
+/** Throws unless the frame has a known `op` and, if it needs one, a valid `id`. @param {any} frame */
 export const checkShape = ({ id, op }) => {
   if (!isOperation(op)) throw malformed("'op' is not a known operation");
   if (op !== "heartbeat" && !(Number.isSafeInteger(id) && id >= 1)) throw mismatch("'id' must be an integer from 1 to 2^53-1", id);
 };
 
-/** The request with its defaults. Throws for the first thing that is wrong with it. @param {any} frame @returns {any} */
+/** Validates a request and adds its defaults. Throws at the first invalid field. @param {any} frame @returns {any} */
 export const readRequest = (frame) => {
   const request = { ...frame };
   for (const check of CHECKS[frame.op]) check(request);

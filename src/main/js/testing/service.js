@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The service in one process: connections and logins (protocol/sessions.md), above sessions and channels.
+ * The in-memory service. It handles connections and logins (protocol/sessions.md), and owns the sessions and channels.
  *
  * A connection has `deliver(frame)`, `endFromServer(code, reason)` and `ping()`, and calls `accept`, `receive`, `onPong` and `ended`.
  * Each call is one step, which delivers all frames that follow from it.
@@ -26,11 +26,11 @@ const CLOSE_REASONS = {
   [TAKEN_OVER]: "the session was resumed on another connection",
 };
 
-/** The longest time for which locks wait for a page that reloads. */
+/** The longest time for which a reloading page keeps its locks. */
 export const RETURN_MS = 30_000;
 /** How long pongs alone keep the session of a visible page online. */
 const DIALOG_MS_MAX = 300_000;
-/** The locks of a page that left are released before they could expire. */
+/** Delays the expiry of a closed page's locks, so that they end as released and not as expired. */
 const RELEASE_MARGIN_MS = 1000;
 /** When an owner gets a heartbeat, as fractions of the heartbeat interval. */
 const BEATS_OF_OWNER = [0, 0.4, 0.8, 1];
@@ -157,12 +157,12 @@ export class Service {
     session.timers.push(this.after(rememberedMs, () => this.forget(session)));
     const { announcesLeave } = connection;
     if (code === NORMAL && !announcesLeave) {
-      // Two commands, as on a node: others may pass the session's waits before its locks are released.
+      // Use two steps, as a node does, so other waiters may overtake this session before its locks are released.
       session.setOnline(false);
       return session.leave();
     }
     const graceMs = Math.max(leaveGraceMs, Math.min(connection.reloadMs, RETURN_MS));
-    // A proxy can cause 1000 and 1001 too.
+    // The codes 1000 and 1001 do not prove that the page has left, because a proxy can send them too.
     const mayHaveLeft = [NORMAL, GOING_AWAY, PAGE_LEFT].includes(code);
     const hasLeft = announcesLeave ? code === PAGE_LEFT : mayHaveLeft;
     if (mayHaveLeft && session.isOnline) session.keptUntil = Math.max(session.keptUntil, this.now + graceMs + RELEASE_MARGIN_MS);
@@ -170,7 +170,7 @@ export class Service {
     if (hasLeft) session.timers.push(this.after(graceMs, () => session.leave()));
   }
 
-  /** A browser sends pongs also while a dialog stops the code of its page. @param {Connection} connection */
+  /** Handles a pong, which a browser sends even while a dialog blocks the page's scripts. @param {Connection} connection */
   onPong(connection) {
     if (!this.connections.has(connection)) return;
     connection.receivedAt = this.now;
@@ -303,7 +303,7 @@ export class Service {
     this.close(connection, NORMAL);
   }
 
-  /** Ends the resume tokens of a session. Its locks still wait for their ttl. @param {Session} session @param {string} [except] */
+  /** Invalidates a session's resume tokens. Its locks stay until their ttl ends. @param {Session} session @param {string} [except] */
   forget(session, except) {
     for (const [token, each] of this.sessions) if (each === session && token !== except) this.sessions.delete(token);
   }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A session: its requests, grants and waits, and the frames on their way to it. Frames wait for it while it is offline. */
+/** A session, with its requests, grants and waits. Frames for it are buffered while it is offline. */
 import { OPERATIONS } from "./operations.js";
 import { GatewayRefusal, Refusal, refusalFrame } from "./requests.js";
 
-/** The reply cache does not keep these: they run again when they are sent again. */
+/** The replies to these operations are not cached, so a retry executes them again. */
 const IS_REPEATED = /^(get|askFor|subscribe|unsubscribe)/;
 const HELD_LISTED_MAX = 500;
 
@@ -38,7 +38,7 @@ export class Session {
     return this.service.profiles.get(this.userId);
   }
 
-  /** The oldest first. */
+  /** The session's grants, oldest first. */
   grants() {
     return this.service.locks.flatMap((lock) => lock.ownerOf(this) ?? []).sort((a, b) => a.token - b.token);
   }
@@ -120,7 +120,10 @@ export class Session {
     else this.outbox.push(frame);
   }
 
-  /** A node may send a snapshot of the channel instead; the SDK's simulation does. @param {object} event @param {object} _channel */
+  /**
+   * Sends a channel's event. The SDK's simulation overrides this to send a snapshot instead, as a node may.
+   * @param {object} event @param {object} _channel
+   */
   sendEvent(event, _channel) {
     this.send(event);
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The final step of each command (`lock/Settlement.java`). A command makes its own changes and notes which locks it has touched. Waiters
- * get their locks only here, so no part of a command meets an owner that an earlier part has replaced.
+ * get their locks only here, so a lock never gets a new owner from its queue halfway through a command.
  */
 import { WaitGraph } from "./wait-graph.js";
 
@@ -12,7 +12,7 @@ export class Settlement {
   touched = [];
   /** The owner that has left a lock in this command, and why. @type {Map<Lock, { previousOwner: string, cause: string }>} */
   formerOwners = new Map();
-  /** The grants that have ended in this command for another session of their user. @type {Map<Lock, import("./owner.js").Owner>} */
+  /** The grants that this command is moving to another session of their user. @type {Map<Lock, import("./owner.js").Owner>} */
   movedGrants = new Map();
   /** The waiter to whom an owner has released a lock. @type {import("./waiter.js").Waiter | undefined} */
   heir = undefined;
@@ -53,7 +53,7 @@ export class Settlement {
     }
   }
 
-  /** @param {WaitGraph[]} graphs @returns {boolean} whether a wait has passed others */
+  /** @param {WaitGraph[]} graphs @returns {boolean} whether a waiter was granted out of turn to break a cycle */
   grantInCycles(graphs) {
     let hasGranted = false;
     for (const graph of graphs) {
@@ -66,7 +66,7 @@ export class Settlement {
     return hasGranted;
   }
 
-  /** Once for each wait and login. @param {WaitGraph[]} graphs */
+  /** Sends `DEADLOCK` once for each deadlocked wait, and again after each login. @param {WaitGraph[]} graphs */
   reportDeadlocks(graphs) {
     const deadlocks = graphs.flatMap((graph) => graph.deadlocks()).filter(({ waiter }) => !waiter.isDeadlockReported);
     for (const { waiter, lock, owner } of deadlocks.sort((a, b) => a.waiter.request.id - b.waiter.request.id)) {

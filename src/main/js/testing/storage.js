@@ -27,7 +27,7 @@ export class Storage {
     return { totalCount: this.items.size, majorRevision: this.majorRevision, metadata: Object.fromEntries(this.items) };
   }
 
-  /** Refuses what no storage could take. @param {any} request @param {number} bytesMax */
+  /** Refuses a write that is invalid regardless of what is stored. @param {any} request @param {number} bytesMax */
   static check({ op, data = [] }, bytesMax) {
     checkKeys(data);
     if (op !== "removeChannelMetadata") checkSize(data.map((/** @type {any} */ item) => [item.key, item]), bytesMax);

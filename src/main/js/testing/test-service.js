@@ -7,7 +7,7 @@ import { createSocketClass } from "./memory-socket.js";
 import { GatewayRefusal } from "./requests.js";
 import { SETTINGS, Service, TAKEN_OVER } from "./service.js";
 
-/** Never connected to. Each client has a URL of its own, because the SDK finds a stored session by its URL. */
+/** A dummy URL. Each client gets a different one, because the SDK finds a stored session by its URL. */
 const URL = "ws://rtm-locks.test/rtm?client=";
 let clientCount = 0;
 
@@ -54,7 +54,7 @@ export const createTestService = (RTM, options) => {
     for (const task of tasks) task();
   };
 
-  /** The client of a disconnected or frozen user would try to reconnect forever, and keep the process running. */
+  /** Ends the clients of disconnected and frozen users, which would otherwise keep reconnecting and keep the process running. */
   const endUnreachableClients = async () => {
     const users = new Set([...cut, ...frozen.keys()]);
     if (!users.size) return;

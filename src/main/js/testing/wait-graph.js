@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Who waits for whom in a channel, at one moment (`lock/WaitGraph.java`).
+ * The wait-for graph of a channel, used to detect deadlocks (`lock/WaitGraph.java`).
  *
- * A wait needs the owners that leave it no room, and the first online wait in each of its queues. An owner needs its own waits, because a
- * session is taken to release nothing while it waits. An owner that is offline is in no cycle, because its locks expire.
+ * A waiter depends on the owners that block it, and on the first online waiter in each of its queues. An owner depends on its own waits,
+ * because a session is assumed to release nothing while it waits. An offline owner is never part of a cycle, because its locks expire.
  *
- * A cycle that exists only because of the order of a queue opens when a wait passes. A cycle of owners alone is a deadlock.
+ * A cycle that is caused by the order of a queue is broken by letting a waiter overtake. A cycle of owners alone is a deadlock.
  */
 
 /** @typedef {import("./lock.js").Lock} Lock @typedef {import("./session.js").Session} Session */
@@ -13,9 +13,9 @@
 /**
  * @typedef {object} Need what a node waits for
  * @property {Node[]} nodes
- * @property {number} spare how many of them may stay where they are: a seat of a shared lock does not need all owners to leave
- * @property {Lock} [lock] when the nodes are its owners
- * @property {boolean} [isOrder] when the node is the first wait of a queue
+ * @property {number} spare how many of them may stay blocked, because a shared waiter needs only one free place
+ * @property {Lock} [lock] set if the nodes are the owners of this lock
+ * @property {boolean} [isOrder] set if the node is the first waiter of a queue
  */
 /** @typedef {Map<Node, Need[]>} Graph */
 
@@ -40,7 +40,7 @@ const leadsTo = (graph, from, to) => {
 };
 
 /**
- * The graph with some of its edges.
+ * Copies the graph, with only the edges that `isKept` accepts.
  * @param {Graph} graph @param {(node: Node, needed: Node, need: Need) => boolean} isKept @returns {Graph}
  */
 const filter = (graph, isKept) =>
@@ -48,7 +48,7 @@ const filter = (graph, isKept) =>
     [node, needs.map((need) => ({ ...need, nodes: need.nodes.filter((needed) => isKept(node, needed, need)) }))]));
 
 /**
- * Sets aside the nodes that need nothing, then those that need only these, and so on.
+ * Repeatedly removes the nodes that no remaining node blocks.
  * @param {Graph} graph @returns {Graph} the nodes that remain, with the needs that block them
  */
 const stuckIn = (graph) => {
@@ -74,7 +74,7 @@ export class WaitGraph {
     }
   }
 
-  /** Whether all locks have room for the wait, and the first waiter of each cannot begin before the session of the wait goes on. */
+  /** Whether a waiter may overtake: all its locks have room, and the first waiter of each is itself waiting for this session. */
   mayPass(/** @type {Waiter} */ waiter) {
     const { graph } = this;
     const { session, locks } = waiter;
@@ -83,7 +83,7 @@ export class WaitGraph {
     return locks.every((lock) => waiter.isKept(lock) || (lock.hasRoom(waiter) && isOnCycle(lock.nextWaiter()))) && isOnCycle(waiter);
   }
 
-  /** The waits in cycles of owners that cannot open by themselves, each with the first such owner that it waits for. */
+  /** The waiters in a cycle of owners, each with the first owner in that cycle that blocks it. */
   deadlocks() {
     const ownership = stuckIn(filter(this.graph, (_node, _needed, { isOrder }) => !isOrder));
     const cycles = stuckIn(filter(ownership, (node, needed) => leadsTo(ownership, needed, node)));

@@ -4,7 +4,7 @@
 /** @typedef {import("./lock.js").Lock} Lock @typedef {import("./owner.js").Owner} Owner */
 /** @typedef {{ noticeSeconds?: number, reason?: string, own?: boolean }} TakeOverTerms */
 
-/** After a wait has begun, ended, moved, or changed its presence. @param {Lock[]} locks */
+/** Call this when a waiter has joined, left or moved in these queues, or has gone online or offline. @param {Lock[]} locks */
 export const queuesChanged = (locks) => {
   for (const lock of locks) lock.notifier.changed();
   for (const lock of locks) lock.touch();
@@ -45,12 +45,15 @@ export class Waiter {
 
   // Grants
 
-  /** Whether the lock is kept for the user of this wait, who then has it before all others. */
+  /** Whether the lock is kept for this waiter's user, in which case the waiter gets it ahead of the queue. */
   isKept(/** @type {Lock} */ lock) {
     return !this.isShared && !!lock.keptFor(this.session);
   }
 
-  /** A lock is available if it has room, and its first online waiter, if any, is this session or needs a lock that it owns. */
+  /**
+   * The first lock that this request cannot have now. A lock is available if it has room, and its first online waiter, if any, is this
+   * session or is waiting for a lock that this session owns.
+   */
   firstUnavailable() {
     const { session } = this;
     return this.locks.find((lock) => {
@@ -70,7 +73,7 @@ export class Waiter {
       owner.lock.publish("ACQUIRED", { publisher: session.userId, ...this.service.settlement.formerOwners.get(owner.lock) }, owner);
       owner.warnIfEnding();
     }
-    // Now the session may pass those that wait for one of these locks and for others, and sessions that share may follow.
+    // The session may now overtake lists that wait for one of these locks. After a shared grant, more shared waiters may join.
     for (const lock of [...session.waiters().flatMap((waiter) => waiter.locks), ...(this.isShared ? locks : [])]) lock.touch();
   }
 
@@ -80,7 +83,7 @@ export class Waiter {
     for (const lock of this.locks) lock.notifier.changed();
   }
 
-  /** The session owns some of the locks already: it keeps its grants, with the new terms. */
+  /** Renews the session's grants with the new terms. Throws unless it owns all the locks, in the requested mode. */
   grantAgain() {
     const { session, request, locks } = this;
     const owners = locks.flatMap((lock) => lock.ownerOf(session) ?? []);
@@ -158,7 +161,7 @@ export class Waiter {
     return this.locks.find(({ owners }) => owners.length) ?? this.locks[0];
   }
 
-  /** A client that logs in hears of its deadlock again. */
+  /** Makes sure that a deadlock is reported again after the session has resumed. */
   resumed() {
     this.isDeadlockReported = false;
     for (const lock of this.locks) lock.touch();
@@ -212,7 +215,7 @@ export class Waiter {
     lock.revoke(lock.owners, this.session.userId, lock.takeOver.revocation);
   }
 
-  /** Remaining owners keep the lock. */
+  /** Ends this waiter's take-over, and tells any remaining owners that they keep the lock. */
   endTakeOver() {
     const [lock] = this.locks;
     if (lock.takeOver?.waiter !== this) return;

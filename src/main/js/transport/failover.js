@@ -11,7 +11,7 @@
  * | OVERDUE, COMMITTED | the spare fails, or takes too long | the same, with another spare |
  * | any | a login is answered | SERVED |
  *
- * There is no way back from COMMITTED: a login that was sent can take the session at any time, until a later one has succeeded.
+ * COMMITTED cannot be undone: once a login has been sent, it can move the session at any time until a later login has succeeded.
  */
 import { now, since, startTimer } from "../base/clock.js";
 /** @import { Json, Timer, WireLoginReply } from "../base/internal.js" */
@@ -35,7 +35,7 @@ const MOVE_MS = 5000;
 const STEPS_PER_LOGIN = 4;
 /** The round trips that an attempt needs for the name lookup, TCP, TLS and the upgrade. */
 const ROUND_TRIPS_PER_STEP = 5;
-/** Frames can change the grants. The client reviews the grants this long after a frame, once for all frames of that time. */
+/** A frame can change the grants, so they are checked this long after it. One check covers all frames that arrive in that time. */
 const REVIEW_MS = 1000;
 
 /**
@@ -53,7 +53,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   const { halfValidAt, validUntil, hasLocks, askForProofs, roundTripMs } = stakes;
   let login = { at: 0, tookMs: 0, heartbeatMs: 0, offlineAfterMs: 0 };
   let spreadMs = 0;
-  /** A random part of `spreadMs`. A client without locks waits this much longer, so that the others can go first. */
+  /** A random delay of up to `spreadMs`. A client without locks waits this much longer, so that owners and waiters move first. */
   let yieldMs = 0;
   let hasQuorum = true;
   /** The time of the latest heartbeat with a quorum, or of the login. */
@@ -81,7 +81,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   };
 
   const stepMs = () => {
-    // Either measurement may include a stall, so take the lower one. A waiter without any reply has only the first.
+    // Either measurement may include a stall, so take the lower one. Before the first reply, only the login's duration is known.
     const lineMs = Math.min(2 * login.tookMs, ROUND_TRIPS_PER_STEP * roundTripMs() || Infinity);
     const slowMs = hasLocks() ? Math.min(SLOW_STEP_MS, Math.max(lineMs, spreadMs / 2)) : SLOW_STEP_MS;
     return Math.max(STEP_MS, slowMs, Math.min(OUTAGE_STEP_MS, (since(overdueSince) - MOVE_MS) / 2));
@@ -110,7 +110,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     timer = startTimer(review, Math.ceil(moment - now()));
   };
 
-  /** @param {number} ms @param {() => void} [thenLogIn] without it, another spare follows */
+  /** @param {number} ms @param {() => void} [thenLogIn] runs after the delay; by default, another spare is opened */
   const wait = (ms, thenLogIn) => {
     logIn = thenLogIn;
     nextAttemptAt = now() + ms;

@@ -9,8 +9,8 @@
  * | a streamed response does not begin | assumes that a proxy buffers it, and asks for a response that ends after its first frames |
  * | `send` | sends the frames in one request; frames that are sent meanwhile go into the next one |
  * | that request is late | sends it again, and polls for a while: over HTTP/1.1 a browser has six connections for all its tabs |
- * | a node refuses a form | assumes an earlier release, and sends this request and all later ones as plain text |
- * | the first request fails, and none to this URL has succeeded | a proxy may want cookies: the next socket sends them, or stops doing so |
+ * | a node refuses a form | assumes an older node, and sends this request and all later ones as plain text |
+ * | the first request fails, and none to this URL has succeeded | toggles cookies for the next socket, because a proxy may need them |
  * | a request fails twice, or the service does not have the connection | closes with 1006 |
  * | a dialog stops the code of the page | a worker posts pongs, as a browser answers pings; the service decides for how long they count |
  * | `close` | tells the service the code, together with any unsent frames |

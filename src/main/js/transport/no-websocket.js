@@ -12,7 +12,7 @@ import { cookieUse, createHttpSocket, postOptions } from "./http-socket.js";
 /** Chromium's names for the permission to access addresses in the user's own network. */
 const LOCAL_NETWORK = ["local-network-access", "local-network", "loopback-network"];
 
-/** A node's status for a request that lacks the line with the connection's id. */
+/** The status with which a node answers the empty request of `probe`. */
 const BAD_REQUEST = 400;
 const NEEDS_SIGN_IN = [401, 403];
 
@@ -20,7 +20,7 @@ const NEEDS_SIGN_IN = [401, 403];
 const ANSWERS_WITHIN_MS = 1000;
 const ROUND_TRIPS = 5;
 
-/** The limit for that time, however slow the network is. */
+/** The longest wait for a WebSocket's answer, however slow the network is. */
 const ANSWERS_WITHIN_MS_MAX = 4000;
 
 /** The delay before a WebSocket is tried again. It doubles each time. */
@@ -35,7 +35,7 @@ export const ONLY_HTTP = "the node is reachable, but WebSocket connections are b
 /** The URLs for which the console has already shown a cause. */
 const explained = new Set();
 
-/** @returns {Promise<boolean>} whether a WebSocket opens and brings an answer */
+/** @returns {Promise<boolean>} whether a WebSocket opens, and its ping is answered */
 const doesWebSocketAnswer = (/** @type {string} */ url, withinMs = ANSWERS_WITHIN_MS_MAX) =>
   new Promise((resolve) => {
     const socket = new WebSocket(url, "rtm-locks.v1");

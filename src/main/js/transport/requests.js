@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Requests that have no reply yet, in the order made. Each promise settles, and each request takes effect at most once: it is sent
- * again with its `id`, by which the service deduplicates it (protocol/locks.md#rules, rule 6).
+ * Tracks the requests that have no reply yet, oldest first. Each promise settles. Each request takes effect at most once, because a retry
+ * has the same `id`, by which the service deduplicates it (protocol/locks.md#rules, rule 6).
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
- * | PENDING | a connection | SENT |
+ * | PENDING | the client is connected | SENT |
  * | SENT | the connection is lost, and the session resumed | SENT again |
- * | SENT | no shard has decided yet | BACKOFF, or settled if it may not repeat |
+ * | SENT | an error that is not final (`UNDECIDED`) | BACKOFF, or settled if it must not be retried |
  * | SENT | the login token lacks a right, and the app can give another one | BACKOFF, once |
  * | BACKOFF | the delay is over, or the token is renewed | SENT again |
  * | SENT | any other reply | settled, forgotten |
@@ -41,7 +41,7 @@ const ROUND_TRIP_MS_MAX = 1000;
 /** How long a request waits for a new login token. */
 const RENEWAL_MS_MAX = 10_000;
 
-/** A second or so, with jitter. */
+/** The delay before a retry: about one second, with jitter. */
 export const backoffMs = () => 500 + 1000 * Math.random();
 
 /**
@@ -53,10 +53,10 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {number} startedAt
  * @property {number} waitMs for how long it may wait at the service; `Infinity`: there is no deadline
  * @property {number} sends the number of attempts that may have had an effect
- * @property {number} [sentAt] the time of the first attempt, because a reply that a page finds after a freeze may belong to that attempt
+ * @property {number} [sentAt] the time of the first attempt, because any reply may be a delayed reply to that attempt
  * @property {boolean} [isAbandoned] its promise has rejected; the service's reply is still to come
  * @property {boolean} mustArrive
- * @property {boolean} [isPatient] is retried whenever no shard has decided
+ * @property {boolean} [isPatient] it is retried after every error that is not final
  * @property {boolean} [wasPostponed] it was sent again after a backoff, so later requests may have overtaken it
  * @property {boolean} [wasForbidden]
  * @property {Map<string, number>} [releasedTokens] for an acquire, by lock: a release that crossed it applied to all fencing tokens up to
@@ -96,14 +96,14 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     clearTimeout(backoff);
   };
 
-  /** `id` and `op` come first, and no field of the app replaces them. */
+  /** Serializes a request with `id` and `op` first. The app's fields cannot override them. */
   const textOf = (/** @type {number} */ id, /** @type {string} */ op, /** @type {Fields} */ fields) =>
     JSON.stringify({ ...{ id, op }, ...fields, ...{ id, op } });
 
   /** @type {Start} */
   const start = (op, fields, { id = nextId(), waitMs = 0, deadlineMs = waitMs + timeoutMs, ...more } = {}) => {
     const mustArrive = MUST_ARRIVE.test(op);
-    // `acquireId` limits the request to earlier acquires, however late it arrives.
+    // `acquireId` keeps a delayed release or cancellation from affecting a later acquire.
     if (mustArrive) fields = { acquireId: id, ...fields };
     const text = textOf(id, op, fields);
     /** @type {Request} */
@@ -129,10 +129,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     if (!send(request.text)) Object.assign(request, { sentAt, sends });
   };
 
-  /** Whether to retry a request that no shard has decided, instead of reporting the error to its caller. */
+  /** Whether to retry a request after an error that is not final, instead of reporting the error to its caller. */
   const repeats = (/** @type {Request} */ request, /** @type {number} */ errorCode) => {
     const { op, mustArrive, isPatient, waitMs, startedAt, sends, isAbandoned } = request;
-    // An unsubscribe that comes late would end a later subscribe.
+    // Never retry an unsubscribe, because the retry could undo a later subscribe.
     if (!UNDECIDED.includes(errorCode) || op === "unsubscribe") return false;
     if (mustArrive || OUTCOME_UNKNOWN.includes(errorCode)) return true;
     const isThrottled = errorCode === RATE_LIMITED && IS_THROTTLED.test(op);
@@ -174,7 +174,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
       return backOff(request, reply.errorCode, Math.max(request.sends * backoffMs(), reply.retryAfterMs ?? 0));
     if (awaitsNewToken(request, reply.errorCode)) return;
     forget(request);
-    // The requests of handles and watchers have no caller that would see the error.
+    // Warn in the console, because the requests of handles and watchers have no caller that would see the error.
     if (LACKS_RIGHT.includes(reply.errorCode))
       warnOnce(`${request.op} in the channel "${request.fields.channel}": ${error.message}`, `${request.op} ${error.message}`);
     if (!error && request.sends === 1 && request.sentAt)
@@ -194,7 +194,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   /**
    * Rejects the promise before the service replies. Cancels an `acquireLock` that was sent; its `onReply` releases a late grant.
    * @param {Request} request
-   * @param {unknown} reason an error, or a text for one
+   * @param {unknown} reason an error, or the message for a new error
    * @param {boolean} [isSessionOver]
    */
   const abandon = (request, reason, isSessionOver) => {
@@ -210,7 +210,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     request.reject(typeof reason === "string" ? refusal(op, errorCode, reason) : reason);
   };
 
-  /** Ends the wait of this acquire, and no later one. */
+  /** Cancels the wait of this acquire, without affecting a later one. */
   const cancel = (/** @type {Partial<Ref>} */ lock, /** @type {number} */ acquireId) =>
     void start("cancelAcquire", { ...lockRefOf(lock), acquireId }).promise.catch(ignore);
 
@@ -236,7 +236,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     roundTripMs: () => roundTripMs,
 
     /**
-     * A request that may have had its effect in the former session is not repeated in the next one.
+     * Carries the pending requests over to a new session. A request that may already have taken effect fails, unless it is safe to repeat.
      * @param {(request: Request) => number} [idOf] gives new ids, for a session that has already seen the current ones
      */
     onNewSession(idOf = ({ id }) => id) {
