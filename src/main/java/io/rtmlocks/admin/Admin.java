@@ -240,7 +240,7 @@ public final class Admin implements Handler<HttpServerRequest> {
                 .end(content);
     }
 
-    /** The name in the jar of a file of the page, or of the description of the API. */
+    /** Maps the path of a static file, such as the admin page or the API's description, to its resource in the jar. */
     private static String resourceOf(String path) {
         return switch (path) {
             case "/admin/" -> "/admin/index.html";

@@ -97,7 +97,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
         return JsonObject.of("webhook", pathParameter("webhook"), "id", eventId, "shard", shard);
     }
 
-    /** 0 for no ban. */
+    /** The duration of the requested ban, or 0 for no ban. */
     long banSeconds() {
         Object value = body.getValue("banSeconds", 0);
         if (!(value instanceof Integer seconds) || seconds < 0 || seconds > Users.BAN_SECONDS_MAX) {

@@ -65,7 +65,7 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         });
     }
 
-    /** Adds zone and placement of each member as this node knows them, and the members that are down. */
+    /** Adds each member's zone and replica placement as this node knows them, and entries for the members that are down. */
     private static void addMembers(Map<String, JsonObject> nodes, List<AdminNode.MemberState> members) {
         for (AdminNode.MemberState member : members) {
             nodes.computeIfAbsent(member.name(), name -> missingNode(name, "the node is down or unreachable: start it"))

@@ -65,7 +65,7 @@ public record Gaps(boolean isComplete, List<Integer> missingShards, List<String>
         }
     }
 
-    /** Such as {@code no answer from shards 3, 7 and node n2}. */
+    /** Describes the gaps for an error message, such as {@code no answer from shards 3, 7 and node n2}. */
     public String reason() {
         StringJoiner missing = new StringJoiner(" and ").setEmptyValue("some shards");
         addNames(missing, "shard", missingShards);

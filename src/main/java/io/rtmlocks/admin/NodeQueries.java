@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /**
  * Sends queries to all live nodes, including this one, with a timeout for each.
  *
- * @param shardCount of the cluster
+ * @param shardCount the number of shards in the cluster
  * @param queryHandler replies to the queries that this node receives
  */
 record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler queryHandler) {
@@ -45,17 +45,17 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
      */
     record Replies(
             Map<String, JsonObject> byAddress, List<String> unresponsive, List<String> silentNodes, int shardCount) {
-        /** The gaps of an answer to which every node contributes. */
+        /** What is missing from a response that needs a reply from every node. */
         Gaps ofNodes() {
             return new Gaps(silentNodes.isEmpty(), List.of(), silentNodes);
         }
 
-        /** The gaps of an answer to which the leader of every shard contributes. */
+        /** What is missing from a response that needs a reply from every shard's leader. */
         Gaps ofShards() {
             return ofShards(shard -> true);
         }
 
-        /** The gaps of an answer to which the leaders of these shards contribute. */
+        /** What is missing from a response that needs replies from the leaders of these shards. */
         Gaps ofShards(IntPredicate isNeeded) {
             Set<Integer> led = objects("shards")
                     .filter(ClusterView::isLeader)
@@ -71,7 +71,7 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
             return new Gaps(missing.isEmpty(), missing, silentNodes);
         }
 
-        /** The objects in this array of all replies. */
+        /** Concatenates the arrays with this name from all replies. */
         Stream<JsonObject> objects(String name) {
             return byAddress.values().stream().flatMap(reply -> NodeQueries.objects(reply, name));
         }

@@ -26,7 +26,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         ATTENTION,
         /** The node's {@link Activity}. */
         ACTIVITY,
-        /** The users who use the most, or the named ones. */
+        /** The resource usage of the heaviest users, or of the named users. */
         USERS,
         /** The sessions of one user, and the issue times and lifetimes of their login tokens. */
         SESSIONS,

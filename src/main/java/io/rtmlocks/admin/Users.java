@@ -192,7 +192,7 @@ record Users(AdminNode node, NodeQueries queries) {
                 .sum();
     }
 
-    /** All gateways know the same blocks. */
+    /** Any gateway will do, because they all know the same blocked users. */
     private GatewayUsers gateway() {
         return node.gateways().get(0);
     }

@@ -7,8 +7,8 @@ import io.rtmlocks.version.Since;
 import java.util.List;
 
 /**
- * The leader of a shard tells a gateway of blocks that the shard has committed. A lost message is made up for when the gateway sees that
- * the digest in the {@link LeaderAnnouncement} differs from its own.
+ * A shard's leader tells a gateway which users are blocked. If this message is lost, the gateway notices that the digest in the next
+ * {@link LeaderAnnouncement} differs from its own, and asks for the whole list.
  *
  * @param isWhole whether these are all blocks of the shard
  */

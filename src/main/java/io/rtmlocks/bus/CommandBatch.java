@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Commands that a gateway sends to the leader of a shard, in order.
  *
- * <p>A gateway and a leader exchange batches in a stream; both number what they send. The first batch of a stream contains all that the
- * leader must know of the gateway. The stream ends when a batch is missing; then the gateway starts the next one.
+ * <p>A gateway and a leader exchange numbered batches in a <em>stream</em>. The first batch of a stream contains everything that the leader
+ * needs to know about the gateway. If a batch is lost, the stream ends and the gateway starts a new one.
  *
  * @param stream grows with each stream of this gateway and shard
  * @param sequenceNumber counts the batches of the gateway in the stream, from 0
  * @param grantedRights the rights of sessions for this batch and the following ones
- * @param limits with which the node of the gateway is configured; null except in the first batch of a stream
- * @param freeStateBytes on the node of the gateway, see {@link StateBudget#freeBytes}
+ * @param limits the limits in the settings of the gateway's node; null except in the first batch of a stream
+ * @param freeStateBytes the unused state budget of the gateway's node, see {@link StateBudget#freeBytes}
  */
 public record CommandBatch(
         int shard,
@@ -37,13 +37,13 @@ public record CommandBatch(
         @Since(15) long freeStateBytes)
         implements ShardMessage {
 
-    /** Why a shard does not take a command that is not {@linkplain #isKnown known}. */
+    /** The error message for a command that some nodes do not {@linkplain #isKnown support}. */
     public static final String NOT_KNOWN_REASON =
             "some nodes run an older release that does not support this request, so nothing changed: send it again after the upgrade";
 
     private static final BinaryCodec<Command> COMMAND = BinaryCodecs.of(Command.class);
 
-    /** Whether nodes of this {@link FormatVersion} know the command with all that it says. */
+    /** Whether nodes of this {@link FormatVersion} can read the command without losing any of its fields. */
     public static boolean isKnown(Command command, int version) {
         return version >= FormatVersion.CURRENT || COMMAND.isComplete(command, version);
     }
@@ -84,7 +84,7 @@ public record CommandBatch(
         }
     }
 
-    /** The node does not lead the shard, or a batch was missing: it ignored this batch of the stream and all later ones. */
+    /** Tells a gateway that this batch and the rest of its stream are ignored, because the node is not the leader or has missed a batch. */
     public record Refused(int shard, long stream, long sequenceNumber) implements GatewayMessage {
 
         @Override

@@ -16,7 +16,7 @@ import java.util.List;
 public record EffectBatch(int shard, long stream, long sequenceNumber, List<Effect> effects, long committedNanos)
         implements GatewayMessage {
 
-    /** The clocks of two nodes cannot be compared. */
+    /** Replaces the commit time in a batch from another node, because the clocks of two nodes cannot be compared. */
     public static final long UNKNOWN_COMMIT_TIME = 0;
 
     @Override

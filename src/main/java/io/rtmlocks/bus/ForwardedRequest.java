@@ -5,10 +5,10 @@ import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.version.Since;
 
 /**
- * An HTTP request of a client that reached another gateway than the one that has its connection. Sent to the latter.
+ * Forwards a client's HTTP request from the gateway that received it to the gateway that has the client's connection.
  *
- * @param gateway where the request is
- * @param number of the request there
+ * @param gateway the gateway that received the request
+ * @param number identifies the request at that gateway
  * @param body as the client sent it
  */
 @Since(13)
@@ -23,7 +23,7 @@ public record ForwardedRequest(String gateway, long number, byte[] body) impleme
     /**
      * A part of the response.
      *
-     * @param part counts the parts of a response from 0, so that a lost one is missed
+     * @param part counts the parts of a response from 0, so that the receiver notices a lost one
      * @param isLast whether the response ends with it
      */
     @Since(13)

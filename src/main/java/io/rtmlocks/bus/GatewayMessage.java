@@ -20,7 +20,7 @@ public sealed interface GatewayMessage extends NodeMessage
         bus.deliverToGateway(this);
     }
 
-    /** The gateway of a node, as other nodes and the shards reach it. Called on the context of the gateway. */
+    /** Receives the messages that shards and other nodes send to a gateway. Called on the gateway's context. */
     interface GatewayEndpoint {
 
         void onEffects(EffectBatch batch);

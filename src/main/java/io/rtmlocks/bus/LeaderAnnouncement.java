@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node announces that it leads a shard. It repeats that periodically, to every node.
  *
- * @param bootstrapId the bootstrap of the shard's replicas, in which terms are counted from 1
+ * @param bootstrapId identifies the shard's bootstrap, because terms restart at 1 after each one
  * @param leader the address of the node
- * @param streams how far the streams with the gateways of the receiving node are: a gateway that lacks a message starts a new stream
+ * @param streams the stream position of each gateway of the receiving node. A gateway that has missed a message starts a new stream
  * @param version the {@link io.rtmlocks.version.FormatVersion} of the shard: it takes no command that is newer
  * @param blocksDigest see {@link io.rtmlocks.lock.model.UserBlocks#digest}
  * @param isDiskFull whether the leader refuses requests that add something, for lack of disk space
@@ -41,7 +41,7 @@ public record LeaderAnnouncement(
         streams = List.copyOf(streams);
     }
 
-    /** Of a shard that has room, and no blocked user. */
+    /** Creates the announcement of a shard that is not full and has no blocked users. */
     public LeaderAnnouncement(
             int shard, String bootstrapId, int term, String leader, List<StreamPosition> streams, int version) {
         this(shard, bootstrapId, term, leader, streams, version, 0, false, false);

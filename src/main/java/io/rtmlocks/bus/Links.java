@@ -7,8 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The links of this node to the others. A link <i>works</i> if each end hears the other. Both ends of a broken link also send their pulses
- * through third nodes, which forward only over links that work. Such a pulse therefore proves a route back.
+ * Tracks this node's network links to the other nodes, and chooses a relay for a broken one. A link <i>works</i> if each end hears the
+ * other. Both ends of a broken link also send their pulses through third nodes, which forward only over links that work. A relayed pulse
+ * therefore proves that there is a route back.
  *
  * <p>Pulses are small and have a connection of their own, so they can arrive while messages do not, as with a wrong MTU. A node is
  * therefore heard only if its {@link Probe}s arrive too, which queue behind its messages. A busy node sends no probes, so a probe counts
@@ -26,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Links {
 
-    /** Long enough for the connections that were open during the fault to recover, or to time out. */
+    /** How long a link must work before it is used again. By then, connections from before the fault have recovered or timed out. */
     static final long RECOVERY_MILLIS = 5_000;
 
     /**
-     * A link has stalled if an announced probe is missing and no other probe has arrived for this long. The time is short enough for a
-     * detour to begin before a leader is given up.
+     * A link has stalled if an announced probe is missing and no other probe has arrived for this long. The time is short enough for
+     * relaying to begin before a shard's leader is considered lost.
      */
     static final long STALL_MILLIS = 1_000;
 
@@ -110,7 +111,10 @@ final class Links {
         return link != null && link.hasWorkedFor(0, nowMillis);
     }
 
-    /** After a pause, the links of a node return at slightly different times. The first one must not start a detour for the others. */
+    /**
+     * Whether the link has worked for long enough to relay messages. After a pause, a node's links recover at slightly different times, and
+     * the first one must not become a relay for the others.
+     */
     synchronized boolean canCarryDetour(String node, long nowMillis) {
         Link link = byNode.get(node);
         return link != null && link.hasWorkedFor(NodePulses.SILENT_MILLIS, nowMillis);

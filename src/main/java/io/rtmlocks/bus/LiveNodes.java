@@ -22,7 +22,7 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
         this(Collections.unmodifiableSortedMap(new TreeMap<>(versions)), quorumSize, isComplete);
     }
 
-    /** All nodes of a cluster whose nodes have the version of this one. */
+    /** Describes a cluster in which all nodes are up and have the current format. */
     public LiveNodes(Set<String> addresses, int quorumSize) {
         this(
                 addresses.stream().collect(Collectors.toMap(each -> each, each -> FormatVersion.CURRENT)),
@@ -39,7 +39,7 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
         return versions.containsKey(NodeBus.nodeOf(gateway));
     }
 
-    /** Whether this node has no others. */
+    /** Whether this is the only node of the cluster. */
     public boolean isSingleNode() {
         return isComplete && versions.size() == 1;
     }
@@ -50,19 +50,19 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
     }
 
     /**
-     * The version for messages to this node, or to one of its gateways. One that seems to be down gets the whole message, and refuses it if
+     * The format for messages to the given node or gateway. A node that seems to be down gets the current format, and drops the message if
      * it cannot read it.
      */
     public int versionFor(String address) {
         return Math.min(FormatVersion.CURRENT, versions.getOrDefault(NodeBus.nodeOf(address), FormatVersion.CURRENT));
     }
 
-    /** The version for messages to several nodes: the highest that all nodes know that are up. */
+    /** The format for messages to several nodes: the highest that all live nodes support. */
     public int commonVersion() {
         return versions.values().stream().reduce(FormatVersion.CURRENT, Math::min);
     }
 
-    /** The highest version that every node of the cluster knows. One that is down may come back with the previous release. */
+    /** The highest format that every node is sure to support. A node that is down may come back with the previous release. */
     public int clusterVersion() {
         return isComplete ? commonVersion() : Math.min(commonVersion(), FormatVersion.PREVIOUS);
     }

@@ -22,13 +22,13 @@ public final class LockListSync {
 
     private LockListSync() {}
 
-    /** The leader's side: one for a channel, however many gateways have a copy. */
+    /** The leader's side. There is one for each channel, however many gateways have a copy. */
     public static final class Source {
         private List<LockView> locks = List.of();
         private long[] changedIn = new long[0];
         private long readMillis;
 
-        /** A copy with an earlier revision has locks that are gone, or is from another source. */
+        /** A copy older than this revision needs the whole list, because it has removed locks or comes from another source. */
         private long oldestRevision = Long.MAX_VALUE;
 
         /**
@@ -50,7 +50,7 @@ public final class LockListSync {
                     whole.read(), withLocks(whole.snapshot(), sent), whole.monotonicMillis(), revision, isPartial);
         }
 
-        /** A new lock is at the end of the list, so another name at a position means that a lock was removed. */
+        /** Records which locks have changed. New locks are appended, so a different name at a position means that a lock was removed. */
         private void update(List<LockView> current, long nowMillis, long revision) {
             boolean hasRemoval = current.size() < locks.size();
             changedIn = Arrays.copyOf(changedIn, current.size());
@@ -68,13 +68,13 @@ public final class LockListSync {
         }
     }
 
-    /** The gateway's side. Valid for one stream, in which it has one read under way at a time. */
+    /** The gateway's side. It is valid for one stream, and allows only one pending read at a time. */
     public static final class Copy {
         private final Map<String, LockView> locks = new LinkedHashMap<>();
         private long revision;
         private long readMillis;
 
-        /** For the next read; 0 while the copy is empty. */
+        /** The revision to send with the next read; 0 before the first read. */
         public long revision() {
             return revision;
         }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-/** A message between members of the cluster. Only they know its form. */
+/** A message about the cluster's membership. Its bytes are opaque to the bus. */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record MemberMessage(byte[] bytes) implements NodeMessage {
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Messages from one sender to one receiver arrive in the order in which they were sent, or are lost. Only those that were under
  * way when a link broke or recovered can arrive after later ones. Any context can send.
  *
- * <p>The first gateway of a node has the address of the node. Each other one has an address and a {@link #ofGateway bus} of its own, which
- * share all that concerns the node.
+ * <p>The first gateway of a node uses the node's address. Each further gateway has its own address and its own {@link #ofGateway bus}.
+ * These buses share the state of the node.
  */
 public final class NodeBus {
 
@@ -114,7 +114,7 @@ public final class NodeBus {
         return node.gateways.containsKey(gateway);
     }
 
-    /** Starts to receive. The messages of further gateways are decoded on other event loops than those of the node. */
+    /** Starts to receive messages: on the bus's context for the first gateway, and on the caller's context for any other. */
     public Future<Void> open() {
         if (!isFirstGateway()) {
             return receiveAt(address);
@@ -124,7 +124,7 @@ public final class NodeBus {
         return opened.future();
     }
 
-    /** Receives on the current context. Bytes that are no messages are dropped and counted. */
+    /** Receives messages on the current context. Malformed ones are dropped and counted. */
     Future<Void> receiveAt(String receiver) {
         return vertx.eventBus()
                 .consumer(
@@ -137,22 +137,22 @@ public final class NodeBus {
         return pulses;
     }
 
-    /** Registers the gateway with this address, which is called on this context. */
+    /** Registers the receiver of this gateway's messages. It is called on the given context. */
     public void registerGateway(Context context, GatewayEndpoint endpoint) {
         gateway = new Registration<>(context, endpoint);
     }
 
-    /** Registers the replica of a shard on this node, which is called on this context. */
+    /** Registers this node's replica of a shard. It is called on the given context. */
     public void registerShard(int shard, Context context, ShardEndpoint endpoint) {
         node.shards.put(shard, new Registration<>(context, endpoint));
     }
 
-    /** This node has no replica of the shard any more. */
+    /** Call this when the node no longer has a replica of the shard. */
     public void unregisterShard(int shard) {
         node.shards.remove(shard);
     }
 
-    /** Registers the receiver of reports of other members, which is called on this context. */
+    /** Registers the receiver of each {@link MemberMessage}. It is called on the given context. */
     public void registerMember(Context context, Consumer<byte[]> endpoint) {
         node.member = new Registration<>(context, endpoint);
     }
@@ -192,7 +192,7 @@ public final class NodeBus {
         }
     }
 
-    /** Delivers what concerns all gateways of the node. */
+    /** Delivers a message to every gateway of this node. */
     void deliverToEachGateway(GatewayMessage message) {
         node.gateways.values().forEach(each -> each.deliverToGateway(message));
     }

@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The binary form of messages between nodes, by their components. A {@link BinaryCodec} writes them, so a new component needs no code here.
+ * Encodes and decodes the messages between nodes. A {@link BinaryCodec} writes their record components, so a new one needs no code here.
  */
 final class NodeMessageCodec {
 
-    /** A number keeps its meaning for good. The number of a removed message is not used again. */
+    /** The type number of each message. Never change a number, or reuse that of a removed message. */
     static final Map<Integer, Class<? extends NodeMessage>> NUMBERS = Map.ofEntries(
             entry(1, CommandBatch.class),
             entry(2, CommandBatch.NoSubscribers.class),
@@ -67,7 +67,7 @@ final class NodeMessageCodec {
     }
 
     /**
-     * Drops and counts what is no message.
+     * Decodes a bundle of messages. A malformed bundle is dropped and counted.
      *
      * @param message with a body of any type, which may be an object that must not be deserialized
      */

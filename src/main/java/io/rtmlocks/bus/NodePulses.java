@@ -11,15 +11,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a node that is busy from one that is dead, paused or cut off. Every node sends all others a {@link Pulse}, from a thread that does
- * no other work and over a connection that carries nothing else, so no load delays it. Pulses and {@link Probe}s also show which
- * {@link Links} work.
+ * A failure detector that distinguishes a busy node from one that is dead, paused or cut off. Every node sends the others a heartbeat,
+ * called a {@link Pulse}. Pulses use an otherwise idle thread and their own connection, so no load delays them. Pulses and {@link Probe}s
+ * also show which {@link Links} work.
  *
- * <p>Pulses are read by the event loop of the bus, which can be busy itself. Silence is therefore measured on a clock that runs only while
- * that loop keeps reading.
+ * <p>Pulses are read by the event loop of the bus, which can be busy itself. Silence is therefore measured on the <i>listening clock</i>,
+ * which runs only while that loop keeps reading.
  *
- * <p>A node whose port refuses a connection is <i>gone</i>: it counts as silent at once. A firewall or a proxy can refuse for a node that
- * runs, so the next pulse withdraws that, and further refusals of the node are then ignored for a while. Thread-safe.
+ * <p>A node whose port refuses a connection is <i>gone</i>, and counts as silent at once. But the refusal may come from a firewall or a
+ * proxy. If another pulse arrives, the node is therefore no longer gone, and its refusals are ignored for a while. Thread-safe.
  */
 public final class NodePulses {
 
@@ -29,22 +29,22 @@ public final class NodePulses {
     /** The period of {@link #onListening}. */
     public static final long LISTENING_PERIOD_MILLIS = PERIOD_MILLIS / 2;
 
-    /** The silence of a node that is gone, or from which no pulse has ever arrived. */
+    /** The result of {@link #silentMillis} for a node that is gone, or from which no pulse has ever arrived. */
     public static final long NEVER_HEARD = Long.MAX_VALUE;
 
     /** A node counts as silent when three pulses in a row are missing. */
     static final long SILENT_MILLIS = 3 * PERIOD_MILLIS;
 
-    /** The silence after which a node no longer belongs to the present members. */
+    /** A node that has been silent for this long no longer counts as {@linkplain #isPresent present}. */
     public static final long ABSENT_MILLIS = 5_000;
 
     /** The most that the clock advances between two calls of {@link #onListening}. */
     private static final long STEP_MILLIS_MAX = LISTENING_PERIOD_MILLIS + 25;
 
-    /** False refusals cause at most one election in this time. */
+    /** How long refused connections are ignored after a false alarm, so that they cause at most one election in this time. */
     static final long DISTRUST_MILLIS = 30_000;
 
-    /** The bytes of messages after which a node gets another probe ahead of its time. */
+    /** An extra probe is sent to a node after this many bytes of messages. */
     private static final int BYTES_PER_PROBE = 256 * 1024;
 
     private static final String PREFIX = "pulse.";
@@ -58,12 +58,12 @@ public final class NodePulses {
     private final Map<String, Integer> bytesSinceProbeByNode = new ConcurrentHashMap<>();
     private volatile Step lastStep = new Step(() -> 0, 0, 0);
 
-    /** Pulses announce a probe only after the event loop has had a turn in which to write it. */
+    /** The latest probe that the event loop has had time to write. Pulses announce only this one. */
     private volatile long writtenProbe;
 
     private long sentProbe;
 
-    /** At this time of the monotonic clock, the node had listened for so long. */
+    /** A reading of the listening clock, with the monotonic time at which it was taken. */
     private record Step(LongSupplier monotonicMillis, long atMillis, long listenedMillis) {
 
         long listenedMillisAt(long nowMillis) {
@@ -91,7 +91,10 @@ public final class NodePulses {
         return bus.receiveAt(addressOf(bus.nodeAddress()));
     }
 
-    /** Call it from a timer of the event loop of the bus. An event loop reads its connections between two runs of a timer. */
+    /**
+     * Advances the listening clock, and sends the probes. Call it from a timer on the bus's event loop: that loop reads its connections
+     * between two runs of a timer, so each call proves that the node was listening.
+     */
     public void onListening() {
         Step step = lastStep;
         long nowMillis = step.monotonicMillis.getAsLong();
@@ -127,7 +130,7 @@ public final class NodePulses {
         }
     }
 
-    /** A probe takes no detour, because it tests the link itself. */
+    /** A probe is never relayed, because it tests the direct link. */
     private void sendProbe(String node, long number, int paddingBytes) {
         int version = bus.liveNodes().versionFor(node);
         if (!bus.isLocal(node) && version >= Probe.SINCE) {
@@ -136,7 +139,7 @@ public final class NodePulses {
         }
     }
 
-    /** Sends a pulse to every other node that is up. Call it on a thread that no load reaches. */
+    /** Sends a pulse to every other node that is up. Call it on a thread that is never busy. */
     public void send() {
         LiveNodes nodes = bus.liveNodes();
         long nowMillis = lastStep.listenedMillisNow();
@@ -179,7 +182,7 @@ public final class NodePulses {
         links.onProbe(probe, lastStep.listenedMillisNow());
     }
 
-    /** A node that has never sent a pulse could not disprove it, and may still be starting. */
+    /** Marks a node as gone after it has refused a connection. A node that has never sent a pulse is exempt: it may still be starting. */
     void onRefused(String node) {
         boolean isCredible = heardMillisByNode.containsKey(node)
                 && relayTo(node) == null
@@ -193,7 +196,7 @@ public final class NodePulses {
         return goneNodes.contains(node);
     }
 
-    /** For how long this node has listened in vain for a pulse of another, or {@link #NEVER_HEARD}. */
+    /** The time on the listening clock since the node's latest pulse, or {@link #NEVER_HEARD}. */
     public long silentMillis(String node) {
         Long heardMillis = heardMillisByNode.get(node);
         return heardMillis == null || isGone(node)
@@ -216,7 +219,7 @@ public final class NodePulses {
         return silentMillis(node) < ABSENT_MILLIS;
     }
 
-    /** The node through which messages go to this one, or null if they go directly. */
+    /** The relay for messages to the given node, or null if they go directly. */
     @Nullable
     String relayTo(String node) {
         return links.relayTo(node, lastStep.listenedMillisNow());

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages for other nodes. All messages for one node in one turn of the event loop are sent together, which costs as much as one small
- * message.
+ * Batches the messages for other nodes. All messages for one node in one turn of the event loop are sent as one <em>bundle</em>, which
+ * costs as much as one small message.
  *
  * <p>Any context can post. The messages of one context to one node are sent in order.
  */
@@ -38,7 +38,7 @@ final class Outbox {
      */
     static final int REPLICA_BYTES_THRESHOLD = 64 * 1024;
 
-    /** A commit causes effects, the next entries and more, each in a chain of tasks. The flush lets chains of this length end first. */
+    /** The flush waits for this many tasks of the event loop, so that the effects and entries that follow a commit share one bundle. */
     private static final int TASKS_BEFORE_FLUSH = 5;
 
     private final EventBus bus;
@@ -113,7 +113,7 @@ final class Outbox {
         byReceiver.forEach((receiver, bundle) -> send(receiver, bundle.messages));
     }
 
-    /** If the bundle fails, its messages go one by one, so that only the one that cannot be sent is lost. */
+    /** Sends a bundle. If that throws, it sends the messages one by one, so that only the faulty message is lost. */
     private void send(String receiver, List<NodeMessage> messages) {
         FailureScope.STREAM.run(() -> sendBundle(receiver, messages), failure -> {
             if (messages.size() > 1) {
@@ -133,7 +133,7 @@ final class Outbox {
         onSent.accept(relay == null ? receiver : relay, body.length);
     }
 
-    /** Vert.x can throw when the connection to a node ends. Then only the messages for this node are lost. */
+    /** Catches what Vert.x can throw when a connection ends, so that the messages for other nodes are still sent. */
     static void send(EventBus bus, String receiver, byte[] body, Runnable onRefused) {
         try {
             bus.sender(receiver).write(body).onFailure(failure -> {

@@ -4,7 +4,7 @@ package io.rtmlocks.bus;
 import io.rtmlocks.version.Since;
 
 /**
- * Shows that messages get through, because it shares their connection and a {@link Pulse} does not; see {@link Links}.
+ * Tests the connection that carries messages, which a {@link Pulse} does not use; see {@link Links}.
  *
  * @param node the address of the sender
  * @param number counts the sender's probes
@@ -16,7 +16,7 @@ public record Probe(String node, long number, byte[] padding) implements NodeMes
 
     static final int SINCE = 18;
 
-    /** More than a jumbo frame holds. */
+    /** Larger than a jumbo frame, so that a padded probe fills at least one packet of the maximum size. */
     static final int PADDING_BYTES = 10_000;
 
     @Override

@@ -4,7 +4,7 @@ package io.rtmlocks.bus;
 import io.rtmlocks.version.Since;
 
 /**
- * A sign that the process of a node runs, see {@link NodePulses}.
+ * A heartbeat between nodes, see {@link NodePulses}.
  *
  * @param node the address of the sender
  * @param isReceiverUnheard whether the pulses or the probes of the receiver fail to reach the sender directly

@@ -3,7 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 
-/** A message between replicas of a shard. Only their logs know its form. */
+/** A message between the replicas of a shard. Its bytes are opaque to the bus. */
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record ReplicaMessage(int shard, byte[] bytes) implements ShardMessage {
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param loginCount the number of logins of the session, the one at the new gateway included
  * @param gateway the new gateway
- * @param attempt that of the login, 0 if it named none
+ * @param attempt the login's attempt number, or 0 if it has none
  * @param hopsLeft how many gateways may still be asked, this one included
  */
 public record SessionTransfer(
@@ -22,7 +22,7 @@ public record SessionTransfer(
         @Since(15) int attempt,
         @Since(15) int hopsLeft) implements GatewayMessage {
 
-    /** The message for the gateway to which the session has moved on. */
+    /** A copy to forward if the session has already moved to yet another gateway. */
     public SessionTransfer forwarded() {
         return new SessionTransfer(sessionId, loginCount, gateway, attempt, hopsLeft - 1);
     }
@@ -37,11 +37,11 @@ public record SessionTransfer(
     }
 
     /**
-     * Where the state of a session is.
+     * The shards that have state of a session.
      *
      * @param epoch its last epoch at the former gateway
-     * @param shards those that it uses
-     * @param uncertainShards those of which the former gateway does not know that
+     * @param shards the shards that the session uses
+     * @param uncertainShards the shards that it may use, as far as the former gateway knows
      */
     @Since(15)
     public record Location(long epoch, List<Integer> shards, List<Integer> uncertainShards) {}
@@ -56,7 +56,7 @@ public record SessionTransfer(
      *
      * @param wasKnown whether it had the session
      * @param acknowledgedLosses the lost locks of which the client is known to have been notified
-     * @param queuedFrames what came for the client after its connection had ended, and before the shards knew that
+     * @param queuedFrames the frames that arrived for the client before the shards learned that its connection had ended
      * @param location null unless it had the session in its latest state
      * @param laterGateway the gateway that keeps the session because it has had a later attempt of the same login; else empty
      */

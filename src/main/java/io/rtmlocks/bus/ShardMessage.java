@@ -14,10 +14,10 @@ public sealed interface ShardMessage extends NodeMessage
         bus.deliverToShard(this);
     }
 
-    /** The node has no replica of the shard. */
+    /** Called instead of {@link #deliverTo} if the node has no replica of the shard. */
     default void onNotHosted(NodeBus bus) {}
 
-    /** The replica of a shard on a node, as gateways and other replicas reach it. Called on the context of the shard. */
+    /** Receives the messages that gateways and other replicas send to a shard's replica. Called on the shard's context. */
     interface ShardEndpoint {
 
         void onCommands(CommandBatch batch);

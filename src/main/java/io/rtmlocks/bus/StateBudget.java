@@ -20,10 +20,10 @@ public final class StateBudget {
 
     private static final int PERCENT = 100;
 
-    /** The last eighth of the budget is for users who have little. */
+    /** The last eighth of the budget is reserved for users who have little state. */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** Less room than this part of the budget is not worth handing out. */
+    /** The budget counts as full when at most this fraction of it is left. */
     private static final int ROOM_MIN_DIVISOR = 256;
 
     /** A table is reported again as soon as it has changed by this part of the budget. */
@@ -52,7 +52,7 @@ public final class StateBudget {
         this.percentPerUser = percentPerUser;
     }
 
-    /** The replica of this shard has such a table now. Call it on the context of the table. */
+    /** Records the current size of a shard's table. Call it on the table's context. */
     public synchronized void report(int shard, LockTable table) {
         StateLedger ledger = table.ledger();
         Usage usage = new Usage(
@@ -63,7 +63,7 @@ public final class StateBudget {
         replace(usageByShard.put(shard, usage), usage);
     }
 
-    /** The node has no replica of this shard. */
+    /** Stops counting a shard of which the node no longer has a replica. */
     public synchronized void remove(int shard) {
         replace(usageByShard.remove(shard), Usage.NONE);
     }
@@ -110,17 +110,17 @@ public final class StateBudget {
         return Math.max(1, replicas);
     }
 
-    /** The part of this room that the journal of a shard may take. */
+    /** A shard's fair share of the bytes that are available for journals. */
     public long journalBytesMax(int shard, long roomBytes) {
         return fairPart(shard, roomBytes, Usage::journalBytes);
     }
 
-    /** The same for its records of calls. */
+    /** A shard's fair share of the bytes that are available for the records of HTTP calls. */
     public long callRecordBytesMax(int shard, long roomBytes) {
         return fairPart(shard, roomBytes, Usage::callRecordBytes);
     }
 
-    /** The shards that use less than an even part leave the rest to the others, and get it back when they grow. */
+    /** Divides the bytes evenly, except that shards which use less leave the rest to the others until they grow. */
     private synchronized long fairPart(int shard, long roomBytes, ToLongFunction<Usage> bytesOf) {
         long[] others = usageByShard.entrySet().stream()
                 .filter(each -> each.getKey() != shard)
@@ -136,7 +136,7 @@ public final class StateBudget {
         return leftBytes / sharing;
     }
 
-    /** What the history of locks may take in each shard, beside the budget. */
+    /** The size limit of each shard's lock history, which does not count towards the budget. */
     public long historyBytesPerShard() {
         return Math.max(HISTORY_BYTES_MIN, bytesMax / HISTORY_DIVISOR / replicas());
     }
@@ -146,12 +146,12 @@ public final class StateBudget {
         return bytesMax / PERCENT * percentPerUser;
     }
 
-    /** What a user may have in a shard while the node is nearly full. */
+    /** How many bytes a user may have in a shard while the node is nearly full. */
     public long reservedUserBytes() {
         return Math.min(StateLedger.LARGE_USER_BYTES, userBytesMax() / replicas());
     }
 
-    /** What a user has in the shards in which they are {@linkplain StateLedger#largeUsers large}. */
+    /** The sum of a user's bytes in the shards where they count as a {@linkplain StateLedger#largeUsers large user}. */
     public synchronized long bytesOf(String userId) {
         return bytesByUser.getOrDefault(userId, 0L);
     }
@@ -161,7 +161,7 @@ public final class StateBudget {
         return UserBytes.largest(bytesByUser, countMax);
     }
 
-    /** In the order of their names. */
+    /** The users who have used up their share, sorted by id. */
     public synchronized List<String> usersAtShare() {
         return bytesByUser.entrySet().stream()
                 .filter(user -> user.getValue() >= userBytesMax())
@@ -170,7 +170,7 @@ public final class StateBudget {
                 .toList();
     }
 
-    /** Whether users who have much in a shard may add nothing there. */
+    /** Whether only the reserve is left, so that users with much state in a shard may add nothing there. */
     public static boolean isNearlyFull(long usedBytes, long bytesMax) {
         return bytesMax - usedBytes <= bytesMax / RESERVE_DIVISOR;
     }

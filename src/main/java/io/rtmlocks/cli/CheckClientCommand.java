@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code check-client}: plays the service for a client in any language, and says where the client is wrong. */
+/** The command {@code check-client}: imitates the service for a client in any language, and reports the client's protocol errors. */
 @Command(
         name = "check-client",
         sortOptions = false,

@@ -36,7 +36,7 @@ final class ClientCheck {
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    /** Long enough for a busy machine, and for a line of the program to reach this check. */
+    /** The timeout for an immediate reaction. It allows for a busy machine, and for the client's output to arrive here. */
     private static final Duration AT_ONCE = Duration.ofSeconds(2);
 
     /** How long the check waits to see that nothing happens. */

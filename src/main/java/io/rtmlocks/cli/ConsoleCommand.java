@@ -49,7 +49,7 @@ abstract class ConsoleCommand {
         }
     }
 
-    /** A time as in settings. A number alone is in seconds. */
+    /** Parses a duration in the syntax of the settings. A number without a unit is in seconds. */
     static class TimeConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {

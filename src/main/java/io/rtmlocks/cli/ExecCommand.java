@@ -392,7 +392,7 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
 
     private AcquireOptions acquireOptions() {
         AcquireOptions options = create ? AcquireOptions.CREATE : AcquireOptions.EXISTING;
-        // When exec is killed, nothing but the ttl keeps the lock.
+        // If exec is killed, only the ttl keeps the lock taken, so a long minimum hold needs a long ttl.
         Duration lockTtl = ttl == null && minHold().compareTo(NO_WAIT_HOLD) > 0 ? minHold() : ttl;
         options = minHold().toSeconds() > 0 && minHold().compareTo(MIN_HOLD_OF_SERVICE_MAX) <= 0
                 ? options.minHold(minHold())

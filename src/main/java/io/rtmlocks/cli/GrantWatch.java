@@ -35,7 +35,7 @@ final class GrantWatch {
     private static final Set<String> TAKEN_AWAY = Set.of("REVOKED", "REMOVED");
     private static final String UNCERTAIN = "UNCERTAIN";
 
-    /** A longer time between two polls means that this process did not run. */
+    /** A longer gap between two polls means that this process was suspended or stalled. */
     private static final long POLL_GAP_MILLIS_MAX = 1_000;
 
     /** The service counts a minimum hold in whole seconds, and begins to count shortly before the command starts. */
@@ -177,7 +177,7 @@ final class GrantWatch {
         /** The notice is at most this part of the ttl, so that a short network failure does not end the grant. */
         private static final int NOTICE_TTL_DIVISOR = 2;
 
-        /** With a shorter ttl, the client may still be moving to another node when half of it has passed. */
+        /** Below this ttl, the notice is shorter, because the client may still be moving to another node after half of the ttl. */
         private static final long LONG_TTL_MILLIS = 30_000;
 
         private static final int NOTICE_SHORT_TTL_DIVISOR = 5;
@@ -213,7 +213,7 @@ final class GrantWatch {
             return remainingMillis <= noticeMillis;
         }
 
-        /** How long the grant may still be used, so that there is time to stop its user. */
+        /** The remaining time of the grant, less a margin for killing the command. */
         long usableMillis(long remainingMillis) {
             return Math.max(0, remainingMillis - marginMillis);
         }

@@ -29,7 +29,7 @@ final class LockedCommand {
         this.machine = new ExecMachine(lock, options, messages);
     }
 
-    /** From now on, signals are for the command. */
+    /** Records that the lock was granted. From now on, signals go to the command instead of ending the wait. */
     synchronized void begin() throws InterruptedException {
         machine.onGranted(BootClock.systemMillis());
         awaitEndBySignal();
@@ -57,7 +57,7 @@ final class LockedCommand {
             }
         } finally {
             if (machine.state() != ExecMachine.State.DONE) {
-                // The caller is about to release the lock.
+                // End the command now, because the caller is about to release the lock.
                 child.terminate(Duration.ZERO);
             }
         }

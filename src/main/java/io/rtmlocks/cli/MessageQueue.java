@@ -19,7 +19,7 @@ final class MessageQueue implements Consumer<String> {
     @Override
     public synchronized void accept(String message) {
         CompletableFuture<Void> next = printed.thenRunAsync(() -> output.println(message), MessageQueue::startThread);
-        // At a limit on threads, only this message is lost.
+        // If no thread can be started, drop this message but keep printing later ones.
         printed = next.exceptionally(failure -> null);
     }
 

@@ -139,7 +139,7 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
         return node.map(NodesCommand::shardsOf).orElse(Set.of());
     }
 
-    /** A node that is down has no incarnation. */
+    /** Whether the node has restarted. That is unknown while it is down, because it then has no incarnation. */
     private static boolean isOther(String incarnation, String former) {
         return !incarnation.isEmpty() && !former.isEmpty() && !incarnation.equals(former);
     }

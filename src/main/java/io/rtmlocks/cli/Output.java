@@ -18,7 +18,7 @@ final class Output {
         this.writer = writer;
     }
 
-    /** The text as it is printed. Escaping it again changes nothing. */
+    /** Escapes a text for printing. This is idempotent. */
     static String escaped(String text) {
         return new LogEscaper().escaped(text).toString();
     }
@@ -33,7 +33,7 @@ final class Output {
         println("");
     }
 
-    /** Prints a text whose line breaks are the program's own. */
+    /** Prints several lines. Line breaks are not escaped, so they must not come from a client. */
     void printLines(String text) {
         text.lines().forEach(this::println);
     }

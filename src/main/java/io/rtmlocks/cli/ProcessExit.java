@@ -40,12 +40,12 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> Failures.onUncaught(failure));
         exit.logging.addConfigurationEventListener(exit.reconfiguration);
         exit.watchLog();
-        // An exhausted heap has no room to load the classes that ending the process needs.
+        // Load the classes for ending the process now, because an exhausted heap has no room for them.
         Failures.endProcessIfError(new Exception());
         return exit;
     }
 
-    /** Logback forgets its filters when it rereads its configuration. */
+    /** Installs the filter for out-of-memory errors if it is missing. Logback drops its filters when it rereads its configuration. */
     private void watchLog() {
         logging.getTurboFilterList().addIfAbsent(outOfMemory);
     }

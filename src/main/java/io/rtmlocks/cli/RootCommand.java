@@ -55,7 +55,7 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
             DataCommand.class,
             Version.class);
 
-    /** Options after their first parameter belong to the program that they run. */
+    /** The commands that run another program. Options after their first parameter belong to that program. */
     private static final Set<Class<?>> RUNNERS = Set.of(ExecCommand.class, CheckClientCommand.class);
 
     @Option(
@@ -80,7 +80,7 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
         this.in = in;
     }
 
-    /** For a process that runs nothing else. */
+    /** Creates the command for a process that runs nothing else, with that process's environment and standard input. */
     public static RootCommand ofThisProcess() {
         RootCommand root = new RootCommand(System.getenv(), System.in);
         root.isWholeProcess = true;

@@ -45,7 +45,7 @@ final class Acquisition {
     private final ApplyContext context;
     private final Channel channel;
 
-    /** In the order of the request. */
+    /** The requested locks, in the order of the request. */
     private final List<Lock> locks;
 
     /** The locks that did not exist before the request. */

@@ -12,7 +12,7 @@ final class Places {
 
     private Places() {}
 
-    /** Whether the session's user must be refused another place in the queue. */
+    /** Whether the session's user already has too many places in the queue to get another. */
     static boolean crowdsQueue(Lock lock, Session session, TableLimits limits) {
         return mayHaveTooMany(session, limits)
                 && 2L * lock.queue.size() >= limits.waitersPerLockMax()

@@ -163,7 +163,7 @@ public final class StateBytes {
                 : bytes;
     }
 
-    /** What {@link CallRecords} needs for each user. */
+    /** The overhead of each user's account in {@link CallRecords}. */
     static long callAccount(String userId) {
         return 2 * ACCOUNT + TextBytes.of(userId);
     }

@@ -41,7 +41,7 @@ final class TakeOver {
     final Waiter caller;
     final String reason;
 
-    /** Whether this is a move. */
+    /** Whether this is a move between two sessions of the same user. */
     final boolean isOwn;
 
     /**
@@ -84,7 +84,7 @@ final class TakeOver {
                 && (lock.takeOver == null || lock.takeOver.isOwn);
     }
 
-    /** Whether this is a move, and its caller continues a grant that ends in this way. */
+    /** Whether the caller of a move inherits a grant that ends for this cause. */
     boolean movesGrant(@Nullable Waiter heir, LockEvent.Cause cause, String publisher) {
         boolean isGivenUp = cause == LockEvent.Cause.REVOKED
                 ? publisher.equals(caller.session.userId)

@@ -148,7 +148,7 @@ final class WaitGraph {
         return needs;
     }
 
-    /** Whether the edge stands for the order of a queue. */
+    /** Whether the edge exists only because one waiter is behind another in a queue. */
     private static boolean isOrder(Node node, Node needed) {
         return node instanceof Wait && needed instanceof Wait;
     }

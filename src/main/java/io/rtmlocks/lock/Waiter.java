@@ -38,7 +38,7 @@ final class Waiter {
 
     boolean withPosition;
 
-    /** Null for a wait that began under an earlier release. */
+    /** How the wait began; null if an earlier release of the service queued it. */
     Snapshot.@Nullable WaitOrigin origin;
 
     /** Whether a take-over has put this waiter ahead of earlier ones. It stays ahead of them if another take-over replaces its own. */
@@ -121,7 +121,7 @@ final class Waiter {
         TakeOver.begin(this, takeOver, context);
     }
 
-    /** Ends the take-over, if any, and returns the wait to the place that its arrival gave it. */
+    /** Ends the take-over, if any, and moves the waiter back to its original place in the queue. */
     void demote(ApplyContext context) {
         if (isAhead()) {
             endTakeOver(context);

@@ -31,7 +31,7 @@ final class HttpEndpoint implements WebhookEndpoint {
     private final OutboundClient client;
     private final WatchedFile<Credentials> credentials;
 
-    /** @param authorization the value of that header; empty for none */
+    /** @param authorization the value of the Authorization header; empty for none */
     private record Credentials(WebhookSecrets secrets, String authorization) {
         static Credentials read(WebhookTarget target) {
             return new Credentials(target.readSecrets(), target.readAuthorization());

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers the {@link WebhookBacklog} of one webhook in one shard, for one term of the shard's leader.
  *
- * <p>Each channel with undelivered entries has a lane, which sends one entry at a time and repeats it until the receiver takes it. That
- * keeps the order within a channel, and an entry that the receiver keeps refusing holds up only its own lane. For a receiver that takes
- * batches, all channels share one lane. The notice of a gap is sent beside the lanes.
+ * <p>Each channel with undelivered entries has a <em>lane</em>, a queue that sends one entry at a time and retries it until the receiver
+ * accepts it. That keeps the order within a channel, and an entry that the receiver keeps refusing blocks only its own lane. For a receiver
+ * that takes batches, all channels share one lane. A gap notice is sent independently of the lanes.
  *
  * <pre>
  * input                          | action
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * the table is not settled       | nothing is sent: the command that added an entry may yet be taken back
  * </pre>
  *
- * <p>The next leader goes on from the position in the log, and so repeats what was delivered after it. Confined to the shard's context.
+ * <p>The next leader continues from the last position in the log, so it may deliver some entries again. Confined to the shard's context.
  */
 public final class WebhookDelivery {
 
@@ -45,12 +45,12 @@ public final class WebhookDelivery {
     /**
      * What a delivery needs of the shard.
      *
-     * @param log appends a command, or loses it
+     * @param log appends a command, without a guarantee that it is committed
      * @param context runs a task on the shard's context; called on any thread
      */
     public record Shard(int number, LockTable table, Consumer<Command> log, Executor context, Slices timers) {}
 
-    /** An entry at which a lane has stopped. */
+    /** An entry that the receiver has refused, and that blocks its lane. */
     public record Refusal(String webhook, int shard, JournalEntry entry, int failures, String problem, int waiting)
             implements Described {
 
@@ -71,7 +71,7 @@ public final class WebhookDelivery {
     private final Webhooks webhooks;
     private final int batchSizeMax;
 
-    /** By their channel, or by the name of the webhook for the one lane of batches. */
+    /** The lanes by channel. With batches there is only one, whose key is the webhook's name. */
     private final Map<Object, WebhookLane> lanes = new HashMap<>();
 
     /** The entries up to this one are delivered, dropped, or in a lane. */
@@ -98,7 +98,7 @@ public final class WebhookDelivery {
                 : shard.table.journal().backlogOf(name);
     }
 
-    /** Call it after each command. */
+    /** Starts to send any new entries. Call it after each command. */
     public void onApplied() {
         WebhookBacklog backlog = backlog();
         if (backlog != null) {
@@ -108,7 +108,7 @@ public final class WebhookDelivery {
         }
     }
 
-    /** Also counts drops of an earlier term that the receiver has not been told of: too many is better than none. */
+    /** Updates the metric of dropped events. A new leader may count a pending gap's events again, which is better than missing them. */
     private void countDrops(WebhookBacklog.@Nullable Gap gap) {
         long drops = gap == null ? 0 : gap.dropped();
         if (drops > countedDrops) {
@@ -230,7 +230,7 @@ public final class WebhookDelivery {
         }
     }
 
-    /** Call it about once a second. It appends nothing unless something has been delivered. */
+    /** Sends a pending gap notice, and records any progress in the shard's log. Call it about once a second. */
     public void sweep() {
         onApplied();
         if (!isTellingGap) {
@@ -299,7 +299,7 @@ public final class WebhookDelivery {
         }
     }
 
-    /** Makes one attempt at once, whatever has become of the entry. If a lane has stopped at it, and it is taken, the lane goes on. */
+    /** Sends an entry once, even if it was already delivered or skipped. If that succeeds, a lane that the entry has blocked continues. */
     public void resend(JournalEntry entry, Consumer<WebhookEndpoint.Outcome> onOutcome) {
         post(messageOf(List.of(entry)), outcome -> {
             Map.copyOf(lanes).forEach((key, lane) -> {
@@ -311,7 +311,7 @@ public final class WebhookDelivery {
         });
     }
 
-    /** The replica does not lead any more. */
+    /** Stops delivering, because the replica is no longer the leader. */
     public void close() {
         isClosed = true;
     }

@@ -16,14 +16,14 @@ public interface WebhookEndpoint {
      */
     void post(WebhookMessage message, Consumer<Outcome> onOutcome);
 
-    /** How many events the receiver takes in one request. From 2 on, it gets all of them in batches. */
+    /** The maximum number of events in one request. If it is above 1, even a single event is sent as a batch. */
     default int batchSize() {
         return 1;
     }
 
     /**
      * @param problem for the log; empty if the receiver has taken the message
-     * @param retryAfterMillis how long the receiver wants to be left alone, 0 if it has not said so
+     * @param retryAfterMillis the delay from the receiver's Retry-After header, or 0
      */
     record Outcome(String problem, long retryAfterMillis) {
         public static final Outcome DELIVERED = new Outcome("", 0);

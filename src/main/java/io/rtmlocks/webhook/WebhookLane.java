@@ -14,13 +14,13 @@ final class WebhookLane {
     /** How many entries the next request may have. */
     int batchSize;
 
-    /** In a row. */
+    /** The number of consecutive failed attempts. */
     int failures;
 
-    /** Of the last attempt that failed. */
+    /** Why the latest failed attempt has failed. */
     String problem = "";
 
-    /** Stands for the backoff that is running; null during a request. */
+    /** Identifies the current backoff, so that the timer of an earlier one is ignored; null during a request. */
     @Nullable
     Object backoff;
 

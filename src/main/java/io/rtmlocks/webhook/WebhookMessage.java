@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The content of a request to a receiver.
  *
- * @param id the same in every attempt and under every leader. It contains a time, so a shard that starts over repeats none
+ * @param id the same in every attempt and under every leader. It contains a time, so a shard that starts over reuses no id
  * @param body JSON
  */
 public record WebhookMessage(String id, String body) {
 
     private static final Pattern ENTRY_ID = Pattern.compile("msg_([0-9]{1,9})_[0-9]{1,18}_([0-9]{1,18})");
 
-    /** Where the entry is that an id names. */
+    /** The shard and the journal entry that an event's id refers to. */
     public record Place(int shard, long seq) {
 
         /** @return null unless it has the form of an event's id */
@@ -40,7 +40,7 @@ public record WebhookMessage(String id, String body) {
                 idOf(shard, entry), FrameWriter.event(entry.hold().asEvent()));
     }
 
-    /** Each event has the id that it would have by itself. The id of the batch differs with its last event. */
+    /** Creates a batch. Its events keep their individual ids, and its own id is derived from the first and the last event. */
     static WebhookMessage ofBatch(int shard, List<JournalEntry> entries) {
         List<Described> events = entries.stream()
                 .<Described>map(entry -> out ->

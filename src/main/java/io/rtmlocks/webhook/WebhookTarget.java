@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Where the events of a webhook go, and what signs them. {@code toString} has only the name, because a URL may contain a secret too.
+ * The URL and the credentials of a webhook. {@code toString} shows only the name, because even the URL may contain a secret.
  *
  * @param secret one or more secrets, see {@link WebhookSecrets}
- * @param authorization the value of that header, for a receiver that asks for one
+ * @param authorization the value of the Authorization header, for a receiver that asks for one
  * @param batchSize see {@link WebhookEndpoint#batchSize}
  */
 public record WebhookTarget(
         String name, HttpUrl url, OutboundSettings outbound, Source secret, Source authorization, int batchSize) {
 
-    /** A secret that is in the settings or in a file. Each is empty if it is not used. */
+    /** A secret, given either as text or as the name of a file. The unused one is empty. */
     public record Source(String text, String file) {
         public static final Source NONE = new Source("", "");
 

@@ -49,7 +49,7 @@ public final class Webhooks {
         return new Webhooks(endpoints, meters, NodeClocks.SYSTEM);
     }
 
-    /** Follows the changes of the files with secrets. */
+    /** Reloads the secrets when their files change. */
     public void watch(FileWatcher watcher) {
         endpoints.values().forEach(endpoint -> endpoint.secretFiles().forEach(watcher::watch));
     }
@@ -81,9 +81,9 @@ public final class Webhooks {
     }
 
     /**
-     * The wait before the next attempt. It doubles with each failure, and its second half is random.
+     * The delay before the next attempt: exponential backoff with jitter, or the receiver's Retry-After if that is longer.
      *
-     * @param earlierFailures in a row, before this one
+     * @param earlierFailures the number of consecutive failures before this one
      */
     long backoffMillis(int earlierFailures, WebhookEndpoint.Outcome outcome) {
         long millis = Math.min(BACKOFF_MILLIS_MAX, BACKOFF_MILLIS_MIN << Math.min(earlierFailures, Integer.SIZE));

@@ -29,7 +29,7 @@ sealed interface FieldType {
         return errors.malformed("'" + name + "' is missing");
     }
 
-    /** PHP writes an empty object as an empty list. */
+    /** Also accepts an empty list, because PHP encodes an empty object that way. */
     static boolean isObject(Object value) {
         return value instanceof Map || List.of().equals(value);
     }
@@ -124,7 +124,7 @@ sealed interface FieldType {
             }
         }
 
-        /** Such as {@code "error", "keep" or "update"}. */
+        /** Lists the values for an error message, such as {@code "error", "keep" or "update"}. */
         String listed() {
             int last = words.size() - 1;
             return '"' + String.join("\", \"", words.subList(0, last)) + "\" or \"" + words.get(last) + '"';

@@ -64,7 +64,7 @@ final class PackedList {
                 List<Object> column = columnOf(field);
                 Object first = column.get(0);
                 if (first instanceof Verbatim verbatim && !Row.isFlag(verbatim)) {
-                    // Written for each object, or the decoded objects would share one mutable value.
+                    // Write it for each object. Otherwise the decoded objects would share one mutable value.
                     each.add(name + ":" + cellsOf(column));
                 } else if (column.stream().allMatch(first::equals)) {
                     same.add(name + ":" + jsonOf(first));
@@ -111,7 +111,7 @@ final class PackedList {
         return cells.toString();
     }
 
-    /** Counts ASCII only, so that the length is the same in bytes, UTF-16 units and code points. */
+    /** The length of the common prefix. It counts only ASCII, so that it is the same in bytes, UTF-16 units and code points. */
     private static int sharedLength(String previous, String text) {
         int lengthMax = Math.min(SHARED_LENGTH_RADIX - 1, Math.min(previous.length(), text.length()));
         int length = 0;

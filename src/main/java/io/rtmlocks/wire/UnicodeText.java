@@ -2,8 +2,8 @@
 package io.rtmlocks.wire;
 
 /**
- * A Java or JavaScript string can hold half of a surrogate pair, usually because a text was cut inside an emoji. That is not Unicode, and
- * the JSON parsers of many languages refuse a whole document for it.
+ * Measures and repairs Unicode text. A Java or JavaScript string can hold half of a surrogate pair, usually because a text was cut inside
+ * an emoji. That is not valid Unicode, and the JSON parsers of many languages refuse a whole document that contains it.
  */
 public final class UnicodeText {
 

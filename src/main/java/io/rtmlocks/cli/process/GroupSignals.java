@@ -85,7 +85,7 @@ final class GroupSignals implements AutoCloseable {
             TimeUnit.NANOSECONDS.sleep(spread.toNanos());
             awaitAnswer(shell);
         } catch (IOException e) {
-            // What the shell has printed before its end still counts.
+            // The shell has exited, but the signals that it has already reported still count.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

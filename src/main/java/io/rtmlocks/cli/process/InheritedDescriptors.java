@@ -28,7 +28,7 @@ public final class InheritedDescriptors {
             Path.of("/proc", String.valueOf(ProcessHandle.current().pid()));
     private static final int STANDARD_STREAMS = 3;
 
-    /** POSIX shells need not know higher numbers. */
+    /** The highest descriptor number that every POSIX shell supports. */
     private static final int SH_NUMBER_MAX = 9;
 
     // The flags of open(2)

@@ -94,7 +94,7 @@ public final class NativeText {
         return bytes.toByteArray();
     }
 
-    /** Writes to standard output or standard error what {@link #decode} has read. */
+    /** A writer for standard output or standard error, in the charset that {@link #decode} uses. */
     public static PrintWriter writerTo(FileDescriptor stream) {
         return new PrintWriter(new OutputStreamWriter(new FileOutputStream(stream), CHARSET), true);
     }

@@ -77,7 +77,7 @@ public final class ProcessSignals {
             return EXIT_STATUS_BASE + numberOf(kind);
         }
 
-        /** Ends this process at once. After Ctrl-C, a shell script that waits for it ends as well, as it would without Java. */
+        /** Ends this process at once. After Ctrl-C, it dies by the signal, so that a calling shell script stops too. */
         public void endProcess() {
             if (isFromKeyboard) {
                 AutoCloseable unused =
@@ -171,7 +171,7 @@ public final class ProcessSignals {
                 });
     }
 
-    /** Whether this process belongs to the foreground of a terminal, which gets what somebody types there. */
+    /** Whether this process is in the foreground process group of a terminal. */
     public static boolean isInForeground() {
         long processId = ProcessHandle.current().pid();
         return ProcessStatus.of(processId)

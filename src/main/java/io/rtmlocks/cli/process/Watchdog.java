@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Watchdog {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
-    /** A deadline that moves by less is not sent again. */
+    /** A new deadline is not sent to the watchdog if it differs from the previous one by less than this. */
     private static final long TOLERANCE_MILLIS = 25;
 
     private final ProcessBuilder program;

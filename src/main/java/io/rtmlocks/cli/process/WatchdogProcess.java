@@ -57,7 +57,7 @@ public final class WatchdogProcess {
         this.command = command;
     }
 
-    /** A small Java process, with the runtime and the classes of this one. */
+    /** The command that starts the watchdog: a small JVM with the same runtime and class path as this process. */
     public static ProcessBuilder program() {
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -103,7 +103,7 @@ public final class WatchdogProcess {
             awaitAppearance();
         }
         if (!command.running().isEmpty()) {
-            // Standard error may be a full pipe, or a paused terminal.
+            // Print on another thread, because a full pipe or a paused terminal would block this one.
             String message = "rtm-locks exec has died. Terminating its command before the lock expires.";
             Thread printer = Watchdog.daemon("message", () -> System.err.println(message));
             printer.start();

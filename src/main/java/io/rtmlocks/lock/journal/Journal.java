@@ -70,7 +70,9 @@ public final class Journal {
     public record State(
             List<Coverage> coverages, Position last, Position dropped, List<WebhookBacklog.State> backlogs) {
 
-        /** The state after a restore from a backup. It has no coverages, because the events since the backup are lost. */
+        /**
+         * The state after a restore from a backup. No channel counts as completely recorded, because the events since the backup are lost.
+         */
         public State afterRestore() {
             return new State(List.of(), last, dropped, backlogs);
         }
