@@ -68,7 +68,7 @@ interface PushClient {
                             .results()
                             .mapToInt(size -> Integer.parseInt(size.group(1)))
                             .sum());
-                } else if (text.startsWith("{\"event\":\"lock\"")) {
+                } else if (text.startsWith("{\"event\":\"lock\"") && !text.contains("SNAPSHOT")) {
                     handler.accept(1);
                 }
             });

@@ -126,7 +126,8 @@ record SteadyPush(String name, int rooms, int roomSize, int changesPerSecond) im
                 if (sentNanos.size() < changes) {
                     stage.timer(Math.max(1, nanosUntilNextChange() / 1_000_000), this::sendDueChanges);
                 } else {
-                    stage.timer(LATE_MILLIS_MAX, () -> done.tryFail("events are missing"));
+                    stage.timer(
+                            LATE_MILLIS_MAX, () -> done.tryFail("events are missing, or were replaced by snapshots"));
                 }
             }
 

@@ -93,6 +93,7 @@ final class SessionReplies {
         } else {
             if (pending.request() instanceof Request.AcquireLock) {
                 session.shards().onGranted(shard);
+                subscriptions.beforeGrant(session, pending.request().channel());
             }
             complete(session, pending, null, FrameWriter.reply(pending.id(), stampedReply));
         }

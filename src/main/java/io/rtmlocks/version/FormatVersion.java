@@ -60,9 +60,6 @@ public final class FormatVersion {
     /** The version since which a temporary lock stays temporary when its holder acquires it again. */
     public static final int TEMPORARY_RENEWAL = 17;
 
-    /** The version since which an acquire makes a lock permanent only if its sender has the right {@code set}. */
-    public static final int PERMANENCE_RIGHT = 18;
-
     /** The version since which a table does not execute a skipped request whose id is among those of dropped replies. */
     public static final int STRICT_SKIPS = 18;
 

@@ -12,6 +12,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StorageEvent;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.FrameWriter;
@@ -148,6 +149,9 @@ final class ChannelFeed {
 
     /** @return what this gateway charges the event's publisher */
     int onEvent(Effect.Published event, long committedNanos) {
+        if (event instanceof StorageEvent storage) {
+            subscribers.forEach(subscriber -> subscriber.onStorageChanged(storage));
+        }
         String text = FrameWriter.event(event);
         for (FanOut fanOut : fanOuts.values()) {
             fanOut.publish(event, text, committedNanos);

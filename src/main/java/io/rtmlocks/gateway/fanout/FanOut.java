@@ -27,6 +27,9 @@ final class FanOut implements FanOutScheduler.Job {
     /** Copying this much to a socket takes about as long as the call itself. */
     private static final int BYTES_PER_WRITE = 16 * 1024;
 
+    /** A channel may have grown since its latest snapshot, so a few events are always kept for slow subscribers. */
+    private static final int KEPT_BYTES_MIN = 4 * 1024;
+
     private final ChannelFeed feed;
     private final ChannelFeed.Services services;
     private final Subscriber.Options options;
@@ -150,8 +153,7 @@ final class FanOut implements FanOutScheduler.Job {
 
     /** Keeps the batches that slow subscribers still need, as long as they are smaller than a snapshot. */
     private void dropSentBatches() {
-
-        while (oldest != unsent && (oldest.readers == 0 || keptBytes > snapshotBytes)) {
+        while (oldest != unsent && (oldest.readers == 0 || keptBytes > Math.max(KEPT_BYTES_MIN, snapshotBytes))) {
             EventBatch dropped = oldest;
             oldest = Objects.requireNonNull(dropped.next());
             keptBytes -= dropped.bytes();
@@ -213,6 +215,9 @@ final class FanOut implements FanOutScheduler.Job {
                 } else if (!moveToNextBatch()) {
                     break;
                 }
+            }
+            if (!isClosed && batch == latest && position == batch.size()) {
+                subscriber.onAllSent();
             }
         }
 

@@ -10,7 +10,9 @@ import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StorageEvent;
 import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.wire.FrameWriter;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,9 @@ final class Subscriber {
     private FanOut.@Nullable Cursor cursor;
     private boolean needsOwnSnapshot;
 
+    /** The latest storage of the channel, until the client has been sent all events. */
+    private @Nullable StorageEvent owedStorage;
+
     /** Whether the shard may have applied an unsubscribe, which a snapshot of its own would undo. */
     private boolean mayHaveLeft;
 
@@ -107,6 +112,7 @@ final class Subscriber {
 
     void stop() {
         leaveState(State.STOPPED);
+        owedStorage = null;
         first = null;
     }
 
@@ -162,6 +168,27 @@ final class Subscriber {
         return cursor == null ? 0 : cursor.sendAll();
     }
 
+    void onStorageChanged(StorageEvent event) {
+        if (state != State.STOPPED && first == null && options.includes(EventKind.STORAGE)) {
+            owedStorage = event;
+        }
+    }
+
+    void onAllSent() {
+        owedStorage = null;
+    }
+
+    /** Sends the latest storage even to a client that is behind. It replaces the events that are held back. */
+    void sendLatestStorage() {
+        catchUp();
+        StorageEvent latest = owedStorage;
+        if (latest != null) {
+            owedStorage = null;
+            renew();
+            session.delivery().sendIfConnected(FrameWriter.event(latest.asSnapshot()));
+        }
+    }
+
     private void fetchSnapshot() {
         ShardStream stream = services.shardSender().stream(feed.shard());
         boolean isShared = !needsOwnSnapshot;
@@ -212,6 +239,7 @@ final class Subscriber {
     private void becomeCurrent(SnapshotFrames frames) {
         FirstSnapshot served = first;
         leaveState(State.CURRENT);
+        owedStorage = null;
         TextFrame snapshot = frames.framesFor(options, isRenewing());
         services.load().charge(session.account().allowance(), Cost.ofBytesOut(snapshot.length()));
         cursor = feed.fanOutFor(options).join(this, snapshot, frames.snapshot().seq());

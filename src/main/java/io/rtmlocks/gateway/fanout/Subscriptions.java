@@ -293,6 +293,14 @@ public final class Subscriptions {
         }
     }
 
+    /** A new owner may edit the storage as it knows it from events, so it must have the previous owner's writes before its grant. */
+    public void beforeGrant(ClientSession session, ChannelKey channel) {
+        Subscription subscription = channelsOf(session).get(channel);
+        if (subscription != null) {
+            subscription.subscriber.sendLatestStorage();
+        }
+    }
+
     /** The client has been sent the reply to a request. A request to subscribe gets here only if it is refused. */
     public void onReply(ClientSession session, PendingRequest pending, boolean isRefused) {
         Subscription subscription = changedBy(session, pending);

@@ -311,6 +311,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Sends texts that other sockets get as well. */
     public void send(TextFrame frame) {
+        if (!isClosed && readLag.needsFirstHeartbeat(frame.length())) {
+            listener.onExtraHeartbeatDue();
+        }
         if (!frame.texts().isEmpty() && shouldSend(frame.texts().size(), frame.length())) {
             transport.write(frame);
             readLag.onSent(frame.length());
@@ -318,7 +321,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** Waits for the next tick, so that each channel of a client that has just caught up gets its turn before the client is behind again. */
+    /** Never sends it at once, so that each channel of a client that has just caught up gets its turn before the client is behind again. */
     private void scheduleExtraHeartbeat() {
         if (!isExtraHeartbeatScheduled && readLag.needsHeartbeat()) {
             timers.after(0, () -> {

@@ -19,8 +19,18 @@ final class ReadLag {
     /** An answer is overdue after a second with 256 KiB unread, after four seconds with 64 KiB, and so on. */
     private static final long OVERDUE_BYTE_MILLIS = 256 * 1024 * 1_000;
 
-    /** Allows for the round trip. */
+    /** Allows for jitter, and for a page that is briefly busy. */
     private static final int OVERDUE_MILLIS_MIN = 250;
+
+    private static final int ROUND_TRIP_MILLIS_MAX = 1_000;
+
+    /** So few that they hardly add to the first round trip. */
+    private static final int FIRST_HEARTBEAT_BYTES = 8 * 1024;
+
+    /** Each heartbeat causes work for the client, so one that keeps up gets the next only after this time, or this many bytes. */
+    private static final int HEARTBEAT_GAP_MILLIS = 200;
+
+    private static final int HEARTBEAT_GAP_BYTES = 128 * 1024;
 
     private static final int WINDOW_MILLIS = 1_000;
     private static final int LIMITED_MILLIS = 30_000;
@@ -29,6 +39,9 @@ final class ReadLag {
     private final LongSupplier clockMillis;
     private boolean hasAnswered;
     private long unreadBytes;
+
+    /** The shortest time that an answer has taken. Only a longer wait is caused by unread events. */
+    private long roundTripMillis = ROUND_TRIP_MILLIS_MAX;
 
     private long timedHeartbeat = NONE;
     private long heartbeatSentMillis;
@@ -45,9 +58,20 @@ final class ReadLag {
         unreadBytes += bytes;
     }
 
+    /** Whether a heartbeat should go ahead of these bytes, to learn in time that the client answers, and how far away it is. */
+    boolean needsFirstHeartbeat(int bytes) {
+        return !hasAnswered && timedHeartbeat == NONE && unreadBytes + bytes > FIRST_HEARTBEAT_BYTES;
+    }
+
     /** Whether a heartbeat should be sent ahead of its time. */
     boolean needsHeartbeat() {
-        return timedHeartbeat == NONE && unreadBytes > WINDOW_BYTES_MIN;
+        if (timedHeartbeat != NONE || unreadBytes <= WINDOW_BYTES_MIN) {
+            return false;
+        }
+        long nowMillis = clockMillis.getAsLong();
+        return nowMillis < limitedUntilMillis
+                || unreadBytes > HEARTBEAT_GAP_BYTES
+                || nowMillis - heartbeatSentMillis >= HEARTBEAT_GAP_MILLIS;
     }
 
     void onHeartbeatSent(long number) {
@@ -67,7 +91,13 @@ final class ReadLag {
         boolean wasBehind = isBehind();
         timedHeartbeat = NONE;
         unreadBytes -= bytesBeforeHeartbeat;
-        windowBytes = bytesBeforeHeartbeat * WINDOW_MILLIS / Math.max(1, clockMillis.getAsLong() - heartbeatSentMillis);
+        long waitedMillis = clockMillis.getAsLong() - heartbeatSentMillis;
+        roundTripMillis = Math.min(roundTripMillis, waitedMillis);
+        if (bytesBeforeHeartbeat > WINDOW_BYTES_MIN) {
+            windowBytes = bytesBeforeHeartbeat
+                    * (WINDOW_MILLIS + roundTripMillis)
+                    / Math.max(1, waitedMillis - roundTripMillis);
+        }
         return wasBehind;
     }
 
@@ -77,8 +107,8 @@ final class ReadLag {
             return false;
         }
         long nowMillis = clockMillis.getAsLong();
-        long waitedMillis = nowMillis - heartbeatSentMillis;
-        boolean isOverdue = waitedMillis > Math.max(OVERDUE_MILLIS_MIN, OVERDUE_BYTE_MILLIS / unreadBytes);
+        long lateMillis = nowMillis - heartbeatSentMillis - roundTripMillis;
+        boolean isOverdue = lateMillis > Math.max(OVERDUE_MILLIS_MIN, OVERDUE_BYTE_MILLIS / unreadBytes);
         boolean isBehind = isOverdue || (nowMillis < limitedUntilMillis && unreadBytes > windowBytes);
         if (isBehind) {
             limitedUntilMillis = nowMillis + LIMITED_MILLIS;

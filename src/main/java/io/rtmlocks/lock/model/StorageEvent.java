@@ -12,6 +12,10 @@ public record StorageEvent(
         String publisher,
         long utcMillis)
         implements Effect.Published {
+    public StorageEvent asSnapshot() {
+        return new StorageEvent(true, channel, majorRevision, items, "", utcMillis);
+    }
+
     @Override
     public EventKind kind() {
         return EventKind.STORAGE;

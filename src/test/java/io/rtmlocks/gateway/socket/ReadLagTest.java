@@ -26,12 +26,31 @@ class ReadLagTest {
 
     @Test
     void clientThatNeverAnswers_isNeverBehindAndGetsOneExtraHeartbeat() {
-        lag.onSent(33 * KIB);
-        assertThat(lag.needsHeartbeat()).isTrue();
+        assertThat(lag.needsFirstHeartbeat(33 * KIB)).isTrue();
 
         sendAndWait(10_000, 60_000);
 
+        assertThat(lag.needsFirstHeartbeat(33 * KIB)).isFalse();
         assertThat(lag.needsHeartbeat()).isFalse();
+        assertThat(lag.isBehind()).isFalse();
+    }
+
+    @Test
+    void longRoundTrip_isNoLag() {
+        read(0, 600);
+        sendAndWait(1_000, 700);
+
+        assertThat(lag.isBehind()).isFalse();
+    }
+
+    @Test
+    void fastClientAfterAStall_keepsItsWindowWhileItIsIdle() {
+        read(0, 100);
+        read(400, 1_500);
+        read(40, 105);
+        read(0, 100);
+        sendAndWait(1_000, 100);
+
         assertThat(lag.isBehind()).isFalse();
     }
 
@@ -46,7 +65,7 @@ class ReadLagTest {
     @Test
     void burst_isAllowedForARoundTripAndThenWaitsForItsOwnAnswer() {
         read(0, 10);
-        sendAndWait(10_000, 250);
+        sendAndWait(10_000, 260);
         assertThat(lag.isBehind()).isFalse();
 
         sendAndWait(0, 1);
@@ -59,6 +78,7 @@ class ReadLagTest {
 
     @Test
     void clientThatWasBehind_getsWhatItReadsInASecondUntilItHasKeptUpForAWhile() {
+        read(0, 0);
         read(200, 2_000);
         sendAndWait(100, 0);
         assertThat(lag.isBehind()).isFalse();

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -26,7 +27,10 @@ import org.junit.jupiter.api.Test;
 class SlowReaderSimulationTest {
 
     private static final Seeds SEEDS = new Seeds(2, 4, 100);
-    private static final int LAG_MILLIS_MAX = 6_000;
+
+    /** Noticing a slow line takes up to 0.8 s, and the line needs ten times as long for what was sent meanwhile. */
+    private static final int LAG_MILLIS_MAX = 8_000;
+
     private static final int BUSY_MILLIS = 25_000;
     private static final int TICK_MILLIS = 40;
 
@@ -39,9 +43,9 @@ class SlowReaderSimulationTest {
         final Map<String, Long> revisions = new HashMap<>();
         int snapshots;
         long lagMillisMax;
-        boolean isGranted;
+        long revisionAtGrant;
 
-        Reader(String user, int bytesPerMilli, boolean isOverHttp) {
+        Reader(String user, int bytesPerMilli, boolean isOverHttp, boolean answersHeartbeats) {
             int node = random.nextInt(3);
             SimulatedLink link = new SimulatedLink(
                     cluster::runUntil,
@@ -54,6 +58,9 @@ class SlowReaderSimulationTest {
                             : cluster.openSocket(node, handler, Defect.NONE));
             link.limitRate(cluster.scheduler(), bytesPerMilli);
             client = new TestClient(link);
+            if (!answersHeartbeats) {
+                client.ignoreHeartbeats();
+            }
             client.login(user);
             for (String channel : channels) {
                 client.callSuccessfully(
@@ -64,12 +71,14 @@ class SlowReaderSimulationTest {
         }
 
         private void onFrame(JsonObject frame) {
-            isGranted |= frame.containsKey("id") && frame.containsKey("fencingToken");
+            if (frame.containsKey("id") && frame.containsKey("fencingToken")) {
+                revisionAtGrant = revisions.get("c");
+            }
             if (!"storage".equals(frame.getString("event"))) {
                 return;
             }
             long revision = frame.getLong("majorRevision");
-            long previous = revisions.put(frame.getString("channel"), revision);
+            Long previous = revisions.put(frame.getString("channel"), revision);
             if (frame.getString("eventType").equals("SNAPSHOT")) {
                 snapshots++;
             } else {
@@ -84,6 +93,26 @@ class SlowReaderSimulationTest {
         SEEDS.forEach(this::run);
     }
 
+    @Test
+    void newConnectionBehindItsSnapshots_isNoticedBeforeItHasReadThem() {
+        random = new SplittableRandom(0);
+        cluster = SimulatedCluster.of(3);
+        TestClient writer = cluster.login(0, "writer");
+        List<String> boards = IntStream.range(0, 18).mapToObj(i -> "board" + i).toList();
+        boards.forEach(board -> writer.reply(write(writer, board, "shapes", "x".repeat(15_000))));
+        channels = List.of();
+        Reader slow = new Reader("slow", 125, false, true);
+
+        boards.forEach(board -> slow.client.send("subscribe", "channel", board, "withStorage", true));
+        channels = boards.subList(0, 3);
+        keepWriting(writer, 3_000);
+        cluster.runFor(BUSY_MILLIS);
+
+        assertThat(slow.revisions).hasSize(boards.size());
+
+        assertThat(slow.lagMillisMax).isLessThan(LAG_MILLIS_MAX);
+    }
+
     private void run(long seed) {
         random = new SplittableRandom(seed);
         cluster = SimulatedCluster.started(seed, Map.of(), 3);
@@ -92,18 +121,19 @@ class SlowReaderSimulationTest {
         owner.callLock("acquireLock", "pen", "create", true);
         channels.forEach(channel ->
                 owner.reply(write(owner, channel, "shapes", "x".repeat(random.nextInt(8_000, 15_000)))));
-        Reader slow = new Reader("slow", random.nextInt(110, 150), random.nextBoolean());
-        Reader fast = new Reader("fast", 10_000, false);
-        if (random.nextBoolean()) {
-            fast.client.ignoreHeartbeats();
-        }
+        Reader slow = new Reader("slow", random.nextInt(110, 150), random.nextBoolean(), true);
+        Reader fast = new Reader("fast", 10_000, false, random.nextBoolean());
         slow.client.sendLock("acquireLock", "pen", "retry", true);
 
         keepWriting(owner, random.nextInt(BUSY_MILLIS));
+        long lastWrite = write(owner, "c", "pointer", "last");
         owner.sendLock("releaseLock", "pen");
         keepWriting(owner, LAG_MILLIS_MAX);
-        assertThat(slow.isGranted).as("the grant has arrived").isTrue();
-        cluster.runFor(LAG_MILLIS_MAX);
+        assertThat(slow.revisionAtGrant)
+                .as("the grant has arrived, after the previous owner's writes")
+                .isEqualTo(owner.reply(lastWrite).getLong("majorRevision"));
+        // The backlog drains, and then the snapshots follow.
+        cluster.runFor(2 * LAG_MILLIS_MAX);
 
         assertThat(slow.lagMillisMax).isLessThan(LAG_MILLIS_MAX);
         assertThat(slow.snapshots).isPositive();
