@@ -13,6 +13,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StorageEvent;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.wire.FrameWriter;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -182,10 +183,16 @@ final class Subscriber {
     void sendLatestStorage() {
         catchUp();
         StorageEvent latest = owedStorage;
-        if (latest != null) {
-            owedStorage = null;
+        if (latest == null) {
+            return;
+        }
+        owedStorage = null;
+        // A snapshot that is already under way comes later in the stream, so it is not older.
+        if (state == State.CURRENT) {
             renew();
-            session.delivery().sendIfConnected(FrameWriter.event(latest.asSnapshot()));
+        }
+        try (TextFrame frame = new TextFrame(List.of(FrameWriter.event(latest.asSnapshot())))) {
+            session.delivery().send(frame);
         }
     }
 

@@ -18,6 +18,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Subscribers follow storages that change up to ten times faster than a slow line can carry. The slow one stays online, and gets its grant
@@ -111,6 +113,32 @@ class SlowReaderSimulationTest {
         assertThat(slow.revisions).hasSize(boards.size());
 
         assertThat(slow.lagMillisMax).isLessThan(LAG_MILLIS_MAX);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void steadyGrantsAndWrites_doNotPostponeARenewedSnapshot(int node) {
+        cluster = SimulatedCluster.of(
+                3, "limits.acquirePerSecond", "0", "limits.opsPerSecond", "0", "limits.inFlightPerSession", "1000");
+        TestClient worker = cluster.login(node, "worker");
+        worker.subscribe("withStorage", true);
+        worker.pauseReading();
+        for (int i = 0; i < 20; i++) {
+            write(worker, "c", "k", i + "x".repeat(1_000));
+            cluster.runFor(TICK_MILLIS);
+        }
+
+        for (int millis = 0; millis < 500; millis++) {
+            write(worker, "c", "k", "" + millis);
+            worker.sendLock("acquireLock", "l", "create", true);
+            cluster.runFor(1);
+            if (millis == 100) {
+                worker.resumeReading();
+            }
+        }
+
+        assertThat(worker.received()).anyMatch(frame -> frame.containsKey("snapshot"));
+        assertThat(cluster.metric("rtm_snapshots_renewed_total", node)).isOne();
     }
 
     private void run(long seed) {
