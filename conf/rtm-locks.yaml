@@ -3,7 +3,7 @@
 # Environment variables override this file: http.allowedOrigins becomes RTM_HTTP_ALLOWED_ORIGINS, and so on. In a variable, separate the
 # elements of a list with commas. The name of a setting ends with its unit, but a duration can also be written with an explicit unit, such
 # as 500ms, 5s or 2m. An unknown name is an error. You can keep a secret in a separate file: RTM_CLUSTER_SECRET_FILE names the file that
-# contains cluster.secret, and so on.
+# contains cluster.secret, and so on. A placeholder such as ${NAME} in this file is an error: set the setting's own variable instead.
 #
 # The configuration, secrets, tokens, keys and certificates may be saved in UTF-8, UTF-16 or UTF-32, with or without a byte order mark, and
 # with any line ending. White space around a secret or around the value of an environment variable is ignored, as are lines of a PEM file
@@ -134,13 +134,13 @@ cluster:
   # The port for messages between nodes, which can differ from node to node. Empty means cluster.port + 100. 0 picks a free port, for which
   # you cannot write a firewall rule.
   busPort: ""
-  # The host:port addresses at which the node looks for the other nodes. It is enough that one of them is up. A host name can resolve to
-  # several addresses, and the list may include this node. Leave it empty for a single node.
+  # The host:port addresses at which the node looks for the other nodes. It is enough that one of them is up. A host name stands for all
+  # its addresses, and the list may include this node. Leave it empty for a single node.
   # Put an IPv6 address in brackets only when a port follows: ["[fd00::11]:5701"].
   members: []
-  # The number of nodes that form a new cluster: it starts once this many are up. 1 means the number of cluster.members; a node that lists
-  # only the address of another node simply joins. The setting has no effect on an existing cluster, unless all its nodes stop and have no
-  # data.dir.
+  # The number of nodes that form a new cluster: it starts once this many are up. 1 means the number of cluster.members or, if that is
+  # one name, of its addresses. A node whose only entry does not include itself simply joins. The setting has no effect on an existing
+  # cluster, unless all its nodes stop and have no data.dir.
   size: 1
   # How long a node can be down before its replicas are moved to other nodes, in seconds or with a unit, such as 10m. The node rejoins when
   # it comes back.
@@ -162,15 +162,8 @@ cluster:
   # process can join. Set it in every production cluster, because it also signs tickets and the tokens with which sessions resume. The
   # secret is never printed. Prefer RTM_CLUSTER_SECRET to writing it in this file.
   secret: ""
-  # A second secret that other nodes can also join with, for rotating the secret of a running cluster. That takes three rolling restarts,
-  # because restarted nodes must keep working with those that have not restarted yet.
-  # First, set the new secret here, and do a rolling restart. All nodes now accept it. If your backends verify tickets, have them reload the
-  # public keys, which now include the key derived from the new secret.
-  # Second, swap cluster.secret and cluster.secretAlso, and do a rolling restart. All nodes now use the new secret.
-  # Third, clear cluster.secretAlso, and do a rolling restart.
-  # If the old secret has leaked, do not pause between the steps. Until the last step, that secret still lets a node join, and can still be
-  # used to take over sessions.
-  # A node that missed a step of the rotation logs not-let-in; give it the same secrets as the others.
+  # A second secret that other nodes can also join with, for rotating the secret of a running cluster. The manual has the steps, under
+  # "Rotate the cluster secret" in operating/security.md.
   secretAlso: ""
   # PEM files for TLS between nodes, if you want your own certificates instead of the one derived from the secret: this node's certificate
   # and key (as for http), and the certificate authority that signs the certificates of all nodes. Host names are not verified. Any

@@ -28,8 +28,8 @@ info:
     When some shards are down, `/health/ready` fails on every node. The running nodes still pass `/health/serving`, so the load balancer
     keeps sending them clients, who can use the remaining shards.
 
-    With the status `ready`, the node serves clients and grants locks. The only possible condition is `under_replicated`, while a node is
-    missing.
+    With the status `ready`, the node serves clients and grants locks. The possible conditions are `under_replicated`, while a node is
+    missing, and `members_incomplete`, if `cluster.members` names none of the other nodes.
 
     With the status `limited`, clients can connect, keep their locks and release them, but some or all acquires wait or are refused. The
     conditions are `grants_held`, `disk_full` and `state_full`. The node still answers 200, because the other nodes have the same problem,

@@ -192,6 +192,9 @@ function problems(nodes, shards) {
     ...nodeRows(nodes).filter((node) => !isFullyReady(node) || node.leaving).map((node) => `${node.node}: ${steadyState(node)}.`),
     learning > 0 && `${learning} replicas are catching up and do not vote yet.`,
     behind > 0 && `${behind} replicas are more than ${LAG_MAX} entries behind.`,
+    ...nodeRows(nodes).flatMap(({ node, problems: all = [] }) =>
+      all.filter(({ condition }) => condition === "members_incomplete").map(({ reason }) => `${node}: ${reason}.`)
+    ),
     ...nodes.differentSettings.map((setting) => `${setting}. The stricter value applies until all nodes agree.`),
   ].filter(Boolean);
 }

@@ -43,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * Two cases are left to the operator. If several copies exist but form no majority, {@code data restore} picks the latest. If a replica has
  * stopped, its files may hold the latest copy, and may load again once the fault is fixed.
  *
+ * <p>A leader's word on the shard's group overrules what other nodes have stored or heard, whatever its index. Releases up to 1.1.0 can
+ * store and report the group of an earlier bootstrap, and only a leader can tell that from a change that it has missed.
+ *
  * <p>Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
  *
  * <p>A node that dies while it creates a bootstrap can leave two of them. Only one can get a majority, because an initial member takes
@@ -69,15 +72,38 @@ final class BootstrapProtocol {
     /** Sorted by name. */
     private List<Member> members = List.of();
 
-    private @Nullable ShardBootstrap bootstrap;
+    private Adoption adoption = new Adoption(null);
     private @Nullable ShardBootstrap lastBootstrap;
     private Conditions conditions = new Conditions(false, false, 1);
-    private ReplicaStatus replica = ReplicaStatus.NONE;
-    private ReplicaGroup group = ReplicaGroup.NONE;
-    private boolean isVoter;
-    private boolean isRestoring;
-    private long restoringSinceMillis = NEVER;
-    private long quorumLostSinceMillis = NEVER;
+
+    /** All that this node knows under one bootstrap, or while it has none. It is replaced whole, because log indexes start again. */
+    private static final class Adoption {
+        private final @Nullable ShardBootstrap bootstrap;
+        private ReplicaStatus replica = ReplicaStatus.NONE;
+        private ReplicaGroup group = ReplicaGroup.NONE;
+        private boolean isRestoring;
+        private boolean isCopyOutdated;
+        private long restoringSinceMillis = NEVER;
+        private long quorumLostSinceMillis = NEVER;
+
+        Adoption(@Nullable ShardBootstrap bootstrap) {
+            this.bootstrap = bootstrap;
+        }
+
+        void onReplica(ReplicaStatus status, long nowMillis) {
+            boolean isOfBootstrap = bootstrap != null && status.bootstrapId().equals(bootstrap.id());
+            replica = isOfBootstrap ? status : ReplicaStatus.NONE;
+            boolean isRunning = isOfBootstrap && !replica.isStopped();
+            restoringSinceMillis = restoringSinceMillis == NEVER || !isRunning ? nowMillis : restoringSinceMillis;
+            isRestoring &= !replica.isVoter()
+                    && !replica.isReplacement()
+                    && nowMillis - restoringSinceMillis < RESTORE_MILLIS_MAX;
+        }
+
+        boolean isVoter() {
+            return replica.isVoter() || isRestoring;
+        }
+    }
 
     /**
      * The state of the whole cluster, as this node sees it.
@@ -96,39 +122,45 @@ final class BootstrapProtocol {
         this.self = self;
         this.shard = shard;
         this.idSupplier = idSupplier;
-        this.bootstrap = known == null ? null : known.bootstrap();
-        this.lastBootstrap = bootstrap;
-        this.isRestoring = known != null && known.isVoter();
-        this.isVoter = isRestoring;
-        this.group = known == null ? ReplicaGroup.NONE : known.group();
+        if (known != null) {
+            lastBootstrap = known.bootstrap();
+            adoption = new Adoption(known.bootstrap());
+            adoption.isRestoring = known.isVoter();
+            adoption.group = known.group();
+        }
     }
 
     @Nullable
     ShardBootstrap bootstrap() {
-        return bootstrap;
+        return adoption.bootstrap;
+    }
+
+    /** Whether the shard has recovered from this node's copy already, and its disk has since gone back to a time before that. */
+    boolean isCopyOutdated() {
+        return adoption.isCopyOutdated;
     }
 
     ShardStatus status() {
         return new ShardStatus(
-                bootstrap,
-                isVoter,
-                replica.isStopped() ? ShardStatus.STOPPED : replica.term(),
-                bootstrap == null ? null : group);
+                bootstrap(),
+                adoption.isVoter(),
+                adoption.replica.isStopped() ? ShardStatus.STOPPED : adoption.replica.term(),
+                bootstrap() == null ? null : adoption.group);
     }
 
     /** The nodes with a replica of the shard, as far as this node knows. */
     ReplicaGroup group() {
-        return group;
+        return adoption.group;
     }
 
     /** The member that leads the shard with the highest term, or null. */
     @Nullable
     Member leader() {
-        Member leader = replica.term() > 0 ? self : null;
-        int term = replica.term();
+        int term = adoption.replica.term();
+        Member leader = term > 0 ? self : null;
         for (Map.Entry<Member, ShardStatus> each : statusByMember.entrySet()) {
             if (each.getValue().term() > term
-                    && Objects.equals(bootstrap, each.getValue().bootstrap())) {
+                    && Objects.equals(bootstrap(), each.getValue().bootstrap())) {
                 leader = each.getKey();
                 term = each.getValue().term();
             }
@@ -137,9 +169,9 @@ final class BootstrapProtocol {
     }
 
     Set<String> stoppedNodes() {
-        Set<String> nodes = new HashSet<>(replica.isStopped() ? Set.of(self.name()) : Set.of());
+        Set<String> nodes = new HashSet<>(adoption.replica.isStopped() ? Set.of(self.name()) : Set.of());
         statusByMember.forEach((member, status) -> {
-            if (status.isStopped() && Objects.equals(bootstrap, status.bootstrap())) {
+            if (status.isStopped() && Objects.equals(bootstrap(), status.bootstrap())) {
                 nodes.add(member.name());
             }
         });
@@ -162,30 +194,38 @@ final class BootstrapProtocol {
     /** @param replicaHere the replica of the shard on this node */
     void onTick(long nowMillis, ReplicaStatus replicaHere, Conditions currentConditions) {
         conditions = currentConditions;
-        boolean isOfBootstrap = bootstrap != null && replicaHere.bootstrapId().equals(bootstrap.id());
-        replica = isOfBootstrap ? replicaHere : ReplicaStatus.NONE;
-        boolean isRunning = isOfBootstrap && !replica.isStopped();
-        restoringSinceMillis = restoringSinceMillis == NEVER || !isRunning ? nowMillis : restoringSinceMillis;
-        isRestoring &= !replica.isVoter() && nowMillis - restoringSinceMillis < RESTORE_MILLIS_MAX;
-        isVoter = replica.isVoter() || isRestoring;
-        ShardBootstrap previous = bootstrap;
-        bootstrap = bootstrap == null ? findOrCreate() : keepOrReplace(bootstrap, nowMillis);
-        lastBootstrap = bootstrap == null ? lastBootstrap : bootstrap;
-        if (!Objects.equals(previous, bootstrap)) {
-            isRestoring = bootstrap != null && bootstrap.isRecoveredBy(self);
-            isVoter = isRestoring;
-            restoringSinceMillis = nowMillis;
-            replica = ReplicaStatus.NONE;
-            quorumLostSinceMillis = NEVER;
+        adoption.onReplica(replicaHere, nowMillis);
+        ShardBootstrap previous = bootstrap();
+        ShardBootstrap next = previous == null ? findOrCreate() : keepOrReplace(previous, nowMillis);
+        if (!Objects.equals(previous, next)) {
+            adopt(next);
         }
-        group = bootstrap == null ? ReplicaGroup.NONE : groupOf(bootstrap);
+        if (next != null) {
+            adoption.group = groupOf(next);
+        }
     }
 
-    /** The latest group of a bootstrap that this node or another one knows. */
+    private void adopt(@Nullable ShardBootstrap next) {
+        adoption = new Adoption(next);
+        lastBootstrap = next == null ? lastBootstrap : next;
+        if (next != null && next.isRecoveredBy(self)) {
+            adoption.isCopyOutdated = votersIn(next).findAny().isPresent();
+            adoption.isRestoring = !adoption.isCopyOutdated;
+        }
+    }
+
+    /** The group of a bootstrap according to its leader. Without a leader, the latest one that any node knows. */
     private ReplicaGroup groupOf(ShardBootstrap wanted) {
         ReplicaGroup latest = new ReplicaGroup(0, wanted.nodesOf(shard), List.of());
-        if (wanted.equals(bootstrap)) {
-            latest = latest.latest(group).latest(replica.group());
+        if (wanted.equals(bootstrap())) {
+            latest = latest.latest(adoption.replica.group());
+            Member leader = leader();
+            if (leader != null) {
+                ShardStatus reported = statusByMember.get(leader);
+                ReplicaGroup ofLeader = reported == null ? null : reported.group();
+                return ofLeader == null ? latest : latest.latest(ofLeader);
+            }
+            latest = latest.latest(adoption.group);
         }
         for (ShardStatus each : statusByMember.values()) {
             ReplicaGroup known = each.group();
@@ -211,7 +251,13 @@ final class BootstrapProtocol {
 
     /** Whether the voting replicas of this bootstrap form a majority of its latest group. */
     private boolean hasQuorum(ShardBootstrap wanted) {
-        return votersIn(wanted).count() > groupOf(wanted).voters().size() / 2;
+        return votersInGroupOf(wanted).count() > groupOf(wanted).voters().size() / 2;
+    }
+
+    /** Leaves out a replica that was removed while its node was away, and still takes itself for a voter. */
+    private Stream<Member> votersInGroupOf(ShardBootstrap wanted) {
+        List<String> voters = groupOf(wanted).voters();
+        return votersIn(wanted).filter(each -> voters.contains(each.name()));
     }
 
     private Stream<Member> votersIn(ShardBootstrap wanted) {
@@ -219,7 +265,7 @@ final class BootstrapProtocol {
                 .filter(each -> each.getValue().isVoter()
                         && wanted.equals(each.getValue().bootstrap()))
                 .map(Map.Entry::getKey);
-        return isVoter && wanted.equals(bootstrap) ? Stream.concat(Stream.of(self), others) : others;
+        return adoption.isVoter() && wanted.equals(bootstrap()) ? Stream.concat(Stream.of(self), others) : others;
     }
 
     private boolean canCreate() {
@@ -235,23 +281,36 @@ final class BootstrapProtocol {
             boolean isUsedByMajority =
                     bootstrapsOfOthers().filter(other::equals).count() > conditions.nodeCount() / 2;
             boolean mayReplace = !current.supersedes(other) && !abandonedIds.contains(other.id());
-            if (other.supersedes(current) || (isUsedByMajority && mayReplace)) {
+            if (other.supersedes(current) ? isOutcomeKnown(other) : isUsedByMajority && mayReplace) {
                 abandonedIds.add(current.id());
                 return other;
             }
         }
-        if (!isEveryMemberKnown() || hasQuorum(current) || !stoppedNodes().isEmpty()) {
-            quorumLostSinceMillis = NEVER;
-        } else if (quorumLostSinceMillis == NEVER) {
-            quorumLostSinceMillis = nowMillis;
+        if (!isEveryMemberKnown()
+                || leader() != null
+                || hasQuorum(current)
+                || !stoppedNodes().isEmpty()) {
+            adoption.quorumLostSinceMillis = NEVER;
+        } else if (adoption.quorumLostSinceMillis == NEVER) {
+            adoption.quorumLostSinceMillis = nowMillis;
         } else {
-            return withoutQuorum(current, nowMillis - quorumLostSinceMillis);
+            return withoutQuorum(current, nowMillis - adoption.quorumLostSinceMillis);
         }
         return current;
     }
 
+    /** A node that hears of a recovery from its own copy has either crashed before it stored that, or has an outdated disk. */
+    private boolean isOutcomeKnown(ShardBootstrap other) {
+        return !other.isRecoveredBy(self)
+                || isEveryMemberKnown()
+                || votersIn(other).findAny().isPresent();
+    }
+
     private @Nullable ShardBootstrap withoutQuorum(ShardBootstrap current, long lostMillis) {
-        List<Member> withCopies = votersIn(current).filter(Member::hasFolder).toList();
+        List<Member> inGroup =
+                votersInGroupOf(current).filter(Member::hasFolder).toList();
+        List<Member> withCopies =
+                inGroup.isEmpty() ? votersIn(current).filter(Member::hasFolder).toList() : inGroup;
         if (withCopies.isEmpty() && lostMillis >= QUORUM_LOST_MILLIS) {
             abandonedIds.add(current.id());
             return null;

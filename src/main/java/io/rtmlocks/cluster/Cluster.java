@@ -58,6 +58,8 @@ public final class Cluster extends VerticleBase {
     private final LongSupplier trustedMillis;
     private final BiConsumer<ShardBootstrap, BitSet> bootstrapHandler;
     private final ClusterState state;
+    private final int beginSize;
+    private final String loopbackProblem;
     private volatile Map<String, Member> membersByName = Map.of();
     private volatile ClusterMap map = ClusterMap.EMPTY;
     private volatile ClusterHealth health = ClusterHealth.UNKNOWN;
@@ -98,16 +100,18 @@ public final class Cluster extends VerticleBase {
         this.trustedMillis = trustedMillis;
         this.bootstrapHandler = bootstrapHandler;
         this.duplicateNames = new DuplicateNames(membership::addressOf);
+        MemberAddresses addresses = new MemberAddresses(config.cluster());
+        this.beginSize = addresses.beginSize();
+        this.loopbackProblem = addresses.loopbackProblem();
         this.state = new ClusterState(
-                self,
-                config,
-                Membership.beginSize(config.cluster()),
-                storedBootstraps,
-                () -> ShardBootstrap.newId(System.currentTimeMillis()));
+                self, config, beginSize, storedBootstraps, () -> ShardBootstrap.newId(System.currentTimeMillis()));
     }
 
     @Override
     public Future<?> start() {
+        if (!loopbackProblem.isEmpty()) {
+            LogEvent.LISTENS_ON_LOOPBACK.log(LOG, "why", loopbackProblem);
+        }
         bus.registerMember(context, this::onReport);
         membership.listen(context, each -> bus.pulses().isPresent(NodeBus.addressOf(each.id())), this::onMembers);
         new AlignedTimers(vertx, BootClock.SYSTEM).schedulePeriodic(REPORT_PERIOD_MILLIS, this::tick);
@@ -144,6 +148,16 @@ public final class Cluster extends VerticleBase {
     /** The number of nodes in the cluster, present or not. Before the first bootstrap, at least the number needed to form it. */
     public int size() {
         return size;
+    }
+
+    /** Whether the cluster has other nodes, but this one would not wait for them if it started without its data. */
+    public boolean wouldBeginSecondCluster() {
+        return beginSize == 1 && size > 1;
+    }
+
+    /** See {@link ClusterState#outdatedCopies}. Only the handler of bootstraps may call it, because that runs on this context. */
+    public BitSet outdatedCopies() {
+        return state.outdatedCopies();
     }
 
     /** The number of reports that could not be decoded. */
@@ -281,6 +295,9 @@ public final class Cluster extends VerticleBase {
     }
 
     private String findNetworkProblem() {
+        if (!loopbackProblem.isEmpty() && members.stream().noneMatch(state::hasReportOf)) {
+            return loopbackProblem;
+        }
         Set<String> unreachableNodes = namesOf(bus.pulses()::hasOnlyPulses);
         if (!unreachableNodes.isEmpty()) {
             return new TreeSet<>(unreachableNodes) + " are running, but messages to or from them do not get through:"

@@ -2,6 +2,7 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.log.ReplicaGroup;
+import io.rtmlocks.log.ShardLog;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -63,6 +64,14 @@ public record ClusterMap(
 
     public Set<String> nextNodesOf(int shard) {
         return nextNodes.getOrDefault(shard, Set.of());
+    }
+
+    /** Tells a replica the plan for its shard, unless the replica is of another bootstrap, as it is until the node has replaced it. */
+    public void passPlanTo(int shard, ShardLog replica) {
+        ShardBootstrap bootstrap = bootstraps.get(shard);
+        if (bootstrap != null && bootstrap.id().equals(replica.bootstrapId())) {
+            replica.onPlan(groupOf(shard), nextNodesOf(shard), leaders.containsKey(shard));
+        }
     }
 
     /** Whether the node is being removed from the cluster. */

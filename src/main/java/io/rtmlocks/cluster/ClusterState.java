@@ -9,6 +9,7 @@ import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -210,6 +211,15 @@ public final class ClusterState {
 
     public ClusterMap map() {
         return map;
+    }
+
+    /** The shards that have recovered from this node's copy already, although its disk shows nothing of that. */
+    public BitSet outdatedCopies() {
+        BitSet shards = new BitSet();
+        for (int shard = 0; shard < protocols.size(); shard++) {
+            shards.set(shard, protocols.get(shard).isCopyOutdated());
+        }
+        return shards;
     }
 
     public ClusterHealth health() {

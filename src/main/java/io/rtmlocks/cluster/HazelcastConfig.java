@@ -6,9 +6,11 @@ import com.hazelcast.config.JavaSerializationFilterConfig;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.NetworkConfig;
 import com.hazelcast.config.SocketInterceptorConfig;
+import com.hazelcast.config.TcpIpConfig;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.version.FormatVersion;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
@@ -108,7 +110,14 @@ final class HazelcastConfig {
         JoinConfig join = network.getJoin();
         join.getAutoDetectionConfig().setEnabled(false);
         join.getMulticastConfig().setEnabled(false);
-        join.getTcpIpConfig().setEnabled(true).setConnectionTimeoutSeconds(1).setMembers(settings.members());
+        TcpIpConfig search = new TcpIpConfig() {
+            /** Hazelcast asks before each search for other nodes, so it follows changes in the DNS. */
+            @Override
+            public List<String> getMembers() {
+                return new MemberAddresses(settings).toTry();
+            }
+        };
+        join.setTcpIpConfig(search.setEnabled(true).setConnectionTimeoutSeconds(1));
     }
 
     static Member memberOf(com.hazelcast.cluster.Member member) {

@@ -227,9 +227,10 @@ final class JoinHandshake {
 
     /** The acceptor's proof if the connector's is valid at one of the addresses of {@code host:port}. May look up a name. */
     private Optional<byte[]> ownProof(byte[] proof, String hostAndPort) {
-        return Membership.addressesOf(hostAndPort).stream()
-                .flatMap(address -> ownProof(proof, address).stream())
-                .findFirst();
+        return new MemberAddresses(cluster)
+                .addressesOf(hostAndPort).stream()
+                        .flatMap(address -> ownProof(proof, address).stream())
+                        .findFirst();
     }
 
     private Optional<byte[]> ownProof(byte[] proof, InetSocketAddress address) {

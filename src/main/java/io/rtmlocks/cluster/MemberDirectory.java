@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodePulses;
@@ -141,9 +142,16 @@ final class MemberDirectory extends HazelcastClusterManager {
         return present.stream()
                 .filter(filter)
                 .findAny()
-                .or(() -> getHazelcastInstance().getCluster().getMembers().stream()
-                        .filter(filter)
-                        .findAny());
+                .or(() -> listed().stream().filter(filter).findAny());
+    }
+
+    /** A node that stops still sends messages after Hazelcast has shut down. They have no receiver. */
+    private Set<com.hazelcast.cluster.Member> listed() {
+        try {
+            return getHazelcastInstance().getCluster().getMembers();
+        } catch (HazelcastInstanceNotActiveException e) {
+            return Set.of();
+        }
     }
 
     Optional<com.hazelcast.cluster.Member> entryOf(Member member) {

@@ -28,7 +28,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -158,38 +157,6 @@ public final class Membership {
                     throw e;
                 }
             }
-        }
-    }
-
-    /**
-     * The number of nodes needed to form a new cluster. It is 0 for a node that lists only one other node: such a node may only join, or it
-     * would form a second cluster while the other is down. May block on a name lookup.
-     */
-    static int beginSize(ClusterSettings cluster) {
-        if (cluster.size() > 1) {
-            return cluster.size();
-        }
-        if (cluster.members().size() > 1) {
-            return cluster.members().size();
-        }
-        return isThisNode(cluster.members().get(0), cluster) ? 1 : 0;
-    }
-
-    private static boolean isThisNode(String member, ClusterSettings cluster) {
-        List<InetSocketAddress> own = addressesOf(HostAddress.withPort(cluster.host(), cluster.port()));
-        return addressesOf(member).stream().anyMatch(own::contains);
-    }
-
-    /** All addresses of {@code host:port}, none for an unknown name. May block, to look up a name. */
-    static List<InetSocketAddress> addressesOf(String hostAndPort) {
-        int hostEnd = hostAndPort.lastIndexOf(':');
-        int port = Integer.parseInt(hostAndPort.substring(hostEnd + 1));
-        try {
-            return Arrays.stream(InetAddress.getAllByName(hostAndPort.substring(0, hostEnd)))
-                    .map(address -> new InetSocketAddress(address, port))
-                    .toList();
-        } catch (UnknownHostException e) {
-            return List.of();
         }
     }
 

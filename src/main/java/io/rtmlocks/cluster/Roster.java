@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * is removed by an operator, present or not                 | leaving: others get its replicas
  * starts again, whatever it was                             | a regular member
  * is absent, dead or leaving, and has no replica any more   | forgotten
+ * was known only from a group, which no longer names it     | forgotten
  * </pre>
  *
  * <p>Nodes report to each other which nodes are leaving. Only a majority declares others dead. Pure; confined to one context.
@@ -118,7 +119,9 @@ final class Roster {
         entries.entrySet()
                 .removeIf(each -> !each.getValue().isPresent()
                         && !replicaNodes.contains(each.getKey())
-                        && (each.getValue().isDead || leaving.containsKey(each.getKey())));
+                        && (each.getValue().isDead
+                                || each.getValue().member == null
+                                || leaving.containsKey(each.getKey())));
         leaving.keySet().retainAll(entries.keySet());
     }
 

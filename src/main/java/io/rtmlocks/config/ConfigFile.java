@@ -31,6 +31,9 @@ import org.yaml.snakeyaml.nodes.Tag;
  * not converted to a number. Unknown and duplicate settings are reported as problems.
  */
 final class ConfigFile {
+    /** Stands between the file and the line number in the source of a value. */
+    static final String LINE = " line ";
+
     private static final Set<String> SECTIONS = Stream.concat(
                     Arrays.stream(ConfigKey.values()).map(ConfigKey::section), Stream.of(WebhookSettings.SECTION))
             .collect(Collectors.toUnmodifiableSet());
@@ -174,6 +177,6 @@ final class ConfigFile {
     }
 
     private String place(Node node) {
-        return file + " line " + (node.getStartMark().getLine() + 1);
+        return file + LINE + (node.getStartMark().getLine() + 1);
     }
 }

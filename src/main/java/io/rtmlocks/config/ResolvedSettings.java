@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,16 @@ public final class ResolvedSettings {
      * @param source {@code default}, a file and line, {@code environment} or {@code command line}
      */
     record Value(String text, String source) {
+        static final String PLACEHOLDER_PROBLEM =
+                "the file does not expand ${...}: write the value itself, or remove the line and set the environment variable ";
+
+        private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[A-Za-z_][\\w.]*([-:?+=][^}]*)?}");
+
+        /** Whether the file refers to a variable. Expanding it could open another folder than a release that took it literally. */
+        boolean hasPlaceholder() {
+            return source.contains(ConfigFile.LINE) && PLACEHOLDER.matcher(text).find();
+        }
+
         static Value of(ConfigKey key, String text, String source) {
             return new Value(key.canonicalForm(text), source);
         }
@@ -56,7 +67,9 @@ public final class ResolvedSettings {
         new TreeMap<>(overrides).forEach(this::override);
         acceptVerbatimLoginSecret();
         for (ConfigKey key : ConfigKey.values()) {
-            String problem = key.rule().problemOf(value(key).text);
+            String problem = value(key).hasPlaceholder()
+                    ? Value.PLACEHOLDER_PROBLEM + key.environmentVariable()
+                    : key.rule().problemOf(value(key).text);
             if (problem != null) {
                 markInvalid(key, problem);
             }

@@ -94,6 +94,7 @@ final class WebhookSettings {
         }
         List<WebhookTarget> targets = new ArrayList<>();
         for (String name : fieldsByName.keySet()) {
+            refusePlaceholders(name);
             Optional<HttpUrl> url = HttpUrl.parseTarget(text(name, URL));
             require(
                     url.isPresent(),
@@ -113,6 +114,21 @@ final class WebhookSettings {
             targets.add(target);
         }
         return List.copyOf(targets);
+    }
+
+    private void refusePlaceholders(String name) {
+        for (String field : FIELDS) {
+            Value value = valueOf(name, field);
+            require(
+                    value == null || !value.hasPlaceholder(),
+                    name,
+                    field,
+                    Value.PLACEHOLDER_PROBLEM + variableOf(name, field));
+        }
+    }
+
+    private static String variableOf(String name, String field) {
+        return "RTM_" + inVariable(pathOf(name, field));
     }
 
     private int batchSize(String name) {
@@ -195,8 +211,7 @@ final class WebhookSettings {
     private void require(boolean condition, String name, String field, String problem) {
         if (!condition) {
             Value value = valueOf(name, field);
-            String variable = "RTM_" + inVariable(pathOf(name, field));
-            problems.add(pathOf(name, field) + " (" + variable + ") is "
+            problems.add(pathOf(name, field) + " (" + variableOf(name, field) + ") is "
                     + (value == null ? "not set" : displayed(field, value) + ", from " + value.source()) + ": "
                     + problem);
         }

@@ -46,6 +46,7 @@ public final class DurableShardLog implements ShardLog {
     private final ShardStateMachine stateMachine;
     private final int snapshotEveryBytes;
     private final SnapshotTask snapshots;
+    private final OldestFormat oldestFormat = new OldestFormat();
     private final PendingReads reads = new PendingReads();
     private ShardLogEntry.Builder nextEntry = new ShardLogEntry.Builder();
     private AppliedMark mark = AppliedMark.none();
@@ -163,6 +164,7 @@ public final class DurableShardLog implements ShardLog {
         if (stored != null) {
             LoadedTable loaded = LoadedTable.of(StoredTable.partsOf(contents.snapshotPieces()));
             stateMachine.install(loaded);
+            oldestFormat.onSnapshot(stateMachine.version());
             snapshotBytes = loaded.snapshot().bytes();
             term = stored.term();
             lastEntryIndex = stored.index();
@@ -267,10 +269,11 @@ public final class DurableShardLog implements ShardLog {
         pendingCommands -= entry.proposals().size();
         apply(index, entry);
         bytesSinceSnapshot += payloadBytes;
-        if (bytesSinceSnapshot >= snapshotEveryBytes
-                && SnapshotTask.isWorthwhile(bytesSinceSnapshot, snapshotBytes)
-                && !snapshots.isRunning()) {
+        boolean isLong = bytesSinceSnapshot >= snapshotEveryBytes
+                && SnapshotTask.isWorthwhile(bytesSinceSnapshot, snapshotBytes);
+        if ((isLong || oldestFormat.isBefore(stateMachine.version())) && !snapshots.isRunning()) {
             bytesSinceSnapshot = 0;
+            oldestFormat.onSnapshot(stateMachine.version());
             FailureScope.TASK.run(() -> snapshots.start(stateMachine.scan(), snapshot -> save(index, snapshot)));
         }
     }
@@ -287,6 +290,7 @@ public final class DurableShardLog implements ShardLog {
             if (isLeader) {
                 reads.beforeApply();
             }
+            oldestFormat.onCommand(each.command(), stateMachine.version());
             stateMachine.apply(++lastCommandIndex, entry.moment(), each.gateway(), each.command());
         }
         mark.onApplied(index, lastCommandIndex);

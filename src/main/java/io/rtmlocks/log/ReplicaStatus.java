@@ -9,6 +9,7 @@ import java.util.List;
  * @param bootstrapId the bootstrap of the replicas
  * @param isVoter whether the replica votes
  * @param isStopped whether it cannot load or apply its log. It keeps its files, and keeps its voter status
+ * @param isReplacement whether it has replaced a stopped or outdated replica, and so lacks what the disk had when the node started
  * @param term the term in which it leads, 0 if it does not
  * @param group the committed group, as far as it has applied the log
  * @param laggingVoters see {@link ShardLog#laggingVoters}
@@ -17,10 +18,12 @@ public record ReplicaStatus(
         String bootstrapId,
         boolean isVoter,
         boolean isStopped,
+        boolean isReplacement,
         int term,
         ReplicaGroup group,
         List<String> laggingVoters) {
 
     /** A node without a replica. */
-    public static final ReplicaStatus NONE = new ReplicaStatus("", false, false, 0, ReplicaGroup.NONE, List.of());
+    public static final ReplicaStatus NONE =
+            new ReplicaStatus("", false, false, false, 0, ReplicaGroup.NONE, List.of());
 }

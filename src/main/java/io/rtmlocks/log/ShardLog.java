@@ -166,7 +166,7 @@ public interface ShardLog {
      * @param replicasBehind the number of replicas that lack committed entries
      * @param lagEntriesMax the most entries that a replica lacks
      * @param restarts how often the replica on this node started again as a new endpoint, also because its node gave it away
-     * @param failures how often this process did so because the replica had stopped
+     * @param failures how often this process did so because the replica had stopped, or was outdated
      * @param droppedMessages the number of messages that were unreadable, or for another replica
      */
     record LogStatus(

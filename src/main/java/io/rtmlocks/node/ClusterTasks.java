@@ -8,7 +8,6 @@ import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.log.ReplicaStatus;
-import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.raft.RaftSettings;
 import io.rtmlocks.raft.ReplicaStorage;
 import io.rtmlocks.raft.ReplicatedLogFactory;
@@ -94,7 +93,8 @@ final class ClusterTasks {
             pauseGrants(shard, bootstrap);
             node.bus().shared().setBootstrapId(shard, bootstrap.id());
         });
-        hosting = hosting.transform(earlier -> keepState(bootstrap, bootstrappedShards))
+        BitSet outdated = cluster.outdatedCopies();
+        hosting = hosting.transform(earlier -> keepState(bootstrap, bootstrappedShards, outdated))
                 .compose(v -> node.shards().host(bootstrappedShards.stream(), logFactory))
                 .onFailure(ClusterTasks::onNotHosted);
     }
@@ -106,7 +106,7 @@ final class ClusterTasks {
     }
 
     /** Stops the replicas and saves their state on disk, so that the bootstrap loses none of it. Retries until that succeeds. */
-    private Future<Void> keepState(ShardBootstrap bootstrap, BitSet bootstrappedShards) {
+    private Future<Void> keepState(ShardBootstrap bootstrap, BitSet bootstrappedShards, BitSet outdated) {
         DataFolder data = node.data();
         if (data == null) {
             return Future.succeededFuture();
@@ -114,7 +114,7 @@ final class ClusterTasks {
         return node.shards()
                 .stop(bootstrappedShards.stream())
                 .compose(v -> node.vertx().executeBlocking(() -> {
-                    data.recovery().prepare(bootstrap, bootstrappedShards);
+                    data.recovery().prepare(bootstrap, bootstrappedShards, outdated);
                     return true;
                 }))
                 .<Void>mapEmpty()
@@ -123,7 +123,7 @@ final class ClusterTasks {
                     LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
                     return node.vertx()
                             .timer(KEEP_STATE_RETRY_SECONDS, TimeUnit.SECONDS)
-                            .compose(v -> keepState(bootstrap, bootstrappedShards));
+                            .compose(v -> keepState(bootstrap, bootstrappedShards, outdated));
                 });
     }
 
@@ -158,11 +158,8 @@ final class ClusterTasks {
         ClusterMap map = cluster.map();
         map.bootstraps().forEach(this::pauseGrants);
         node.shards().forEach(shard -> {
-            int number = shard.shard();
-            ShardLog log = shard.log();
-            log.onMembershipChange(stateIds);
-            log.onPlan(
-                    map.groupOf(number), map.nextNodesOf(number), map.leaders().containsKey(number));
+            shard.log().onMembershipChange(stateIds);
+            map.passPlanTo(shard.shard(), shard.log());
         });
     }
 
@@ -191,6 +188,7 @@ final class ClusterTasks {
                 cluster.networkProblem(),
                 cluster.olderFormat(),
                 cluster.relayedNodes(),
+                cluster.wouldBeginSecondCluster(),
                 cluster.health());
     }
 

@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  * has nothing of it                              | nothing
  * has a state that others have replaced          | a backup of the folder is made in the folder; the state goes
  * has the copy from which the shard goes on      | the same, and the backup is restored, as by {@link DataRestore}
+ * had that copy, but has gone back in time       | as for a state that others have replaced
  * </pre>
  *
  * <p>A note in the log says which shards are being restored, so that the next process does it again after a crash. The methods block, and
@@ -81,18 +82,20 @@ final class ReplicaRecovery {
     /**
      * Prepares shards for a bootstrap.
      *
+     * @param outdated the shards that have recovered from this node's copy already
      * @throws StorageException if the backup or its restore failed; nothing is lost then, and the call must be repeated
      *     before any other
      */
-    void prepare(ShardBootstrap next, BitSet shards) throws StorageException {
+    void prepare(ShardBootstrap next, BitSet shards, BitSet outdated) throws StorageException {
         if (unfinished != null) {
             restore(unfinished);
         }
-        setAside(next, shards);
+        setAside(next, shards, outdated);
+        shards.stream().filter(outdated::get).forEach(shard -> replica(shard).rejoin(next.encode()));
         backupOfFailedCall = null;
     }
 
-    private void setAside(ShardBootstrap next, BitSet shards) throws StorageException {
+    private void setAside(ShardBootstrap next, BitSet shards, BitSet outdated) throws StorageException {
         byte[] bootstrap = next.encode();
         BitSet replaced = new BitSet();
         shards.stream()
@@ -103,12 +106,18 @@ final class ReplicaRecovery {
         }
         String backup = backupOfFailedCall == null ? backUp(replaced) : backupOfFailedCall;
         backupOfFailedCall = backup;
-        if (next.isRecoveredBy(self)) {
-            Note note = new Note(bootstrap, replaced.toByteArray(), backup);
+        BitSet recovered = new BitSet();
+        for (int shard : replaced.stream().toArray()) {
+            if (next.isRecoveredBy(self) && !outdated.get(shard)) {
+                recovered.set(shard);
+            } else {
+                replica(shard).discard(DiscardReason.SET_ASIDE);
+            }
+        }
+        if (!recovered.isEmpty()) {
+            Note note = new Note(bootstrap, recovered.toByteArray(), backup);
             nodeStorage.saveState(NOTE_KEY, new BinaryWriter().value(note, NOTE).toBytes());
             restore(note);
-        } else {
-            replaced.stream().forEach(shard -> replica(shard).discard(DiscardReason.SET_ASIDE));
         }
     }
 

@@ -75,6 +75,7 @@ final class ServiceRules {
      * @param networkProblem a likely reason why messages between the nodes fail; empty for none
      * @param olderFormat which nodes or shards are too old for this node; empty for none
      * @param relayedNodes those that this node reaches only through a third
+     * @param listsOnlyItself whether {@code cluster.members} names none of the other nodes
      */
     record Peers(
             boolean hasQuorum,
@@ -86,11 +87,12 @@ final class ServiceRules {
             String networkProblem,
             String olderFormat,
             Set<String> relayedNodes,
+            boolean listsOnlyItself,
             ClusterHealth health) {
 
         /** For a single node. */
-        static final Peers NONE =
-                new Peers(true, false, Set.of(), Set.of(), true, true, "", "", Set.of(), ClusterHealth.SINGLE_NODE);
+        static final Peers NONE = new Peers(
+                true, false, Set.of(), Set.of(), true, true, "", "", Set.of(), false, ClusterHealth.SINGLE_NODE);
     }
 
     /** @param startMillis on the clock of {@link #evaluate} */
@@ -104,6 +106,9 @@ final class ServiceRules {
         addOutages(node, reasons);
         addBrokenLinks(node.peers.relayedNodes, reasons, nowMillis);
         addLimitations(node, reasons);
+        if (node.peers.listsOnlyItself) {
+            warnOfIncompleteMembers(reasons);
+        }
         sinceMillis.keySet().retainAll(reasons.keySet());
         List<Problem> problems = new ArrayList<>();
         reasons.forEach((condition, reason) -> problems.add(new Problem(
@@ -166,7 +171,7 @@ final class ServiceRules {
             reasons.put(
                     Condition.WAITING_FOR_NODES, peers.olderFormat + " are too old; " + FormatVersion.UPGRADE_ROUTE);
         } else if (!peers.hasQuorum) {
-            reasons.put(Condition.NO_QUORUM, "no quorum of nodes is reachable" + remedy(peers.missingNodes));
+            reasons.put(Condition.NO_QUORUM, "no quorum of nodes is reachable" + remedy(peers.missingNodes) + hint);
         } else if (!peers.hasBegun) {
             String present = "waiting for the other nodes; present so far: " + new TreeSet<>(peers.presentNodes);
             reasons.put(Condition.WAITING_FOR_NODES, present + hint);
@@ -205,6 +210,15 @@ final class ServiceRules {
                     Condition.UNDER_REPLICATED,
                     "shards are under-replicated because these nodes are missing: "
                             + new TreeSet<>(node.peers.missingNodes));
+        }
+    }
+
+    private void warnOfIncompleteMembers(Map<Condition, String> reasons) {
+        reasons.put(
+                Condition.MEMBERS_INCOMPLETE,
+                "cluster.members names only this node: add the others, or it will begin a second cluster if it loses its data");
+        if (!sinceMillis.containsKey(Condition.MEMBERS_INCOMPLETE)) {
+            LogEvent.MEMBERS_INCOMPLETE.log(LOG);
         }
     }
 

@@ -25,8 +25,14 @@ record AppendRejection(AppendEntriesFailureResponse response, long commitIndex) 
             raft.toFollower(getTerm());
             return;
         }
-        follower.onResponse(response.getFlowControlSequenceNumber());
+        long requestNumber = response.getFlowControlSequenceNumber();
+        boolean isCurrent = follower.onResponse(requestNumber) || requestNumber == 0;
         long previousIndex = response.getExpectedNextIndex() - 1;
+        if (isCurrent && getTerm() == raft.term() && previousIndex == follower.matchIndex()) {
+            // The follower's disk has gone back in time, and its release is too old to notice. It must not count as up
+            // to date.
+            follower.forgetMatch();
+        }
         if (response.getExpectedNextIndex() == follower.nextIndex() && previousIndex > follower.matchIndex()) {
             follower.sendEntriesFrom(Math.min(previousIndex, Math.max(commitIndex, follower.matchIndex()) + 1));
         }

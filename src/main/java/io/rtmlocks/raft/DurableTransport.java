@@ -9,6 +9,7 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.microraft.transport.Transport;
+import io.rtmlocks.telemetry.FailureScope;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +31,7 @@ final class DurableTransport implements Transport {
     private final RaftPorts.Transport transport;
     private final Supplier<RaftInternals> raft;
     private final Supplier<SpareFollower> spare;
-    private final Consumer<Runnable> whenDurable;
+    private final HeldMessages promises;
 
     /** The followers that were sent entries recently, and when. */
     private final Map<RaftEndpoint, Long> entriesSentMillis = new HashMap<>();
@@ -44,18 +45,23 @@ final class DurableTransport implements Transport {
         this.transport = transport;
         this.raft = raft;
         this.spare = spare;
-        this.whenDurable = whenDurable;
+        this.promises = new HeldMessages(whenDurable);
     }
 
+    /** Reports its own failures, which MicroRaft would swallow. */
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
+        FailureScope.STREAM.run(() -> sendIfNeeded(target, message));
+    }
+
+    private void sendIfNeeded(RaftEndpoint target, RaftMessage message) {
         if (message instanceof AppendEntriesRequest request
                 && (spare.get().holdsBack(target, request) || canOmit(target, request))) {
             return;
         }
         byte[] bytes = RaftMessageCodec.encode(withCommitIndex(message), transport.version());
         if (isPromise(message)) {
-            whenDurable.accept(() -> transport.send((ReplicaEndpoint) target, bytes));
+            promises.add(() -> transport.send((ReplicaEndpoint) target, bytes));
         } else {
             transport.send((ReplicaEndpoint) target, bytes);
         }

@@ -138,6 +138,7 @@ final class EntryApplier {
         if (entry != null) {
             for (Proposal each : entry.proposals()) {
                 host.beforeCommand();
+                compaction.beforeCommand(each.command());
                 stateMachine.apply(++lastCommandIndex, entry.moment(), each.gateway(), each.command());
             }
             entry.discardProposals();

@@ -3,9 +3,12 @@ package io.rtmlocks.raft;
 
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotEntry;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.log.OldestFormat;
 import io.rtmlocks.log.ShardLog.ShardStateMachine;
 import io.rtmlocks.log.ShardLogEntry;
 import io.rtmlocks.log.SnapshotTask;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.time.Slices;
 import io.rtmlocks.wire.binary.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * the table has forgotten. A large table waits until that {@linkplain SnapshotTask#isWorthwhile is worthwhile}. The log keeps some entries
  * before the snapshot for followers that are slightly behind, and goes on while the snapshot is written.
  *
+ * <p>A snapshot is also due when the shard's format has been raised. One that fails, or for which the disk is not ready, is tried again
+ * later: the log still has all its entries, so the replica goes on.
+ *
  * <p>This replaces the snapshots of MicroRaft 0.9, which counts entries but not their size, see {@link LogCapacity}.
  *
  * <p>The log is kept in memory, where the garbage collector has to copy it, so it should be short. But each snapshot takes time in
@@ -23,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class LogCompaction {
 
     private static final int RETAINED_BYTES_DIVISOR = 2;
+    private static final long RETRY_MILLIS = 5_000;
 
     /** The memory that an entry needs in addition to its commands. */
     private static final int ENTRY_OVERHEAD_BYTES = 128;
@@ -34,6 +41,11 @@ final class LogCompaction {
     private final SnapshotTask snapshots;
     private final LogCapacity capacity;
     private final int retainedEntriesMax;
+    private final Slices timers;
+    private final OldestFormat oldestFormat = new OldestFormat();
+    private boolean isRetryDue;
+    private boolean isWaitingForRetry;
+    private long appliedIndex;
     private long snapshotBytes;
     private long entriesSinceSnapshot;
     private long bytesSinceSnapshot;
@@ -50,7 +62,10 @@ final class LogCompaction {
         this.settings = settings;
         this.stateMachine = stateMachine;
         this.store = store;
-        this.snapshots = new SnapshotTask(slices, settings.snapshotChunkBytes());
+        this.timers = slices;
+        this.snapshots = new SnapshotTask(
+                (delayMillis, slice) -> slices.schedule(delayMillis, () -> runOrRetry(slice)),
+                settings.snapshotChunkBytes());
         this.capacity = new LogCapacity(raft, settings.pendingCommandsMax());
         this.retainedEntriesMax = RaftInternals.retainedEntriesMax(settings.snapshotEveryEntries());
         capacity.onSnapshot();
@@ -61,6 +76,10 @@ final class LogCompaction {
         capacity.onCommit();
     }
 
+    void beforeCommand(Command command) {
+        oldestFormat.onCommand(command, stateMachine.version());
+    }
+
     void onApplied(int entryBytes) {
         entriesSinceSnapshot++;
         bytesSinceSnapshot += entryBytes;
@@ -68,18 +87,49 @@ final class LogCompaction {
 
     /** @param index of the last applied entry; MicroRaft must not have applied a later one, which might have changed the group */
     void startIfDue(long index) {
-        if (!snapshots.isRunning() && isDue() && !stateMachine.lacksEarlierCommand()) {
-            int term = raft.entry(index).getTerm();
-            RaftGroupMembersView members = raft.committedMembers();
-            countFromHere();
-            snapshots.start(stateMachine.scan(), written -> {
-                snapshotBytes = written.bytes();
-                replaceEntries(RaftModelCodec.snapshotEntry(term, index, written.parts(), members));
-            });
+        appliedIndex = index;
+        if (snapshots.isRunning() || isWaitingForRetry || !isDue() || stateMachine.lacksEarlierCommand()) {
+            return;
+        }
+        if (store == null || store.takesSnapshot()) {
+            runOrRetry(() -> start(index));
+        } else {
+            retryLater();
         }
     }
 
+    private void start(long index) {
+        int term = raft.entry(index).getTerm();
+        RaftGroupMembersView members = raft.committedMembers();
+        countFromHere();
+        snapshots.start(stateMachine.scan(), written -> {
+            snapshotBytes = written.bytes();
+            replaceEntries(RaftModelCodec.snapshotEntry(term, index, written.parts(), members));
+        });
+    }
+
+    private void runOrRetry(Runnable step) {
+        FailureScope.TASK.run(step, failure -> {
+            snapshots.cancel();
+            retryLater();
+        });
+    }
+
+    private void retryLater() {
+        isRetryDue = true;
+        isWaitingForRetry = true;
+        timers.schedule(RETRY_MILLIS, () -> {
+            isWaitingForRetry = false;
+            if (appliedIndex == raft.commitIndex() && appliedIndex > raft.snapshotIndex()) {
+                startIfDue(appliedIndex);
+            }
+        });
+    }
+
     private boolean isDue() {
+        if (isRetryDue || oldestFormat.isBefore(stateMachine.version())) {
+            return true;
+        }
         long forgotten = stateMachine.forgottenReplies() - forgottenAtSnapshot;
         boolean hasManyEntries = entriesSinceSnapshot >= settings.snapshotEveryEntries();
         if (!hasManyEntries
@@ -114,6 +164,8 @@ final class LogCompaction {
     }
 
     private void countFromHere() {
+        isRetryDue = false;
+        oldestFormat.onSnapshot(stateMachine.version());
         entriesSinceSnapshot = 0;
         bytesSinceSnapshot = 0;
         forgottenAtSnapshot = stateMachine.forgottenReplies();

@@ -5,7 +5,9 @@ import io.microraft.MembershipChangeMode;
 import io.microraft.QueryPolicy;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
+import io.microraft.RaftNodeStatus;
 import io.microraft.RaftRole;
+import io.microraft.exception.RaftException;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.handler.AppendEntriesRequestHandler;
 import io.microraft.impl.handler.InstallSnapshotRequestHandler;
@@ -18,6 +20,7 @@ import io.microraft.impl.statemachine.NoOp;
 import io.microraft.impl.task.FlushTask;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
 import io.microraft.impl.task.MembershipChangeTask;
+import io.microraft.impl.task.RaftNodeStatusAwareTask;
 import io.microraft.impl.util.ArrayRingbuffer;
 import io.microraft.impl.util.OrderedFuture;
 import io.microraft.model.RaftModelFactory;
@@ -28,8 +31,10 @@ import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteRequest;
+import io.microraft.report.RaftGroupMembers;
 import io.microraft.statemachine.StateMachine;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +50,8 @@ final class RaftInternals {
 
     private static final Field RING = field(RaftLog.class, "log");
     private static final Field SNAPSHOT_PERIOD = field(RaftNodeImpl.class, "commitCountToTakeSnapshot");
+    private static final Field TASK_NODE = field(RaftNodeStatusAwareTask.class, "node");
+    private static final Method TASK_BODY = method(RaftNodeStatusAwareTask.class, "doRun");
 
     private final RaftNodeImpl node;
 
@@ -89,9 +96,16 @@ final class RaftInternals {
             return node.getClock().millis() - state.responseTimestamp();
         }
 
-        /** @param requestNumber the flow control number of the request; the latest one ends the backoff */
-        void onResponse(long requestNumber) {
-            state.responseReceived(requestNumber, node.getClock().millis());
+        void forgetMatch() {
+            state.matchIndex(0);
+        }
+
+        /**
+         * @param requestNumber the flow control number of the request
+         * @return whether that is the latest request, whose response ends the backoff
+         */
+        boolean onResponse(long requestNumber) {
+            return state.responseReceived(requestNumber, node.getClock().millis());
         }
 
         void sendEntriesFrom(long index) {
@@ -116,6 +130,32 @@ final class RaftInternals {
 
     // Tasks
 
+    /** Runs a task, and throws what it throws. MicroRaft's handlers and timers would only log that, and go on after a half-done step. */
+    static void run(Runnable task) {
+        if (!(task instanceof RaftNodeStatusAwareTask)) {
+            task.run();
+            return;
+        }
+        RaftNodeStatus status = ((RaftNode) get(TASK_NODE, task)).getStatus();
+        try {
+            if (status != RaftNodeStatus.INITIAL && !RaftNodeStatus.isTerminal(status)) {
+                TASK_BODY.invoke(task);
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(
+                    "Raft has failed in " + task.getClass().getSimpleName(), e);
+        }
+    }
+
+    /** Throws the failure of one of MicroRaft's futures if it wraps an unexpected exception. Refusals have subclasses, or no cause. */
+    static void throwIfUnexpected(@Nullable Throwable failure) {
+        if (failure instanceof RaftException wrapper
+                && wrapper.getClass() == RaftException.class
+                && wrapper.getCause() != null) {
+            throw wrapper;
+        }
+    }
+
     static boolean isFlush(Runnable task) {
         return task instanceof FlushTask;
     }
@@ -135,15 +175,15 @@ final class RaftInternals {
 
     /** Handles the request in this turn, whereas {@link RaftNode#handle} does so in a later one. */
     void handleNow(AppendEntriesRequest request) {
-        new AppendEntriesRequestHandler(node, request).run();
+        run(new AppendEntriesRequestHandler(node, request));
     }
 
     void handleNow(InstallSnapshotRequest request) {
-        new InstallSnapshotRequestHandler(node, request).run();
+        run(new InstallSnapshotRequestHandler(node, request));
     }
 
     void handleNow(PreVoteRequest request) {
-        new PreVoteRequestHandler(node, request).run();
+        run(new PreVoteRequestHandler(node, request));
     }
 
     // Elections
@@ -244,7 +284,9 @@ final class RaftInternals {
 
     /** Starts the change in this turn. Its outcome shows in later reports. */
     void changeMembership(RaftEndpoint endpoint, MembershipChangeMode mode, long membersIndex) {
-        new MembershipChangeTask(node, new OrderedFuture<>(), endpoint, mode, membersIndex).run();
+        OrderedFuture<RaftGroupMembers> outcome = new OrderedFuture<>();
+        new MembershipChangeTask(node, outcome, endpoint, mode, membersIndex).run();
+        throwIfUnexpected(outcome.handle((members, failure) -> failure).getNow(null));
     }
 
     // The log
@@ -317,6 +359,16 @@ final class RaftInternals {
             field.setAccessible(true);
             return field;
         } catch (NoSuchFieldException e) {
+            throw new IllegalStateException("this version of MicroRaft is not supported", e);
+        }
+    }
+
+    private static Method method(Class<?> type, String name) {
+        try {
+            Method method = type.getDeclaredMethod(name);
+            method.setAccessible(true);
+            return method;
+        } catch (NoSuchMethodException e) {
             throw new IllegalStateException("this version of MicroRaft is not supported", e);
         }
     }

@@ -33,10 +33,13 @@ final class RaftMessageCodec {
     /** Limit for the number of chunks that a message may announce. */
     private static final int SNAPSHOT_CHUNKS_MAX = 1_000_000;
 
+    private static final int APPEND_REQUEST = 1;
+    private static final int SNAPSHOT_OFFER = 4;
+
     /** Each type of message: its number, how it is written, and how it is read. */
     private static final TaggedCodec<RaftMessage> MESSAGES = new TaggedCodec<RaftMessage>()
             .with(
-                    1,
+                    APPEND_REQUEST,
                     AppendEntriesRequest.class,
                     (out, message) -> header(out, message)
                             .number(message.getPreviousLogTerm())
@@ -90,7 +93,7 @@ final class RaftMessageCodec {
                                     .build(),
                             nonNegativeLong(in)))
             .with(
-                    4,
+                    SNAPSHOT_OFFER,
                     InstallSnapshotRequest.class,
                     (out, message) -> header(out, message)
                             .flag(message.isSenderLeader())
@@ -207,6 +210,16 @@ final class RaftMessageCodec {
         RaftMessage decoded = MESSAGES.decode(in);
         in.end();
         return decoded;
+    }
+
+    /** Whether the message is of a type that only a leader sends, and only to the members of its group. */
+    static boolean isFromLeader(byte[] message) {
+        try {
+            long type = new BinaryReader(message).number();
+            return type == APPEND_REQUEST || type == SNAPSHOT_OFFER;
+        } catch (BadMessageException e) {
+            return false;
+        }
     }
 
     private static BinaryWriter header(BinaryWriter out, RaftMessage message) {

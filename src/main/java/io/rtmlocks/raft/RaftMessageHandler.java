@@ -27,6 +27,9 @@ import java.util.function.BooleanSupplier;
  *                                                | its log is the longest, nobody     | is always safe in Raft
  *                                                | else can be elected                |
  * entries while too much waits for the disk      | terminates when a write is refused | dropped: the leader repeats them
+ * a snapshot while the disk does not keep up     | queues one after another           | dropped: the leader offers it again
+ * a request that builds on entries which this    | rejects it for as long as that     | the endpoint ends: its disk has gone
+ *   endpoint has acknowledged, but lacks         | leader leads                       | back in time
  * an entry that removes this endpoint            | acknowledges it, then fails on the | the endpoint ends
  *                                                | uncommitted entries after it       |
  * a snapshot of a group in which this endpoint   | makes it a learner, a state that   | the endpoint ends
@@ -43,6 +46,8 @@ import java.util.function.BooleanSupplier;
  * <p>{@link AppendRejection} replaces MicroRaft's handling of rejected append requests, and {@link Candidacy} resolves split votes.
  *
  * @param takesEntries whether the replica's storage has room for more entries
+ * @param takesSnapshot the same for a snapshot
+ * @param onOutdated called when this endpoint has lost a part of its log; it must not handle another message then
  * @param onRemoved called when the group has removed this endpoint; it must not handle another message then
  */
 record RaftMessageHandler(
@@ -50,6 +55,8 @@ record RaftMessageHandler(
         Candidacy candidacy,
         SpareFollower spare,
         BooleanSupplier takesEntries,
+        BooleanSupplier takesSnapshot,
+        Runnable onOutdated,
         Runnable onRemoved) {
 
     /** Called in the turn of the message, because the changes depend on the state of the replica. */
@@ -87,9 +94,30 @@ record RaftMessageHandler(
     private void handle(AppendEntriesRequest request) {
         if (request.getLogEntries().stream().anyMatch(this::isOwnRemoval)) {
             onRemoved.run();
+        } else if (request.getTerm() >= raft.term() && (lacksAcknowledgedEntry(request) || leadsAlone())) {
+            onOutdated.run();
         } else if (request.getLogEntries().isEmpty() || takesEntries.getAsBoolean()) {
             raft.handleNow(request);
         }
+    }
+
+    /**
+     * Until a follower has acknowledged an entry, its leader only probes: with requests that are empty and numbered. Every other request
+     * follows the last entry that the follower has acknowledged in this term.
+     */
+    private boolean lacksAcknowledgedEntry(AppendEntriesRequest request) {
+        boolean mayBeProbe = request.getLogEntries().isEmpty() && request.getFlowControlSequenceNumber() != 0;
+        long index = request.getPreviousLogIndex();
+        return !mayBeProbe
+                && index > raft.commitIndex()
+                && (!raft.hasEntry(index) || raft.entry(index).getTerm() != request.getPreviousLogTerm());
+    }
+
+    /** No other replica can succeed such a leader, unless the leader has forgotten that its group has grown. */
+    private boolean leadsAlone() {
+        return raft.asLeader() != null
+                && raft.voters().size() == 1
+                && raft.node().getCommittedMembers().getVotingMembers().size() == 1;
     }
 
     private boolean isOwnRemoval(LogEntry entry) {
@@ -106,7 +134,7 @@ record RaftMessageHandler(
             handle(requestAfter(offer));
         } else if (hasLostVoteIn(offer)) {
             onRemoved.run();
-        } else {
+        } else if (takesSnapshot.getAsBoolean()) {
             raft.handleNow(offer);
         }
     }

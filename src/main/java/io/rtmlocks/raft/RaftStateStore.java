@@ -53,6 +53,7 @@ final class RaftStateStore implements RaftStore {
     private final ReplicaStorage storage;
     private final Map<Integer, SnapshotChunk> receivedChunks = new TreeMap<>();
     private long installedSnapshotIndex;
+    private boolean isInstalling;
 
     RaftStateStore(ReplicaStorage storage) {
         this.storage = storage;
@@ -187,8 +188,15 @@ final class RaftStateStore implements RaftStore {
             storage.write(log -> log.truncateFrom(chunk.getIndex() + 1));
             storage.write(log -> log.installSnapshot(chunk.getTerm(), chunk.getIndex(), pieces));
             installedSnapshotIndex = chunk.getIndex();
+            isInstalling = true;
+            storage.whenDurable(() -> isInstalling = false);
             receivedChunks.clear();
         }
+    }
+
+    /** Whether the disk keeps up. A snapshot stays in memory until it is written, and does not count towards the storage's limit. */
+    boolean takesSnapshot() {
+        return !isInstalling && !storage.isStalled() && storage.takesCommands();
     }
 
     /** Stores a snapshot that this replica took. It replaces the entries before it. */

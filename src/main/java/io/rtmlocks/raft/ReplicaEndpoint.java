@@ -31,7 +31,7 @@ public record ReplicaEndpoint(String node, String incarnation) implements RaftEn
         return dot < 0 ? incarnation : incarnation.substring(0, dot);
     }
 
-    private int restarts() {
+    int restarts() {
         int dot = incarnation.lastIndexOf(DOT);
         return dot < 0 ? 0 : Integer.parseInt(incarnation.substring(dot + 1));
     }

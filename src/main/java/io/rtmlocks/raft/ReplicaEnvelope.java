@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
+import java.util.Arrays;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
@@ -20,6 +21,9 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
 
     /** The content of a message that only announces its sender. */
     static final byte[] ENDPOINT_ANNOUNCEMENT = {0};
+
+/** Also tells the receiver that the group has removed it for good. Releases up to 1.1.0 take it for a mere announcement. */
+static final byte[] REMOVAL_NOTICE = {1};
 
     private static final BinaryCodec<ReplicaEnvelope> CODEC = BinaryCodecs.of(ReplicaEnvelope.class);
     private static final int KIND = 5;
@@ -60,7 +64,9 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
         }
     }
 
-    boolean isEndpointAnnouncement() {
+    boolean isRemovalNotice() { return Arrays.equals(content, REMOVAL_NOTICE); }
+
+boolean isEndpointAnnouncement() {
         return content.length == ENDPOINT_ANNOUNCEMENT.length;
     }
 }

@@ -52,6 +52,8 @@ public final class ReplicaStorage {
     public enum DiscardReason {
         /** The group has committed its removal, so a majority of the other replicas has everything. */
         REMOVED,
+        /** The disk has gone back in time. The leader that has revealed this has everything that was committed. */
+        OUTDATED,
         /** A backup of it is durable. */
         SET_ASIDE
     }
@@ -148,7 +150,7 @@ public final class ReplicaStorage {
 
     /** Stores the group, so that a restarted node knows where the replicas are. */
     void saveGroup(ReplicaGroup latest) {
-        if (latest.index() > group.index()) {
+        if (!latest.equals(group)) {
             group = latest;
             writeIdentity();
         }
@@ -163,7 +165,15 @@ public final class ReplicaStorage {
     void attach(Executor newExecutor, byte[] currentBootstrap) {
         executor = newExecutor;
         if (!Arrays.equals(bootstrap, currentBootstrap)) {
-            beginBootstrap(currentBootstrap);
+            beginBootstrap(currentBootstrap, 0);
+        }
+    }
+
+    /** Stores a bootstrap whose initial member this node once was. The replica joins as a new endpoint, or it would lead on its own. */
+    public void rejoin(byte[] currentBootstrap) {
+        if (!Arrays.equals(bootstrap, currentBootstrap)) {
+            executor = Runnable::run;
+            beginBootstrap(currentBootstrap, 1);
         }
     }
 
@@ -178,20 +188,20 @@ public final class ReplicaStorage {
     /** Stores the initial state of a new group's replica in an empty log. Use {@link #whenDurable} to wait for the write. */
     void begin(byte[] newBootstrap, RestoredRaftState state) {
         executor = Runnable::run;
-        beginBootstrap(newBootstrap);
+        beginBootstrap(newBootstrap, 0);
         firstState = state;
         new RaftStateStore(this).save(state);
     }
 
     /** Retires the old endpoint first, so that a crash cannot leave its vote under the new bootstrap. */
-    private void beginBootstrap(byte[] newBootstrap) {
+    private void beginBootstrap(byte[] newBootstrap, int firstRestarts) {
         if (!log.isEmpty()) {
             throw new IllegalStateException("shard " + shard + " has a state that has not been set aside");
         }
         endEndpoint();
         bootstrap = newBootstrap.clone();
         group = ReplicaGroup.NONE;
-        restarts = 0;
+        restarts = firstRestarts;
         writeIdentity();
         awaitEndpoint();
     }
@@ -207,6 +217,12 @@ public final class ReplicaStorage {
 
     /** Deletes the replica's state, so that it starts as a new endpoint. */
     public void discard(DiscardReason reason) {
+        discard(reason, restarts);
+    }
+
+    /** @param usedRestarts the restart count of the latest endpoint that is known to have existed, which an outdated disk may not know */
+    void discard(DiscardReason reason, int usedRestarts) {
+        restarts = Math.max(restarts, usedRestarts);
         LogEvent.REPLICA_DISCARDED.log(LOG, "shard", shard, "why", Label.lowerCaseName(reason));
         endEndpoint();
         awaitEndpoint();
@@ -251,6 +267,10 @@ public final class ReplicaStorage {
 
     boolean isFull() {
         return disk.status() == StorageStatus.FULL;
+    }
+
+    boolean isStalled() {
+        return disk.status() == StorageStatus.STALLED;
     }
 
     boolean takesCommands() {

@@ -7,6 +7,7 @@ import io.rtmlocks.log.ShardLog;
 import io.rtmlocks.log.TableFetch;
 import io.rtmlocks.raft.ReplicaStorage.DiscardReason;
 import io.rtmlocks.storage.LogUnavailableException;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.time.ShardClock;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the replica of a shard on this node, and decides when its files may go: only after the group has committed its removal.
+ * Runs the replica of a shard on this node, and decides when its files may go: only when a leader has all that they hold.
  *
  * <pre>
  * state   | input                                          | next state | the files
@@ -28,10 +29,13 @@ import org.slf4j.LoggerFactory;
  * RUNNING | it cannot load its table, apply or store       | STOPPED    | stay
  * RUNNING | the group has removed it                       | RUNNING    | go; a new endpoint gets everything again
  * STOPPED | the group has removed it, and has a leader     | RUNNING    | the same
+ * any     | a leader shows that its disk went back in time | RUNNING    | the same
+ * STOPPED | it had replayed its log, and no leader appears | (exit)     | stay; the node's next process loads them
  * </pre>
  *
  * <p>A stopped replica sends and answers nothing. Its node reports it, and a leader that works without it removes it from the group. A
- * fault that stops a majority therefore leaves all files as they are. Confined to the shard's context.
+ * fault that stops a majority therefore leaves all files as they are, and the nodes exit one after another until the shard works
+ * again. A replica that stops during its replay would do so again, so its node keeps running. Confined to the shard's context.
  *
  * <p>While a replica is damaged, the node's folder grows. A node that cannot read a segment of its log exits with status 1.
  */
@@ -39,8 +43,11 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSupervisor.class);
 
-    /** The number of consecutive plans that must show a newer group without this node, see {@link #onPlan}. */
-    private static final int REMOVED_SIGHTINGS_MIN = 6;
+    /** How long a stopped replica waits for a leader before its node exits. Two plans come each second. */
+    private static final int PLANS_UNTIL_EXIT = 20;
+
+    /** The nodes of a group exit this far apart, so that their other shards keep a majority. */
+    private static final int PLANS_BETWEEN_EXITS = 60;
 
     /** The backoff between replacements of a replica that keeps stopping doubles at most this many times. */
     private static final int REPLACEMENT_DOUBLINGS_MAX = 3;
@@ -69,7 +76,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     private int restarts;
     private int failures;
     private long droppedMessages;
-    private int removedSightings;
+    private RemovalDetector removal = new RemovalDetector();
+    private ReplicaGroup groupWhenStopped = ReplicaGroup.NONE;
+    private boolean hasReplayed;
+    private int plansWithoutLeader;
     private long unneededPlans;
 
     ReplicaSupervisor(
@@ -109,10 +119,8 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     private void start(long retryMillis) {
         ReplicaEndpoint self = transport.self();
         try {
-            List<ReplicaEndpoint> initialMembers =
-                    ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
             log = new ReplicatedLog(
-                    shard, self, initialMembers, factory.settings(), ports, storage, stateMachine, this);
+                    shard, self, initialMembers(), factory.settings(), ports, storage, stateMachine, this);
         } catch (RuntimeException | Error e) {
             // Expected: the stored state may be unreadable. onLogFailed reports it.
             wasVoter = storage != null && storage.isVoter();
@@ -159,37 +167,52 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     @Override
     public void onFailed(Throwable failure) {
         wasVoter = isVoter();
+        groupWhenStopped = group();
         log = null;
-        removedSightings = 0;
         stateMachine.onLogFailed(failure);
     }
 
     @Override
     public void onRemoved() {
-        ports.executor().execute(this::restart);
+        restartLater(DiscardReason.REMOVED);
     }
 
-    private void restart() {
-        if (isClosed) {
+    @Override
+    public void onOutdated() {
+        restartLater(DiscardReason.OUTDATED);
+    }
+
+    private void restartLater(DiscardReason reason) {
+        ReplicaEndpoint ended = transport.self();
+        ports.executor().execute(() -> restart(reason, ended));
+    }
+
+    /** Deletes the state, and starts the successor of an endpoint unless that has happened already. */
+    private void restart(DiscardReason reason, ReplicaEndpoint ended) {
+        if (isClosed || transport.self().isLaterThan(ended)) {
             return;
         }
-        if (log == null) {
+        if (log == null || reason == DiscardReason.OUTDATED) {
             failures++;
             isRepairing = true;
-            LogEvent.REPLICA_RESTARTED.log(LOG, "shard", shard);
+            LogEvent event = reason == DiscardReason.OUTDATED ? LogEvent.REPLICA_OUTDATED : LogEvent.REPLICA_RESTARTED;
+            event.log(LOG, "shard", shard);
         }
+        removal = new RemovalDetector();
+        groupWhenStopped = ReplicaGroup.NONE;
+        hasReplayed = false;
         stopLog();
         stateMachine.onFollower();
         try {
             if (storage != null) {
-                storage.discard(DiscardReason.REMOVED);
+                storage.discard(reason, ended.restarts());
             }
         } catch (LogUnavailableException e) {
             onFailed(e);
             return;
         }
         log = null;
-        restarts = storage == null ? restarts + 1 : storage.restarts();
+        restarts = storage == null ? ended.restarts() + 1 : storage.restarts();
         unneededPlans = 0;
         transport.onRestart(restarts);
         start();
@@ -232,6 +255,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     @Override
     public void onSettled() {
+        hasReplayed |= log != null && log.hasReplayed();
         if (log != null && storage != null && storage.takesCommands()) {
             log.mark().advance();
         }
@@ -275,6 +299,11 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         if (transport.onMessageFrom(envelope.sender())) {
             passEndpointsOn();
         }
+        if (envelope.isRemovalNotice() && envelope.receiver().equals(transport.self())) {
+restart(DiscardReason.REMOVED, transport.self());
+} else if (!envelope.isEndpointAnnouncement() && RaftMessageCodec.isFromLeader(envelope.content())) {
+            onMessageFromLeader(envelope.receiver());
+        }
         if (log == null || !envelope.receiver().equals(transport.self()) || envelope.isEndpointAnnouncement()) {
             return;
         }
@@ -283,6 +312,15 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
                 ? tableTransfer.onMessage(envelope.sender(), content)
                 : log.onMessage(content))) {
             droppedMessages++;
+        }
+    }
+
+    /** Others learn of an endpoint only once it is durable, so a leader can know a later one only if the disk has gone back in time. */
+    private void onMessageFromLeader(ReplicaEndpoint receiver) {
+        if (receiver.equals(transport.self())) {
+            removal.onMessageFromLeader();
+        } else if (receiver.isLaterThan(transport.self())) {
+            restart(DiscardReason.OUTDATED, receiver);
         }
     }
 
@@ -305,31 +343,55 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         passEndpointsOn();
     }
 
-    /**
-     * A removed member never receives the entry that removes it, so it infers its removal from plans that show a newer group without its
-     * node. One such plan is not enough, because it may have been added again and not applied that yet. A stopped replica does not know its
-     * own group, and relies on the one that a leader reports.
-     */
     @Override
     public void onPlan(ReplicaGroup latest, Set<String> nextNodes, boolean hasLeader) {
         if (storage != null) {
             storage.saveGroup(latest);
         }
-        boolean isBehind = latest.index() > group().index();
+        boolean isBehind = latest.index() > (log == null ? groupWhenStopped : group()).index();
         if (log != null) {
             log.membership().plan(latest, nextNodes);
+if (log.isLeader()) {
+notifyReplacedMembers(log.membership().members());
+}
             if (restarts > 0 && (isBehind || !isVoter())) {
                 announceEndpoint(latest.nodes(), nextNodes);
             }
             isRepairing &= !isVoter() && unneededPlans < PLANS_PER_REMINDER;
         }
-        boolean isRemoved = (log == null ? hasLeader : isBehind && isMember())
+        boolean isLeftOut = hasLeader
+                && isBehind
+                && (log == null || isMember())
                 && !latest.nodes().contains(factory.node());
-        removedSightings = isRemoved ? removedSightings + 1 : 0;
-        int doublings = log == null ? Math.min(failures, REPLACEMENT_DOUBLINGS_MAX) : 0;
-        if (removedSightings >= REMOVED_SIGHTINGS_MIN << doublings) {
-            removedSightings = 0;
-            restart();
+        if (removal.onPlan(latest, isLeftOut, log == null ? Math.min(failures, REPLACEMENT_DOUBLINGS_MAX) : 0)) {
+            restart(DiscardReason.REMOVED, transport.self());
+        }
+        exitIfNeeded(latest, hasLeader);
+    }
+
+    private List<ReplicaEndpoint> initialMembers() { return ReplicaEndpoint.listOf(factory.initialMembers().apply(shard)); }
+
+/**
+     * A node can return with a disk that had been replaced. Its replica cannot infer its removal, because the group still names the node.
+     * Other endpoints learn of it when they are added again, but MicroRaft never adds an initial member again.
+     */
+private void notifyReplacedMembers(List<ReplicaEndpoint> members) {
+for (ReplicaEndpoint initial : initialMembers()) {
+List<String> disks = members.stream().filter(each -> each.node().equals(initial.node())).map(ReplicaEndpoint::nodeIncarnation).toList();
+if (!disks.isEmpty() && !disks.contains(initial.nodeIncarnation())) {
+transport.send(initial, ReplicaEnvelope.REMOVAL_NOTICE);
+}
+}
+}
+
+/** Without a leader, nothing replaces a stopped replica. Only a new process reads its files again. */
+    private void exitIfNeeded(ReplicaGroup latest, boolean hasLeader) {
+        plansWithoutLeader = log == null && !hasLeader ? plansWithoutLeader + 1 : 0;
+        int rank = Math.max(0, latest.voters().indexOf(factory.node()));
+        if (storage != null && hasReplayed && plansWithoutLeader >= PLANS_UNTIL_EXIT + rank * PLANS_BETWEEN_EXITS) {
+            hasReplayed = false;
+            Failures.endProcess(
+                    "the replica of shard " + shard + " has stopped, and the shard has no leader without it", null);
         }
     }
 

@@ -17,14 +17,14 @@ final class ReplicaTransport implements RaftPorts.Transport {
 
     private final ReplicatedLogFactory factory;
     private final int shard;
-    private final @Nullable ReplicaStorage storage;
+    private final HeldMessages outgoing;
     private final Map<String, ReplicaEndpoint> endpointsByNode = new HashMap<>();
     private ReplicaEndpoint self;
 
     ReplicaTransport(ReplicatedLogFactory factory, int shard, @Nullable ReplicaStorage storage, int restarts) {
         this.factory = factory;
         this.shard = shard;
-        this.storage = storage;
+        this.outgoing = new HeldMessages(storage == null ? Runnable::run : storage::whenEndpointDurable);
         ReplicaEndpoint first = new ReplicaEndpoint(factory.node(), factory.incarnation());
         this.self = restarts == 0 ? first : first.afterRestarts(restarts);
     }
@@ -85,11 +85,7 @@ final class ReplicaTransport implements RaftPorts.Transport {
         }
         ReplicaMessage message =
                 new ReplicaMessage(shard, new ReplicaEnvelope(factory.bootstrapId(), self, target, content).encode());
-        if (storage == null) {
-            factory.bus().send(address, message);
-        } else {
-            storage.whenEndpointDurable(() -> factory.bus().send(address, message));
-        }
+        outgoing.add(() -> factory.bus().send(address, message));
     }
 
     @Override

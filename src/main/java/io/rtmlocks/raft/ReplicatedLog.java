@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * LEADER   | endTerm                             | FOLLOWER   | after a transfer of leadership, or a second
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
+ * any      | it lacks what it has acknowledged   | (ended)    | onOutdated
  * any      | it cannot start, store or apply     | (ended)    | as for a later term, then onFailed
  * </pre>
  */
@@ -57,6 +58,9 @@ public final class ReplicatedLog {
 
         /** The group has committed the removal of this endpoint. */
         void onRemoved();
+
+        /** The endpoint's disk has gone back in time, and a leader has all that the endpoint has lost. */
+        void onOutdated();
 
         /** The endpoint cannot go on. Its files may be among the last copies of acknowledged entries. */
         void onFailed(Throwable failure);
@@ -80,6 +84,7 @@ public final class ReplicatedLog {
     private final EntryApplier applier;
     private final PendingReads reads = new PendingReads();
     private final ReadBarrier readBarrier;
+    private final long lastIndexAtStart;
     private State state = State.FOLLOWER;
     private @Nullable ShardLogEntry firstBatchOfTerm;
     private List<Long> followerLags = List.of();
@@ -120,7 +125,7 @@ public final class ReplicatedLog {
                 .setExecutor(executor)
                 .setTransport(new DurableTransport(ports.transport(), this::raft, this::spare, this::whenDurable))
                 .setStateMachine(entries)
-                .setRaftNodeReportListener(this::onReport)
+                .setRaftNodeReportListener(report -> executor.runOrHalt(() -> onReport(report)))
                 .setRandom(ports.random())
                 .setClock(executor.clock(ports.monotonicMillis()))
                 .build());
@@ -128,7 +133,15 @@ public final class ReplicatedLog {
         this.spare = new SpareFollower(raft, settings, ports, executor);
         this.liveness = new PeerLiveness(raft, ports, settings, executor);
         Candidacy candidacy = new Candidacy(raft, ports, settings, liveness);
-        this.messageHandler = new RaftMessageHandler(raft, candidacy, spare, this::takesEntries, this::onRemoved);
+        this.messageHandler = new RaftMessageHandler(
+                raft,
+                candidacy,
+                spare,
+                this::takesEntries,
+                () -> store == null || store.takesSnapshot(),
+                this::onOutdated,
+                this::onRemoved);
+        this.lastIndexAtStart = raft.lastIndex();
         this.readBarrier = new ReadBarrier(raft, executor, reads, stateMachine::onCommandsDropped);
         this.quorumCheck = new QuorumCheck(raft);
         this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());
@@ -302,6 +315,11 @@ public final class ReplicatedLog {
         host.onRemoved();
     }
 
+    private void onOutdated() {
+        stop();
+        host.onOutdated();
+    }
+
     void halt(Throwable failure) {
         if (!executor.isStopped()) {
             stop();
@@ -326,6 +344,13 @@ public final class ReplicatedLog {
 
     boolean isCatchingUp() {
         return applier.isCatchingUp();
+    }
+
+    /** Whether the replica has found a leader, and has applied all that it keeps of the entries with which it started. */
+    boolean hasReplayed() {
+        return raft.leaderEndpoint() != null
+                && !isCatchingUp()
+                && raft.commitIndex() >= Math.min(lastIndexAtStart, raft.lastIndex());
     }
 
     int term() {

@@ -152,13 +152,16 @@ final class ScaledExecutor implements RaftNodeExecutor {
      */
     void whenComplete(CompletableFuture<?> future, Consumer<@Nullable Throwable> task) {
         Failures.reportIfFailed(future.handle((result, failure) -> {
-            runOrHalt(() -> task.accept(failure));
+            runOrHalt(() -> {
+                task.accept(failure);
+                RaftInternals.throwIfUnexpected(failure);
+            });
             return null;
         }));
     }
 
     /** Runs a task at once, and stops the replica if it fails. */
     void runOrHalt(Runnable task) {
-        FailureScope.REPLICA.run(task, halt);
+        FailureScope.REPLICA.run(() -> RaftInternals.run(task), halt);
     }
 }

@@ -22,13 +22,15 @@
  *
  * <p><b>Slow disks.</b> The storage refuses writes when it has failed or been closed, and when more than 64 MiB are waiting for the disk. A
  * refused write stops the replica. A slow disk should not have that effect, so from half of that limit on, a leader refuses new commands
- * and a follower drops requests that carry entries. The leader sends them again later.
+ * and a follower drops requests that carry entries. The leader sends them again later. Snapshots and replies do not count
+ * towards that limit, so they have their own: see {@link RaftStateStore#takesSnapshot} and {@link HeldMessages}.
  *
  * <p><b>Deleting data.</b> Failing to load data is never a reason to delete it. Only {@link ReplicaStorage} clears a shard, and it logs
  * {@code replica-discarded}. Data leaves the disk only in these ways:
  *
  * <ul>
  *   <li>Everything goes when the group has committed the removal of the replica ({@link ReplicaSupervisor}, {@code DiscardReason.REMOVED}).
+ *   <li>Everything goes when a leader shows that the disk has gone back in time ({@code DiscardReason.OUTDATED}).
  *   <li>Everything goes when the shard has another bootstrap and a backup of the folder is durable ({@code ReplicaRecovery},
  *       {@code DiscardReason.SET_ASIDE}).
  *   <li>If the process ended in the middle of one of these, the rest goes at the next start ({@code ReplicaStorage.restore}).
@@ -49,6 +51,7 @@
  * <ul>
  *   <li>{@link RaftMessageHandler}: outdated pre-votes, endpoints that were removed and added again, and stale snapshots
  *   <li>{@link AppendRejection}: going back by only one entry after a rejected append request
+ *   <li>{@link RaftInternals#run}: handlers and timers that swallow their exceptions; this calls a protected method
  *   <li>{@link QuorumCheck}: learners that count towards a leader's majority
  *   <li>{@link PeerLiveness}, {@link ScaledExecutor}: timeouts that mistake a busy replica for a dead one
  *   <li>{@link Candidacy}: split votes that repeat when disks or links are slow
@@ -66,7 +69,8 @@
  * <ol>
  *   <li>Compare the sources of the two versions, starting with the classes that {@link RaftInternals} imports. Look for changes in the
  *       order of calls to the store, and in the reasons for which a replica terminates. <b>If the service mistakes a termination for a
- *       removal from the Raft group, it deletes the replica's data.</b>
+ *       removal from the Raft group, it deletes the replica's data.</b> It does the same if it mistakes a leader's probe for a request
+ *       that follows acknowledged entries, see {@link RaftMessageHandler}.
  *   <li>If the library has fixed a defect, delete the workaround and move its test to {@code MicroRaftRegressionTest}. First check that
  *       replicas of this and the previous release can still work together without the workaround, whichever of them sends.
  *   <li>Run {@code MembershipSimulationTest} with many new seeds, and run {@code RollingUpgradeIT}.

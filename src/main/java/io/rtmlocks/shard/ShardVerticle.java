@@ -111,6 +111,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                 log.bootstrapId(),
                 log.isVoter(),
                 replicaTable.isStopped(),
+                log.status().failures() > 0,
                 leadingTerm(),
                 log.group(),
                 log.laggingVoters());

@@ -72,6 +72,10 @@ public enum LogEvent {
     OPEN_TO_ALL(Level.WARN, "insecure.anonymous is true: clients can log in as any user"),
 
     NODE_JOINING(Level.INFO, "the node is looking for the other nodes"),
+    LISTENS_ON_LOOPBACK(Level.WARN, "nodes on other machines cannot reach this one"),
+    MEMBERS_INCOMPLETE(
+            Level.WARN,
+            "cluster.members names only this node: add the others, or it will begin a second cluster if it loses its data"),
     NODE_JOINED(Level.INFO, "a node joined the cluster"),
     NODE_LEFT(Level.WARN, "a node left the cluster or is unreachable"),
     DUPLICATE_NAME(Level.ERROR, "two nodes have the same node.name: the later one is ignored; stop it or rename it"),
@@ -106,8 +110,11 @@ public enum LogEvent {
     REPLICA_RESTARTED(
             Level.WARN,
             "the shard works without a replica that had stopped: a new one is copying the state from the leader"),
+    REPLICA_OUTDATED(
+            Level.ERROR,
+            "the data folder has gone back in time, as after a disk snapshot: a new replica is copying the state from the leader"),
     REPLICA_DISCARDED(
-            Level.INFO, "deleted the data of a replica, which its shard has removed or which has been set aside"),
+            Level.INFO, "deleted the data of a replica that was removed from its shard, outdated or set aside"),
 
     SECRET_AMBIGUOUS(Level.WARN, "other programs may read a secret differently: save it as plain text in UTF-8"),
     SECRET_CHANGED(Level.INFO, "the file of a secret has changed: the new secret is in use"),

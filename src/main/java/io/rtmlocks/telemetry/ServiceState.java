@@ -52,7 +52,8 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
         GRANTS_HELD(Status.LIMITED),
         DISK_FULL(Status.LIMITED),
         STATE_FULL(Status.LIMITED),
-        UNDER_REPLICATED(Status.READY);
+        UNDER_REPLICATED(Status.READY),
+        MEMBERS_INCOMPLETE(Status.READY);
 
         private final Status status;
 

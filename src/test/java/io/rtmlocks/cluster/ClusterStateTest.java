@@ -8,8 +8,11 @@ import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.log.ReplicaStatus;
+import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.binary.BadMessageException;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,6 +56,9 @@ class ClusterStateTest {
 
     /** The nodes whose replicas have all stopped. */
     private final Set<String> stoppedNodes = new HashSet<>();
+
+    /** The groups that have changed since their bootstrap, by its id. */
+    private final Map<String, ReplicaGroup> changedGroups = new HashMap<>();
 
     private String leader = "";
     private boolean isHosting = true;
@@ -129,13 +135,14 @@ class ClusterStateTest {
             return replicas;
         }
         node.map().bootstraps().forEach((shard, bootstrap) -> {
-            ReplicaGroup group = new ReplicaGroup(0, bootstrap.nodesOf(shard), List.of());
+            ReplicaGroup group = changedGroups.getOrDefault(
+                    bootstrap.id(), new ReplicaGroup(0, bootstrap.nodesOf(shard), List.of()));
             boolean isStopped = stoppedNodes.contains(member(node).name());
             int term = member(node).name().equals(leader) ? 1 : 0;
             replicas.put(
                     shard,
                     new ReplicaStatus(
-                            bootstrap.id(), isVoter(node, shard, bootstrap), isStopped, term, group, List.of()));
+                            bootstrap.id(), isVoter(node, shard, bootstrap), isStopped, false, term, group, List.of()));
         });
         return replicas;
     }
@@ -512,5 +519,54 @@ class ClusterStateTest {
                 assertThat(bootstrapIds(shard)).hasSize(1).doesNotContain("none");
             }
         });
+    }
+
+    @Test
+    void twoDisksLostAfterTheGroupHasChanged_shardsRecoverOnceWithANewGroup() {
+        changedGroups.put("bootstrap1@500", new ReplicaGroup(40, NAMES, List.of()));
+        startAllOnDisks();
+        List.of("a", "b").forEach(name -> startOnDisk(name, "new-disk-" + name));
+        settle();
+        settle();
+
+        assertThat(createdBootstraps).isEqualTo(2);
+        nodes.values()
+                .forEach(node -> assertThat(node.map().groups().values())
+                        .containsOnly(new ReplicaGroup(0, List.of("c"), List.of())));
+    }
+
+    @Test
+    void wrongGroupHasSpread_leaderCorrectsItAndItsNodesAreForgotten() {
+        changedGroups.put("bootstrap1@500", new ReplicaGroup(40, List.of("a", "x", "y"), List.of()));
+        startAllOnDisks();
+        changedGroups.clear();
+        settle();
+        assertThat(node("a").size()).isEqualTo(5);
+
+        leader = "b";
+        exchangeReports(new SplittableRandom(1), 0);
+        exchangeReports(new SplittableRandom(1), 0);
+
+        assertThat(node("a").map().groupOf(0).voters()).isEqualTo(NAMES);
+        assertThat(node("a").size()).isEqualTo(SIZE);
+    }
+
+    @Test
+    void replicaOfAnotherBootstrap_getsNoPlan() {
+        startAllOnDisks();
+        List<String> planned = new ArrayList<>();
+
+        for (String id : List.of("earlier", "bootstrap1@500")) {
+            node("a")
+                    .map()
+                    .passPlanTo(
+                            0,
+                            new Stub()
+                                    .answer("bootstrapId", none -> id)
+                                    .run("onPlan", given -> planned.add(id))
+                                    .as(ShardLog.class));
+        }
+
+        assertThat(planned).containsExactly("bootstrap1@500");
     }
 }

@@ -165,6 +165,15 @@ class MemberDirectoryTest {
         }
     }
 
+    /** A node that stops under load still has messages to send. */
+    @Test
+    void hazelcastHasShutDown_addressesHaveNoReceiver() {
+        Hazelcast.getAllHazelcastInstances()
+                .forEach(each -> each.getLifecycleService().terminate());
+
+        assertUnreachable("n1", "first");
+    }
+
     /** New connections would add TLS handshakes to the load that has delayed the pong. */
     @Test
     void eventLoopIsBusyForSeconds_connectionsStayOpen() {

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,7 +40,7 @@ final class ProcessCluster implements AutoCloseable {
     private final List<Map<String, String>> environments = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
     private final List<CompletableFuture<String>> readyLines = new ArrayList<>();
-    private final List<NodeAddresses> addresses = new ArrayList<>();
+    private final List<NodeAddresses> addresses = new CopyOnWriteArrayList<>();
     private final Map<String, String> settings;
     private final Vertx vertx = Vertx.vertx();
     private final WebSocketClient webSockets =
@@ -101,6 +102,16 @@ final class ProcessCluster implements AutoCloseable {
     void join(int knownNode) throws IOException {
         add(NodeAddresses.onLoopback(1).get(0), member(addresses.get(knownNode)), 1);
         awaitReady(size() - 1);
+    }
+
+    /** Makes these nodes list each other from their next start on. */
+    void setMembers(List<Integer> nodes) {
+        String members =
+                nodes.stream().map(addresses::get).map(ProcessCluster::member).collect(Collectors.joining(","));
+        for (int node : nodes) {
+            configure(node, "RTM_CLUSTER_MEMBERS", members);
+            configure(node, "RTM_CLUSTER_SIZE", "1");
+        }
     }
 
     int managementPort(int node) {

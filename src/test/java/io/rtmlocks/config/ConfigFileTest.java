@@ -2,6 +2,7 @@
 package io.rtmlocks.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.config.ResolvedSettings.Value;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Values keep their text as written. Everything that cannot be read is reported as a problem. */
@@ -186,5 +188,30 @@ class ConfigFileTest {
         return values.entrySet().stream()
                 .collect(Collectors.toMap(
                         each -> each.getKey().path(), each -> each.getValue().text()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "data.dir, ${VOLUME}/locks, RTM_DATA_DIR",
+        "http.port, ${PORT:8080}, RTM_HTTP_PORT",
+        "management.token, ${THE_MANAGEMENT_TOKEN_OF_THE_LOCK_SERVICE:-}, RTM_MANAGEMENT_TOKEN",
+        "webhooks.shop.authorization, Bearer ${TOKEN}, RTM_WEBHOOKS_SHOP_AUTHORIZATION"
+    })
+    void placeholder_isRefusedWithTheVariableOfItsSetting(String setting, String value, String variable)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("placeholder.yaml"), setting + ": " + value);
+
+        assertThatThrownBy(ResolvedSettings.read(file, Map.of(), Map.of())::toConfig)
+                .hasMessageContaining("set the environment variable " + variable);
+    }
+
+    @Test
+    void placeholderThatTheEnvironmentOverrides_isIgnored() throws IOException {
+        Path file = Files.writeString(directory.resolve("placeholder.yaml"), "data.dir: ${RTM_DATA_DIR}");
+
+        Config config = ResolvedSettings.read(file, Map.of("RTM_DATA_DIR", "${LITERAL}"), Map.of())
+                .toConfig();
+
+        assertThat(config.data().dir()).isEqualTo("${LITERAL}");
     }
 }

@@ -3,6 +3,7 @@ package io.rtmlocks.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Snapshot;
@@ -240,5 +241,23 @@ class DurableShardLogTest {
 
         start(false);
         assertThat(users()).containsExactlyInAnyOrder("alice", "bob", "carol");
+    }
+
+    @Test
+    void formatRaised_snapshotIsTakenOnlyIfTheLogHasOldCommands() throws StorageException {
+        assertThat(open().shard(0, Runnable::run).restore().snapshot()).isNull();
+        runAll();
+        disk = new SimulatedDisk();
+        start(false);
+        appendLogin("bob");
+        runAll();
+
+        log.append("", new Command.VersionRaised(FormatVersion.CURRENT));
+        runAll();
+
+        ShardContents stored = open().shard(0, Runnable::run).restore();
+        assertThat(stored.entries()).isEmpty();
+        assertThat(assertDoesNotThrow(() -> StoredTable.read(stored)).snapshot().sessions())
+                .hasSize(1);
     }
 }

@@ -107,8 +107,8 @@ class ReplicaRecoveryTest {
         DataFolder data = open(folder, new SmallDisk(folder));
         ShardBootstrap next = recovered(bootstrapOf(data), data.newMember("n0"));
 
-        data.recovery().prepare(next, allShards());
-        data.recovery().prepare(next, allShards());
+        data.recovery().prepare(next, allShards(), new BitSet());
+        data.recovery().prepare(next, allShards(), new BitSet());
         data.close();
 
         assertThat(tableIn(folder)).isEqualTo(stored.afterRestore(0, next.recoveredUtcMillis()));
@@ -123,7 +123,7 @@ class ReplicaRecoveryTest {
     void copyOfAnotherNode_keepsTheStateAsABackup() throws Exception {
         DataFolder data = open(folder, new SmallDisk(folder));
 
-        data.recovery().prepare(recovered(bootstrapOf(data), new Member("n1", "other")), allShards());
+        data.recovery().prepare(recovered(bootstrapOf(data), new Member("n1", "other")), allShards(), new BitSet());
         data.close();
 
         assertThat(tableIn(onlyBackup())).isEqualTo(stored);
@@ -137,7 +137,7 @@ class ReplicaRecoveryTest {
         Files.write(snapshot, damaged);
         DataFolder data = open(folder, new SmallDisk(folder));
 
-        data.recovery().prepare(recovered(bootstrapOf(data), new Member("n1", "other")), allShards());
+        data.recovery().prepare(recovered(bootstrapOf(data), new Member("n1", "other")), allShards(), new BitSet());
         data.close();
 
         assertThat(onlyBackup().resolve(snapshot.getFileName())).hasBinaryContent(damaged);
@@ -167,7 +167,7 @@ class ReplicaRecoveryTest {
         disk.breakAfter(0);
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            assertThatThrownBy(() -> data.recovery().prepare(next, allShards()))
+            assertThatThrownBy(() -> data.recovery().prepare(next, allShards(), new BitSet()))
                     .isInstanceOfAny(StorageException.class, LogUnavailableException.class);
         }
         data.close();
@@ -179,7 +179,7 @@ class ReplicaRecoveryTest {
     @Tag(Tags.SLOW)
     void restore_prefersARecoveryToTheStateBeforeIt() throws Exception {
         DataFolder data = open(folder, new SmallDisk(folder));
-        data.recovery().prepare(recovered(bootstrapOf(data), data.newMember("n0")), allShards());
+        data.recovery().prepare(recovered(bootstrapOf(data), data.newMember("n0")), allShards(), new BitSet());
         data.close();
         Path before = temporary.resolve("n1");
 
@@ -195,7 +195,7 @@ class ReplicaRecoveryTest {
     @Tag(Tags.SLOW)
     void restore_warnsIfItHasOnlyTheStateBeforeARecovery() throws Exception {
         DataFolder data = open(folder, new SmallDisk(folder));
-        data.recovery().prepare(recovered(bootstrapOf(data), new Member("n1", "other")), allShards());
+        data.recovery().prepare(recovered(bootstrapOf(data), new Member("n1", "other")), allShards(), new BitSet());
         data.replicas()
                 .get(0)
                 .writeBootstrap(
@@ -250,7 +250,7 @@ class ReplicaRecoveryTest {
         data.synced().toCompletionStage().toCompletableFuture().get();
         ShardBootstrap next = recovered(bootstrapOf(data), data.newMember("n0"));
         disk.breakAfter(syncsBefore);
-        assertThatThrownBy(() -> data.recovery().prepare(next, allShards()))
+        assertThatThrownBy(() -> data.recovery().prepare(next, allShards(), new BitSet()))
                 .isInstanceOfAny(StorageException.class, LogUnavailableException.class);
         data.close();
 
@@ -259,5 +259,18 @@ class ReplicaRecoveryTest {
 
         assertThat(bootstrapOf(again)).isEqualTo(next);
         assertThat(tableIn(folder)).isEqualTo(stored.afterRestore(0, next.recoveredUtcMillis()));
+    }
+
+    @Test
+    void diskIsOlderThanItsOwnRecovery_stateIsSetAsideAndNotRestored() throws Exception {
+        DataFolder data = open(folder, new SmallDisk(folder));
+        ShardBootstrap next = recovered(bootstrapOf(data), data.newMember("n0"));
+
+        data.recovery().prepare(next, allShards(), allShards());
+        data.close();
+
+        assertThat(tableIn(onlyBackup())).isEqualTo(stored);
+        assertThat(StoredNode.read(folder).bootstrapOf(0)).isEqualTo(next);
+        assertThatThrownBy(() -> tableIn(folder)).hasMessageContaining("missing");
     }
 }

@@ -42,8 +42,8 @@ class ServiceRulesTest {
     private long nowMillis;
 
     private static Observation member(boolean hasQuorum, boolean hasBegun, boolean isVoting, Set<String> missing) {
-        Peers peers =
-                new Peers(hasQuorum, false, Set.of("b", "a"), missing, hasBegun, isVoting, "", "", Set.of(), CONFIRMED);
+        Peers peers = new Peers(
+                hasQuorum, false, Set.of("b", "a"), missing, hasBegun, isVoting, "", "", Set.of(), false, CONFIRMED);
         return new Observation(false, false, Set.of(), false, GOOD, 0, peers);
     }
 
@@ -74,8 +74,8 @@ class ServiceRulesTest {
                 member(true, false, true, Set.of()),
                 Status.NOT_READY,
                 "waiting for the other nodes; present so far: [a, b]");
-        Peers withOlderNode =
-                new Peers(false, false, Set.of("a"), Set.of("b"), true, true, "", "the nodes [b]", Set.of(), CONFIRMED);
+        Peers withOlderNode = new Peers(
+                false, false, Set.of("a"), Set.of("b"), true, true, "", "the nodes [b]", Set.of(), false, CONFIRMED);
         expect(
                 new Observation(false, false, Set.of(), false, GOOD, 0, withOlderNode),
                 Status.NOT_READY,
@@ -120,8 +120,8 @@ class ServiceRulesTest {
     }
 
     private static Observation serving(int shards, ClusterHealth health, String... relayedNodes) {
-        Peers peers =
-                new Peers(true, false, Set.of("a", "b"), Set.of(), true, true, "", "", Set.of(relayedNodes), health);
+        Peers peers = new Peers(
+                true, false, Set.of("a", "b"), Set.of(), true, true, "", "", Set.of(relayedNodes), false, health);
         return new Observation(false, false, Set.of(), false, new ShardHealth(shards, 4 - shards, 0, 0), 0, peers);
     }
 
@@ -238,5 +238,15 @@ class ServiceRulesTest {
                                 pair.key.equals("event") ? String.valueOf(pair.value) : pair.key + '=' + pair.value)
                         .collect(Collectors.joining(" ")))
                 .toList();
+    }
+
+    @Test
+    void grownClusterListsOnlyThisNode_nodeIsReadyAndWarns() {
+        Peers peers = new Peers(true, false, Set.of("a", "b"), Set.of(), true, true, "", "", Set.of(), true, CONFIRMED);
+
+        expect(
+                new Observation(false, false, Set.of(), false, HEALTHY.shards(), 0, peers),
+                Status.READY,
+                "cluster.members names only this node");
     }
 }

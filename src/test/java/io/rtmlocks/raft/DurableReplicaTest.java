@@ -19,6 +19,7 @@ import io.rtmlocks.storage.SimulatedThreads;
 import io.rtmlocks.storage.StorageException;
 import io.rtmlocks.storage.StorageListener;
 import io.rtmlocks.storage.StorageSettings;
+import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -138,5 +139,58 @@ class DurableReplicaTest {
         assertThat(replica.sent()).isEmpty();
         assertThat(replica.removals()).isZero();
         assertThat(replica.failures()).isOne();
+    }
+
+    @Test
+    void diskHangs_onlyOneSnapshotWaitsForIt() {
+        for (int index = 10; index <= 50; index += 10) {
+            replica.receive(snapshot(2, index, 1).build());
+        }
+        threads.runAll();
+        assertThat(replica.acknowledged()).containsExactly(10L);
+
+        replica.receive(snapshot(2, 50, 1).build());
+        threads.runAll();
+        assertThat(replica.acknowledged()).containsExactly(50L);
+    }
+
+    @Test
+    void diskHangs_fewRepliesWaitForIt() {
+        for (int i = 0; i < 2 * HeldMessages.COUNT_MAX; i++) {
+            replica.receive(appendRequest(2, 0, 0, entries(1, 1, 1)));
+        }
+        threads.runAll();
+        assertThat(replica.acknowledged()).hasSize(HeldMessages.COUNT_MAX);
+
+        replica.receive(appendRequest(2, 1, 1, List.of()));
+        assertThat(replica.acknowledged()).containsExactly(1L);
+    }
+
+    private void raiseFormat() {
+        replica.setVersion(FormatVersion.PREVIOUS);
+        replica.receive(appendRequest(2, 0, 2, entries(1, 2, 1)));
+        replica.setVersion(FormatVersion.CURRENT);
+        replica.receive(appendRequest(2, 2, 4, entries(3, 4, 1)));
+        threads.runAll();
+    }
+
+    @Test
+    void formatRaised_oneSnapshotReplacesTheOldCommands() throws Exception {
+        raiseFormat();
+
+        assertThat(contentsAfterKill().snapshotIndex()).isEqualTo(3);
+    }
+
+    @Test
+    void snapshotFails_replicaGoesOnAndTriesAgain() throws Exception {
+        replica.failNextSnapshot();
+        raiseFormat();
+        assertThat(contentsAfterKill().snapshotIndex()).isZero();
+
+        replica.runFor(10_000);
+        threads.runAll();
+
+        assertThat(replica.failures()).isZero();
+        assertThat(contentsAfterKill().snapshotIndex()).isEqualTo(4);
     }
 }

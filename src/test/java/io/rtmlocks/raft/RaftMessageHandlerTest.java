@@ -99,4 +99,69 @@ class RaftMessageHandlerTest {
         assertThat(replica.acknowledged()).containsExactly(12L);
         assertThat(replica.installedSnapshots()).isZero();
     }
+
+    @Test
+    void probeBeyondTheLog_isOnlyRejected() {
+        replica.receive(appendRequest(2, 9, 9, List.of()));
+
+        assertThat(replica.sent()).singleElement().isInstanceOf(AppendRejection.class);
+        assertThat(replica.isOutdated()).isFalse();
+    }
+
+    @Test
+    void entriesAfterOneThatThisReplicaLacks_endItUnlessTheirLeaderIsDeposed() {
+        replica.receive(appendRequest(3, 0, 2, entries(1, 2, 1)));
+
+        replica.receive(appendRequest(2, 9, 9, entries(10, 11, 1)));
+        assertThat(replica.isOutdated()).isFalse();
+
+        replica.receive(appendRequest(3, 9, 9, entries(10, 11, 1)));
+        assertThat(replica.isOutdated()).isTrue();
+        assertThat(replica.sent()).isEmpty();
+    }
+
+    @Test
+    void onlyVoterHearsAnotherLeader_itIsOutdated() {
+        ScriptedReplica alone = new ScriptedReplica(null, List.of(A));
+        alone.runFor(1_000);
+
+        alone.receive(appendRequest(alone.log().term(), 1, 1, List.of()));
+
+        assertThat(alone.isOutdated()).isTrue();
+    }
+
+    /** A follower of release 1.1.0 does this after its disk was reverted. */
+    @Test
+    void followerRejectsWhatItHasAcknowledged_itCountsAsLagging() {
+        replica.winElection(1);
+        replica.receive(appendSuccess(B, 1, 1));
+        assertThat(log.membership().laggingVoters()).doesNotContain("b");
+
+        replica.receive(new AppendRejection(
+                RaftInternals.MODEL
+                        .createAppendEntriesFailureResponseBuilder()
+                        .setGroupId(0)
+                        .setSender(B)
+                        .setTerm(1)
+                        .setExpectedNextIndex(2)
+                        .build(),
+                0));
+
+        assertThat(log.membership().laggingVoters()).contains("b");
+    }
+
+    /** MicroRaft throws if two offers give different terms for the same snapshot. */
+    @Test
+    void handlerOfMicroRaftThrows_replicaStops() {
+        replica.receive(snapshot(2, 9, 1)
+                .setSnapshotChunk(null)
+                .setSnapshottedMembers(List.of(C))
+                .build());
+        assertThat(replica.failures()).isZero();
+
+        replica.receive(snapshot(2, 9, 2).build());
+
+        assertThat(replica.failures()).isOne();
+        assertThat(replica.removals()).isZero();
+    }
 }

@@ -176,6 +176,11 @@ class ReplicatedLogTest {
         public void onRemoved() {}
 
         @Override
+        public void onOutdated() {
+            stoppedBy = new AssertionError("no disk goes back in time here");
+        }
+
+        @Override
         public void onFailed(Throwable failure) {
             stoppedBy = failure;
             if (!isThrowing) {

@@ -8,6 +8,7 @@ import io.microraft.model.message.RaftMessage;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.sim.runtime.InjectedFailure;
 import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
 import io.rtmlocks.version.FormatVersion;
@@ -31,6 +32,9 @@ final class ScriptedReplica {
     private int installedSnapshots;
     private int removals;
     private int failures;
+    private boolean isOutdated;
+    private int version = FormatVersion.CURRENT;
+    private Runnable beforeScan = () -> {};
 
     /** @param storage null to keep everything in memory */
     ScriptedReplica(@Nullable ReplicaStorage storage) {
@@ -46,10 +50,13 @@ final class ScriptedReplica {
                 .run("onCommandsDropped", given -> {})
                 .answer("limits", given -> TableLimits.STANDARD)
                 .answer("release", given -> "")
-                .answer("version", given -> FormatVersion.CURRENT)
+                .answer("version", given -> version)
                 .answer("forgottenReplies", given -> 0L)
                 .answer("lacksEarlierCommand", given -> false)
-                .answer("scan", given -> new LockTable(TableLimits.STANDARD).scan())
+                .answer("scan", given -> {
+                    beforeScan.run();
+                    return new LockTable(TableLimits.STANDARD).scan();
+                })
                 .as(ShardLog.ShardStateMachine.class);
         log = new ReplicatedLog(
                 0,
@@ -61,6 +68,7 @@ final class ScriptedReplica {
                 stateMachine,
                 new Stub()
                         .run("onRemoved", given -> removals++)
+                        .run("onOutdated", given -> isOutdated = true)
                         .run("onFailed", given -> failures++)
                         .as(ReplicatedLog.Host.class));
         log.start();
@@ -132,5 +140,20 @@ final class ScriptedReplica {
     /** How often the replica has reported that it cannot go on. */
     int failures() {
         return failures;
+    }
+
+    boolean isOutdated() {
+        return isOutdated;
+    }
+
+    void setVersion(int tableVersion) {
+        version = tableVersion;
+    }
+
+    void failNextSnapshot() {
+        beforeScan = () -> {
+            beforeScan = () -> {};
+            throw new InjectedFailure();
+        };
     }
 }

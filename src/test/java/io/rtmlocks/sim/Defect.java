@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
+import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.storage.Disk;
 import java.util.List;
 import java.util.Set;
@@ -58,6 +60,16 @@ public interface Defect {
     /** The nodes that a replica is told to use in place of the planned ones. */
     default Set<String> plan(Set<String> nodes) {
         return nodes;
+    }
+
+    /** The group that a node takes for that of its replica. */
+    default ReplicaGroup group(ReplicaGroup ofReplica) {
+        return ofReplica;
+    }
+
+    /** What a replica whose disk has gone back in time receives in place of this message. */
+    default ReplicaMessage toRevertedReplica(ReplicaMessage message) {
+        return message;
     }
 
     /** Whether a replica that has stopped gives up its state at once. */

@@ -213,11 +213,7 @@ public final class SimulatedNode {
             ClusterMap map = cluster().map();
             forEachShard(shard -> {
                 shard.log().onMembershipChange(stateIds);
-                shard.log()
-                        .onPlan(
-                                map.groupOf(shard.shard()),
-                                map.nextNodesOf(shard.shard()),
-                                map.leaders().containsKey(shard.shard()));
+                map.passPlanTo(shard.shard(), shard.log());
             });
         });
         process.every(LEADER_BALANCE_MILLIS, this::balanceLeaders);

@@ -85,6 +85,7 @@ final class GroupNode {
                             log().bootstrapId(),
                             log().isVoter(),
                             replica.isStopped(),
+                            log().status().failures() > 0,
                             replica.isServing() ? 1 : 0,
                             group(),
                             log().laggingVoters())));

@@ -7,12 +7,14 @@ import io.rtmlocks.lock.Script;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.log.ReplicaGroup;
 import io.rtmlocks.sim.runtime.LoadFault;
+import io.rtmlocks.telemetry.RecordedExit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -41,6 +43,9 @@ class GroupScriptTest {
 
     private static final Path SCRIPTS = Path.of("src/test/resources/group-scripts");
 
+    @RegisterExtension
+    private final RecordedExit exit = new RecordedExit();
+
     static List<String> scripts() throws IOException {
         return Script.namesIn(SCRIPTS);
     }
@@ -49,6 +54,8 @@ class GroupScriptTest {
     @MethodSource("scripts")
     void scenario_hasExpectedEffects(String name) throws IOException {
         Script.check(SCRIPTS.resolve(name), new Player()::play);
+        assertThat(exit.reasons())
+                .as("a replica that fails to load must not restart its node").noneMatch(reason -> reason.contains("has no leader"));
     }
 
     /** Plays the commands of one script on a group of its own. */

@@ -77,10 +77,16 @@ public final class SimulatedMembership {
 
     /** For a {@link ScriptedNode}, which agrees on the bootstraps with the other nodes. */
     public SimulatedMembership(SimulatedProcess process, Member self, NodeBus bus, ClusterState cluster) {
+        this(process, self, bus, cluster, node -> FormatVersion.CURRENT);
+    }
+
+    /** The same among nodes of several releases. */
+    public SimulatedMembership(
+            SimulatedProcess process, Member self, NodeBus bus, ClusterState cluster, ToIntFunction<String> versions) {
         this.process = process;
         this.self = self;
         this.bus = bus;
-        this.versions = node -> FormatVersion.CURRENT;
+        this.versions = versions;
         this.cluster = cluster;
         this.nodeIds = (node, incarnation) -> new Member(node, incarnation).id();
         this.mayBootstrap = true;

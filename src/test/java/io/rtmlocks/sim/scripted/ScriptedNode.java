@@ -108,13 +108,8 @@ final class ScriptedNode {
             }
         });
         core.shards().forEach(shard -> {
-            int number = shard.shard();
             shard.log().onMembershipChange(membership.stateIds());
-            shard.log()
-                    .onPlan(
-                            map.groupOf(number),
-                            map.nextNodesOf(number),
-                            map.leaders().containsKey(number));
+            map.passPlanTo(shard.shard(), shard.log());
         });
     }
 

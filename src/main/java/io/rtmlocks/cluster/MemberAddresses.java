@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cluster;
+
+import io.rtmlocks.config.Config.ClusterSettings;
+import io.rtmlocks.config.HostAddress;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What {@code cluster.members} and {@code cluster.host} mean once their names are resolved. A name in the list stands for all its
+ * addresses. Every call looks the names up again, and may block.
+ *
+ * @param resolver gives all addresses of a host, and none for an unknown name
+ */
+record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddress>> resolver) {
+    MemberAddresses(ClusterSettings cluster) {
+        this(cluster, MemberAddresses::resolve);
+    }
+
+    private static List<InetAddress> resolve(String host) {
+        try {
+            return List.of(InetAddress.getAllByName(host));
+        } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
+
+    /** Where to look for other nodes, as {@code host:port}. Hazelcast itself would try only the first address of a name. */
+    List<String> toTry() {
+        return cluster.members().stream()
+                .flatMap(member -> {
+                    List<InetSocketAddress> addresses = addressesOf(member);
+                    return addresses.size() <= 1
+                            ? Stream.of(member)
+                            : addresses.stream()
+                                    .filter(each -> !isOwn(each))
+                                    .map(each -> HostAddress.withPort(
+                                            each.getAddress().getHostAddress(), each.getPort()));
+                })
+                .toList();
+    }
+
+    /**
+     * The number of nodes needed to form a new cluster. It is 0 if the only entry of the list does not include this node: such a node may
+     * only join, or it would form a second cluster while the others are down. A machine may have both an IPv4 and an IPv6 address.
+     */
+    int beginSize() {
+        if (cluster.size() > 1) {
+            return cluster.size();
+        }
+        if (cluster.members().size() > 1) {
+            return cluster.members().size();
+        }
+        List<InetSocketAddress> listed = addressesOf(cluster.members().get(0));
+        if (listed.stream().noneMatch(this::isOwn)) {
+            return 0;
+        }
+        if (listed.stream().allMatch(each -> isOwn(each) || isAlias(each.getAddress()))) {
+            return 1;
+        }
+        int ipv4Count = (int) listed.stream()
+                .filter(each -> each.getAddress() instanceof Inet4Address)
+                .count();
+        return Math.max(2, Math.max(ipv4Count, listed.size() - ipv4Count));
+    }
+
+    /** Explains that the node listens on a loopback address although its settings suggest several machines; empty if it does not. */
+    String loopbackProblem() {
+        String host = cluster.listenHost().isEmpty() ? cluster.host() : cluster.listenHost();
+        String setting = cluster.listenHost().isEmpty() ? "cluster.host" : "cluster.listenHost";
+        List<InetAddress> addresses = resolver.apply(host);
+        if (addresses.isEmpty() || !addresses.get(0).isLoopbackAddress()) {
+            return "";
+        }
+        boolean isIntended = HostAddress.isLoopback(host)
+                && cluster.members().stream()
+                        .flatMap(member -> addressesOf(member).stream())
+                        .allMatch(each -> each.getAddress().isLoopbackAddress());
+        return isIntended
+                ? ""
+                : setting + " is " + host + ", so this node listens on the loopback address "
+                        + addresses.get(0).getHostAddress()
+                        + ", which other machines cannot reach: set it to the machine's IP address, or correct /etc/hosts";
+    }
+
+    /** The node uses the first address of its host. Further ones may belong to other machines. */
+    private boolean isOwn(InetSocketAddress address) {
+        int position = resolver.apply(cluster.host()).indexOf(address.getAddress());
+        return address.getPort() == cluster.port()
+                && (position == 0 || (position > 0 && isOfThisMachine(address.getAddress())));
+    }
+
+    /** Whether this machine has the address, and it is of another kind than the node's, as {@code ::1} is beside {@code 127.0.0.1}. */
+    private boolean isAlias(InetAddress address) {
+        return (address.isLoopbackAddress() || isOfThisMachine(address))
+                && resolver.apply(cluster.host()).stream()
+                        .noneMatch(own -> own.getClass() == address.getClass()
+                                && own.isLoopbackAddress() == address.isLoopbackAddress());
+    }
+
+    private static boolean isOfThisMachine(InetAddress address) {
+        try {
+            return NetworkInterface.getByInetAddress(address) != null;
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+
+    /** All addresses of {@code host:port}, none for an unknown name. */
+    List<InetSocketAddress> addressesOf(String hostAndPort) {
+        int hostEnd = hostAndPort.lastIndexOf(':');
+        int port = Integer.parseInt(hostAndPort.substring(hostEnd + 1));
+        return resolver.apply(hostAndPort.substring(0, hostEnd)).stream()
+                .distinct()
+                .map(address -> new InetSocketAddress(address, port))
+                .toList();
+    }
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.rtmlocks.config.Config;
+import java.net.InetAddress;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A name in {@code cluster.members} stands for all its addresses. No name is looked up, and no connection is made. */
+class MemberAddressesTest {
+    private static final Map<String, String> NAMES = Map.of(
+            "all",
+            "192.0.2.1 192.0.2.2 192.0.2.3",
+            "dual",
+            "192.0.2.1 192.0.2.2 2001:db8::1 2001:db8::2",
+            "one",
+            "192.0.2.1",
+            "localhost",
+            "127.0.0.1 ::1",
+            "loopbacks",
+            "127.0.0.1 127.0.0.2",
+            "debian",
+            "127.0.1.1",
+            "unknown",
+            "");
+
+    private static MemberAddresses of(String host, String members) {
+        Config config =
+                Config.of(Map.of("cluster.host", host, "cluster.members", members, "cluster.secret", "s".repeat(32)));
+        return new MemberAddresses(
+                config.cluster(),
+                name -> Stream.of(NAMES.getOrDefault(name, name).split(" "))
+                        .filter(each -> !each.isEmpty())
+                        .map(each -> assertDoesNotThrow(() -> InetAddress.getByName(each)))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "192.0.2.1, all:5701, 3",
+        "192.0.2.3, all:5701, 3",
+        "all, all:5701, 3",
+        "192.0.2.9, all:5701, 0",
+        "192.0.2.1, one:5701, 1",
+        "192.0.2.1, one:5702, 0",
+        "192.0.2.1, unknown:5701, 0",
+        "127.0.0.1, localhost:5701, 1",
+        "127.0.0.2, loopbacks:5701, 2",
+        "one, 'one:5701,unknown:5701', 2",
+        "192.0.2.1, dual:5701, 2"
+    })
+    void node_beginsAloneOnlyIfItListsNoOtherMachine(String host, String members, int size) {
+        assertThat(of(host, members).beginSize()).isEqualTo(size);
+    }
+
+    @Test
+    void nameWithSeveralAddresses_allOthersAreTried() {
+        assertThat(of("one", "all:5701,unknown:5701").toTry())
+                .containsExactly("192.0.2.2:5701", "192.0.2.3:5701", "unknown:5701");
+    }
+
+    @Test
+    void loopbackAddress_isAProblemOnlyAmongSeveralMachines() {
+        assertThat(of("debian", "debian:5701,one:5701").loopbackProblem())
+                .contains("cluster.host is debian", "127.0.1.1");
+        assertThat(of("127.0.0.1", "all:5701").loopbackProblem()).contains("127.0.0.1");
+        assertThat(of("localhost", "localhost:5701,localhost:5702").loopbackProblem())
+                .isEmpty();
+        assertThat(of("one", "all:5701").loopbackProblem()).isEmpty();
+    }
+}
