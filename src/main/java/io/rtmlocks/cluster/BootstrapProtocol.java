@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *              |   bootstrap, and this node has the first name       |
  * BOOTSTRAPPED | a node has one that supersedes this one             | BOOTSTRAPPED with that one
  * BOOTSTRAPPED | a majority of the nodes has another bootstrap       | BOOTSTRAPPED with that one
+ * BOOTSTRAPPED | no other node has this one, and the leader of       | BOOTSTRAPPED with that one
+ *              |   another counts this node among its voters         |
  * BOOTSTRAPPED | all nodes are up, but no majority of the shard's    |
  *              |   replicas votes,                                   |
  *              |   and no disk has a copy, for QUORUM_LOST_MILLIS    | NONE, the bootstrap is abandoned
@@ -281,7 +283,9 @@ final class BootstrapProtocol {
             boolean isUsedByMajority =
                     bootstrapsOfOthers().filter(other::equals).count() > conditions.nodeCount() / 2;
             boolean mayReplace = !current.supersedes(other) && !abandonedIds.contains(other.id());
-            if (other.supersedes(current) ? isOutcomeKnown(other) : isUsedByMajority && mayReplace) {
+            if (other.supersedes(current)
+                    ? isOutcomeKnown(other)
+                    : mayReplace && (isUsedByMajority || isExpectedIn(other))) {
                 abandonedIds.add(current.id());
                 return other;
             }
@@ -297,6 +301,17 @@ final class BootstrapProtocol {
             return withoutQuorum(current, nowMillis - adoption.quorumLostSinceMillis);
         }
         return current;
+    }
+
+    /** A node whose disk has gone back to before a restore cannot wait for a majority, because it counts nodes that are long gone. */
+    private boolean isExpectedIn(ShardBootstrap other) {
+        return leader() == null
+                && bootstrapsOfOthers().allMatch(other::equals)
+                && statusByMember.size() == members.size() - 1
+                && statusByMember.values().stream()
+                        .filter(each -> each.term() > 0)
+                        .map(ShardStatus::group)
+                        .anyMatch(group -> group != null && group.voters().contains(self.name()));
     }
 
     /** A node that hears of a recovery from its own copy has either crashed before it stored that, or has an outdated disk. */
