@@ -39,8 +39,7 @@ class MembershipMutationTest {
     }
 
     @Test
-    void nodeWithoutItsStateKeepsItsVote_isDetected() {
-        assertDetected(() -> new Defect() {
+    void nodeWithoutItsStateKeepsItsVote_isDetected() { assertViolates("OneVotePerTerm", () -> new Defect() {
             @Override
             public int startNumber(int number) {
                 return 1;
@@ -63,7 +62,11 @@ class MembershipMutationTest {
     }
 
     private static void assertDetected(Supplier<Defect> defect) {
-        DefectSearch.assertViolates("ReplicasAgree", MembershipSimulationTest.REPLICA_SEEDS, seed -> {
+        assertViolates("ReplicasAgree", defect);
+}
+
+private static void assertViolates(String invariant, Supplier<Defect> defect) {
+DefectSearch.assertViolates(invariant, MembershipSimulationTest.REPLICA_SEEDS, seed -> {
             GroupSimulation simulation = new GroupSimulation(seed, false);
             simulation.plant(defect.get());
             simulation.run();
