@@ -216,7 +216,10 @@ public final class GatewayVerticle extends VerticleBase {
         AlignedTimers sweeps = new AlignedTimers(vertx, shared.clocks.nanos());
         sweeps.scheduleMeasured(SWEEP_MILLIS, this::sweep);
         if (bus.isFirstGateway()) {
-            sweeps.schedulePeriodic(Accounts.SWEEP_MILLIS, shared.limits.accounts()::sweep);
+            sweeps.schedulePeriodic(Accounts.SWEEP_MILLIS, () -> {
+                shared.limits.accounts().sweep();
+                shared.limits.connections().forgetIdleAddresses(shared.clocks.monotonicMillis());
+            });
         }
         return bus.open();
     }
@@ -238,7 +241,15 @@ public final class GatewayVerticle extends VerticleBase {
         admission = new Admission(
                 settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
         ChannelFeeds feeds = new ChannelFeeds(
-                shardSender, meters, timers, context, settings.fanOut(), load, shared.limits.memory(), shared.feeds);
+                shardSender,
+                meters,
+                timers,
+                context,
+                clocks,
+                settings.fanOut(),
+                load,
+                shared.limits.memory(),
+                shared.feeds);
         subscriptions =
                 new Subscriptions(feeds, new SubscriptionLimits(config.limits(), meters), shardSender, meters, timers);
         calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, timers, meters);
@@ -324,7 +335,6 @@ public final class GatewayVerticle extends VerticleBase {
         shared.exemptions.sweep(shared.clocks.monotonicMillis());
         shardSender.onTick(nowMillis);
         timeouts.sweep(nowMillis);
-        shared.limits.connections().forgetIdleAddresses(shared.clocks.monotonicMillis());
 
         requestForwarder.sweep();
         logins.sweep();
