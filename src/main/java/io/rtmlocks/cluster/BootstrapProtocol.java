@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * BOOTSTRAPPED | a node has one that supersedes this one             | BOOTSTRAPPED with that one
  * BOOTSTRAPPED | a majority of the nodes has another bootstrap       | BOOTSTRAPPED with that one
  * BOOTSTRAPPED | no other node has this one, and the leader of       | BOOTSTRAPPED with that one
- *              |   another counts this node among its voters         |
+ *              |   a later one counts this node among its voters     |
  * BOOTSTRAPPED | all nodes are up, but no majority of the shard's    |
  *              |   replicas votes,                                   |
  *              |   and no disk has a copy, for QUORUM_LOST_MILLIS    | NONE, the bootstrap is abandoned
@@ -146,7 +146,7 @@ final class BootstrapProtocol {
         return new ShardStatus(
                 bootstrap(),
                 adoption.isVoter(),
-                adoption.replica.isStopped() ? ShardStatus.STOPPED : adoption.replica.term(),
+                adoption.replica.isStopped() ? ShardStatus.STOPPED : ownTerm(),
                 bootstrap() == null ? null : adoption.group);
     }
 
@@ -158,16 +158,46 @@ final class BootstrapProtocol {
     /** The member that leads the shard with the highest term, or null. */
     @Nullable
     Member leader() {
-        int term = adoption.replica.term();
+        int term = ownTerm();
         Member leader = term > 0 ? self : null;
         for (Map.Entry<Member, ShardStatus> each : statusByMember.entrySet()) {
             if (each.getValue().term() > term
-                    && Objects.equals(bootstrap(), each.getValue().bootstrap())) {
+                    && Objects.equals(bootstrap(), each.getValue().bootstrap())
+                    && !hasMissedGrowth(each.getValue().group())) {
                 leader = each.getKey();
                 term = each.getValue().term();
             }
         }
         return leader;
+    }
+
+    private int ownTerm() {
+        return hasMissedGrowth(adoption.replica.group()) ? 0 : adoption.replica.term();
+    }
+
+    /**
+     * Whether this group has one voter, although another node votes in a later group. A disk that has gone back to the time of the first
+     * voter elects itself. It must not count as the leader, or it would add the real voters as learners and overwrite their copies.
+     */
+    private boolean hasMissedGrowth(@Nullable ReplicaGroup group) {
+        ShardBootstrap current = bootstrap();
+        if (current == null || group == null || group.voters().size() != 1) {
+            return false;
+        }
+        return votersIn(current)
+                .filter(each -> !group.nodes().contains(each.name()))
+                .map(this::groupKnownTo)
+                .anyMatch(known -> known.index() > group.index());
+    }
+
+    private ReplicaGroup groupKnownTo(Member member) {
+        ShardStatus status = statusByMember.get(member);
+        return status == null ? adoption.group : Objects.requireNonNullElse(status.group(), ReplicaGroup.NONE);
+    }
+
+    /** A single voter has no majority to confirm its group, so it first hears every node that is up. */
+    boolean mayChangeGroup() {
+        return adoption.group.voters().size() != 1 || haveAllReported();
     }
 
     Set<String> stoppedNodes() {
@@ -223,9 +253,7 @@ final class BootstrapProtocol {
             latest = latest.latest(adoption.replica.group());
             Member leader = leader();
             if (leader != null) {
-                ShardStatus reported = statusByMember.get(leader);
-                ReplicaGroup ofLeader = reported == null ? null : reported.group();
-                return ofLeader == null ? latest : latest.latest(ofLeader);
+                return leader.equals(self) ? latest : latest.latest(groupKnownTo(leader));
             }
             latest = latest.latest(adoption.group);
         }
@@ -251,15 +279,16 @@ final class BootstrapProtocol {
         return other.equals(lastBootstrap) && hasQuorum(other);
     }
 
-    /** Whether the voting replicas of this bootstrap form a majority of its latest group. */
+    /**
+     * Whether the voting replicas of this bootstrap form a majority of its latest group. A replica that was removed while it was cut off
+     * still takes itself for a voter. It counts only if it is on a disk: the group may be wrong, and the operator can compare the copies.
+     */
     private boolean hasQuorum(ShardBootstrap wanted) {
-        return votersInGroupOf(wanted).count() > groupOf(wanted).voters().size() / 2;
-    }
-
-    /** Leaves out a replica that was removed while its node was away, and still takes itself for a voter. */
-    private Stream<Member> votersInGroupOf(ShardBootstrap wanted) {
         List<String> voters = groupOf(wanted).voters();
-        return votersIn(wanted).filter(each -> voters.contains(each.name()));
+        return votersIn(wanted)
+                        .filter(each -> each.hasFolder() || voters.contains(each.name()))
+                        .count()
+                > voters.size() / 2;
     }
 
     private Stream<Member> votersIn(ShardBootstrap wanted) {
@@ -285,7 +314,7 @@ final class BootstrapProtocol {
             boolean mayReplace = !current.supersedes(other) && !abandonedIds.contains(other.id());
             if (other.supersedes(current)
                     ? isOutcomeKnown(other)
-                    : mayReplace && (isUsedByMajority || isExpectedIn(other))) {
+                    : mayReplace && (isUsedByMajority || (other.beganAfter(current) && isExpectedIn(other)))) {
                 abandonedIds.add(current.id());
                 return other;
             }
@@ -307,7 +336,7 @@ final class BootstrapProtocol {
     private boolean isExpectedIn(ShardBootstrap other) {
         return leader() == null
                 && bootstrapsOfOthers().allMatch(other::equals)
-                && statusByMember.size() == members.size() - 1
+                && haveAllReported()
                 && statusByMember.values().stream()
                         .filter(each -> each.term() > 0)
                         .map(ShardStatus::group)
@@ -322,10 +351,7 @@ final class BootstrapProtocol {
     }
 
     private @Nullable ShardBootstrap withoutQuorum(ShardBootstrap current, long lostMillis) {
-        List<Member> inGroup =
-                votersInGroupOf(current).filter(Member::hasFolder).toList();
-        List<Member> withCopies =
-                inGroup.isEmpty() ? votersIn(current).filter(Member::hasFolder).toList() : inGroup;
+        List<Member> withCopies = votersIn(current).filter(Member::hasFolder).toList();
         if (withCopies.isEmpty() && lostMillis >= QUORUM_LOST_MILLIS) {
             abandonedIds.add(current.id());
             return null;
@@ -341,6 +367,10 @@ final class BootstrapProtocol {
 
     /** Whether all nodes are up and have sent a report. */
     private boolean isEveryMemberKnown() {
-        return conditions.isComplete() && statusByMember.size() == members.size() - 1;
+        return conditions.isComplete() && haveAllReported();
+    }
+
+    private boolean haveAllReported() {
+        return statusByMember.size() == members.size() - 1;
     }
 }

@@ -178,7 +178,8 @@ public final class ClusterState {
             }
         }
         roster.onTick(nowMillis, replicaNodes);
-        updatePlan(new PlanInput(roster.nodes(), groups, stopped, roster.hasQuorum()));
+        boolean mayMove = roster.hasQuorum() && protocols.stream().allMatch(BootstrapProtocol::mayChangeGroup);
+        updatePlan(new PlanInput(roster.nodes(), groups, stopped, mayMove));
         map = new ClusterMap(roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes());
         health = healthExchange.onTick(nowMillis, self.name(), map, replicas.values());
         return map;

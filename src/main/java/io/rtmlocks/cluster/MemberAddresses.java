@@ -55,20 +55,29 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
         if (cluster.size() > 1) {
             return cluster.size();
         }
-        if (cluster.members().size() > 1) {
-            return cluster.members().size();
-        }
-        List<InetSocketAddress> listed = addressesOf(cluster.members().get(0));
-        if (listed.stream().noneMatch(this::isOwn)) {
-            return 0;
-        }
-        if (listed.stream().allMatch(each -> isOwn(each) || isAlias(each.getAddress()))) {
-            return 1;
+        List<InetSocketAddress> listed = cluster.members().stream()
+                .flatMap(member -> addressesOf(member).stream())
+                .distinct()
+                .toList();
+        int entries = cluster.members().size();
+        if (cluster.members().stream().noneMatch(this::isSharedWithOthers)) {
+            return entries > 1 || listed.stream().anyMatch(this::isOwn) ? entries : 0;
         }
         int ipv4Count = (int) listed.stream()
                 .filter(each -> each.getAddress() instanceof Inet4Address)
                 .count();
-        return Math.max(2, Math.max(ipv4Count, listed.size() - ipv4Count));
+        return Math.max(Math.max(2, entries), Math.max(ipv4Count, listed.size() - ipv4Count));
+    }
+
+    /** Whether the entry names this node and another one. Only that shows that the addresses of a name are different machines. */
+    private boolean isSharedWithOthers(String member) {
+        List<InetSocketAddress> addresses = addressesOf(member);
+        boolean isOnlyEntry = cluster.members().size() == 1;
+        return addresses.stream().anyMatch(this::isOwn)
+                && addresses.stream()
+                        .filter(each -> !isOwn(each))
+                        .map(InetSocketAddress::getAddress)
+                        .anyMatch(each -> !isAlias(each) && (isOnlyEntry || !isOfThisMachine(each)));
     }
 
     /** Explains that the node listens on a loopback address although its settings suggest several machines; empty if it does not. */
@@ -90,11 +99,14 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
                         + ", which other machines cannot reach: set it to the machine's IP address, or correct /etc/hosts";
     }
 
-    /** The node uses the first address of its host. Further ones may belong to other machines. */
+    /** The first IPv4 and the first IPv6 address of its host are the node's. Further ones may belong to other machines. */
     private boolean isOwn(InetSocketAddress address) {
-        int position = resolver.apply(cluster.host()).indexOf(address.getAddress());
-        return address.getPort() == cluster.port()
-                && (position == 0 || (position > 0 && isOfThisMachine(address.getAddress())));
+        InetAddress ip = address.getAddress();
+        int position = resolver.apply(cluster.host()).stream()
+                .filter(each -> each.getClass() == ip.getClass())
+                .toList()
+                .indexOf(ip);
+        return address.getPort() == cluster.port() && (position == 0 || (position > 0 && isOfThisMachine(ip)));
     }
 
     /** Whether this machine has the address, and it is of another kind than the node's, as {@code ::1} is beside {@code 127.0.0.1}. */

@@ -10,6 +10,8 @@ import io.rtmlocks.wire.binary.BinaryWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -26,6 +28,7 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
     private static final BinaryCodec<ShardBootstrap> CODEC = BinaryCodecs.of(ShardBootstrap.class);
     private static final char RECOVERED = '+';
     private static final char TIME = '@';
+    private static final Pattern FIRST_TIME = Pattern.compile("[^+@]*@(\\d{1,18})");
 
     /**
      * The bootstrap of a shard that a starting node finds on its disk.
@@ -40,7 +43,7 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
     }
 
     /** A unique id that includes its creation time. */
-    static String newId(long utcMillis) {
+    public static String newId(long utcMillis) {
         return UUID.randomUUID().toString() + TIME + utcMillis;
     }
 
@@ -52,6 +55,13 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
     /** Whether this bootstrap is a recovery of the other one. */
     public boolean supersedes(ShardBootstrap other) {
         return id.startsWith(other.id + RECOVERED);
+    }
+
+    /** Compares when the two histories began, before any recovery. False if that is unknown, as for a restore by release 1.1.0. */
+    boolean beganAfter(ShardBootstrap other) {
+        Matcher own = FIRST_TIME.matcher(id);
+        Matcher others = FIRST_TIME.matcher(other.id);
+        return own.lookingAt() && others.lookingAt() && Long.parseLong(own.group(1)) > Long.parseLong(others.group(1));
     }
 
     /** Whether the shards were recovered from this node's copy. */

@@ -41,7 +41,7 @@ public final class ResolvedSettings {
      */
     record Value(String text, String source) {
         static final String PLACEHOLDER_PROBLEM =
-                "the file does not expand ${...}: write the value itself, or remove the line and set the environment variable ";
+                "the file does not expand ${...}: remove the line and set the environment variable ";
 
         private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[A-Za-z_][\\w.]*([-:?+=][^}]*)?}");
 
@@ -68,7 +68,7 @@ public final class ResolvedSettings {
         acceptVerbatimLoginSecret();
         for (ConfigKey key : ConfigKey.values()) {
             String problem = value(key).hasPlaceholder()
-                    ? Value.PLACEHOLDER_PROBLEM + key.environmentVariable()
+                    ? Value.PLACEHOLDER_PROBLEM + String.join(" or ", key.environmentVariables())
                     : key.rule().problemOf(value(key).text);
             if (problem != null) {
                 markInvalid(key, problem);

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -172,7 +171,7 @@ public final class DataRestore {
         for (int i = 0; i < nodes.size(); i++) {
             members.add(new Member(nodes.get(i), states.get(i).folderId()));
         }
-        ShardBootstrap bootstrap = new ShardBootstrap(UUID.randomUUID().toString(), members);
+        ShardBootstrap bootstrap = new ShardBootstrap(ShardBootstrap.newId(System.currentTimeMillis()), members);
         try (RestoreFolders folders = new RestoreFolders()) {
             for (int i = 0; i < nodes.size(); i++) {
                 String node = nodes.get(i);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.raft;
 
-import java.util.Arrays;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
@@ -9,6 +8,7 @@ import io.rtmlocks.wire.binary.BinaryCodecs;
 import io.rtmlocks.wire.binary.BinaryReader;
 import io.rtmlocks.wire.binary.MessageHeader;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +22,8 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
     /** The content of a message that only announces its sender. */
     static final byte[] ENDPOINT_ANNOUNCEMENT = {0};
 
-/** Also tells the receiver that the group has removed it for good. Releases up to 1.1.0 take it for a mere announcement. */
-static final byte[] REMOVAL_NOTICE = {1};
+    /** Also tells the receiver that the group has removed it for good. Releases up to 1.1.0 take it for a mere announcement. */
+    static final byte[] REMOVAL_NOTICE = {1};
 
     private static final BinaryCodec<ReplicaEnvelope> CODEC = BinaryCodecs.of(ReplicaEnvelope.class);
     private static final int KIND = 5;
@@ -64,9 +64,11 @@ static final byte[] REMOVAL_NOTICE = {1};
         }
     }
 
-    boolean isRemovalNotice() { return Arrays.equals(content, REMOVAL_NOTICE); }
+    boolean isRemovalNotice() {
+        return Arrays.equals(content, REMOVAL_NOTICE);
+    }
 
-boolean isEndpointAnnouncement() {
+    boolean isEndpointAnnouncement() {
         return content.length == ENDPOINT_ANNOUNCEMENT.length;
     }
 }

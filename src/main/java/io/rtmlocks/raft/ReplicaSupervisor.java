@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * RUNNING | it cannot load its table, apply or store       | STOPPED    | stay
  * RUNNING | the group has removed it                       | RUNNING    | go; a new endpoint gets everything again
  * STOPPED | the group has removed it, and has a leader     | RUNNING    | the same
- * any     | a leader shows that its disk went back in time | RUNNING    | the same
+ * RUNNING | a leader shows that its disk went back in time | RUNNING    | the same
  * STOPPED | it had replayed its log, and no leader appears | (exit)     | stay; the node's next process loads them
  * </pre>
  *
@@ -167,7 +167,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     @Override
     public void onFailed(Throwable failure) {
         wasVoter = isVoter();
-        groupWhenStopped = group();
+        groupWhenStopped = isMember() ? group() : ReplicaGroup.NONE;
         log = null;
         stateMachine.onLogFailed(failure);
     }
@@ -300,8 +300,8 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
             passEndpointsOn();
         }
         if (envelope.isRemovalNotice() && envelope.receiver().equals(transport.self())) {
-restart(DiscardReason.REMOVED, transport.self());
-} else if (!envelope.isEndpointAnnouncement() && RaftMessageCodec.isFromLeader(envelope.content())) {
+            restart(DiscardReason.REMOVED, transport.self());
+        } else if (!envelope.isEndpointAnnouncement() && RaftMessageCodec.isFromLeader(envelope.content())) {
             onMessageFromLeader(envelope.receiver());
         }
         if (log == null || !envelope.receiver().equals(transport.self()) || envelope.isEndpointAnnouncement()) {
@@ -351,9 +351,9 @@ restart(DiscardReason.REMOVED, transport.self());
         boolean isBehind = latest.index() > (log == null ? groupWhenStopped : group()).index();
         if (log != null) {
             log.membership().plan(latest, nextNodes);
-if (log.isLeader()) {
-notifyReplacedMembers(log.membership().members());
-}
+            if (log.isLeader()) {
+                notifyReplacedMembers(log.membership().members());
+            }
             if (restarts > 0 && (isBehind || !isVoter())) {
                 announceEndpoint(latest.nodes(), nextNodes);
             }
@@ -369,22 +369,27 @@ notifyReplacedMembers(log.membership().members());
         exitIfNeeded(latest, hasLeader);
     }
 
-    private List<ReplicaEndpoint> initialMembers() { return ReplicaEndpoint.listOf(factory.initialMembers().apply(shard)); }
+    private List<ReplicaEndpoint> initialMembers() {
+        return ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
+    }
 
-/**
+    /**
      * A node can return with a disk that had been replaced. Its replica cannot infer its removal, because the group still names the node.
      * Other endpoints learn of it when they are added again, but MicroRaft never adds an initial member again.
      */
-private void notifyReplacedMembers(List<ReplicaEndpoint> members) {
-for (ReplicaEndpoint initial : initialMembers()) {
-List<String> disks = members.stream().filter(each -> each.node().equals(initial.node())).map(ReplicaEndpoint::nodeIncarnation).toList();
-if (!disks.isEmpty() && !disks.contains(initial.nodeIncarnation())) {
-transport.send(initial, ReplicaEnvelope.REMOVAL_NOTICE);
-}
-}
-}
+    private void notifyReplacedMembers(List<ReplicaEndpoint> members) {
+        for (ReplicaEndpoint initial : initialMembers()) {
+            List<String> disks = members.stream()
+                    .filter(each -> each.node().equals(initial.node()))
+                    .map(ReplicaEndpoint::nodeIncarnation)
+                    .toList();
+            if (!disks.isEmpty() && !disks.contains(initial.nodeIncarnation())) {
+                transport.send(initial, ReplicaEnvelope.REMOVAL_NOTICE);
+            }
+        }
+    }
 
-/** Without a leader, nothing replaces a stopped replica. Only a new process reads its files again. */
+    /** Without a leader, nothing replaces a stopped replica. Only a new process reads its files again. */
     private void exitIfNeeded(ReplicaGroup latest, boolean hasLeader) {
         plansWithoutLeader = log == null && !hasLeader ? plansWithoutLeader + 1 : 0;
         int rank = Math.max(0, latest.voters().indexOf(factory.node()));

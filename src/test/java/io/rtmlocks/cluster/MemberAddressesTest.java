@@ -28,7 +28,11 @@ class MemberAddressesTest {
             "debian",
             "127.0.1.1",
             "unknown",
-            "");
+            "",
+            "nat",
+            "192.0.2.1 2001:db8::1",
+            "zone",
+            "192.0.2.4 192.0.2.5");
 
     private static MemberAddresses of(String host, String members) {
         Config config =
@@ -53,7 +57,10 @@ class MemberAddressesTest {
         "127.0.0.1, localhost:5701, 1",
         "127.0.0.2, loopbacks:5701, 2",
         "one, 'one:5701,unknown:5701', 2",
-        "192.0.2.1, dual:5701, 2"
+        "192.0.2.1, dual:5701, 2",
+        "nat, nat:5701, 1",
+        "one, 'all:5701,zone:5701', 5",
+        "one, 'one:5701,zone:5701', 2"
     })
     void node_beginsAloneOnlyIfItListsNoOtherMachine(String host, String members, int size) {
         assertThat(of(host, members).beginSize()).isEqualTo(size);

@@ -39,7 +39,8 @@ class MembershipMutationTest {
     }
 
     @Test
-    void nodeWithoutItsStateKeepsItsVote_isDetected() { assertViolates("OneVotePerTerm", () -> new Defect() {
+    void nodeWithoutItsStateKeepsItsVote_isDetected() {
+        assertViolates("OneVotePerTerm", () -> new Defect() {
             @Override
             public int startNumber(int number) {
                 return 1;
@@ -63,10 +64,10 @@ class MembershipMutationTest {
 
     private static void assertDetected(Supplier<Defect> defect) {
         assertViolates("ReplicasAgree", defect);
-}
+    }
 
-private static void assertViolates(String invariant, Supplier<Defect> defect) {
-DefectSearch.assertViolates(invariant, MembershipSimulationTest.REPLICA_SEEDS, seed -> {
+    private static void assertViolates(String invariant, Supplier<Defect> defect) {
+        DefectSearch.assertViolates(invariant, MembershipSimulationTest.REPLICA_SEEDS, seed -> {
             GroupSimulation simulation = new GroupSimulation(seed, false);
             simulation.plant(defect.get());
             simulation.run();

@@ -47,7 +47,7 @@ final class PastSimulation {
         UPGRADED,
         /** Folders have the group of an earlier bootstrap, as release 1.1.0 left them after a recovery or a restore. */
         STALE_GROUP_STORED,
-        /** A passing exception stops one, two or all replicas. */
+        /** A passing exception stops the replicas of some or all nodes, including idle ones. */
         REPLICAS_HALTED
     }
 
@@ -120,7 +120,8 @@ final class PastSimulation {
             case UPGRADED -> upgrade();
             case STALE_GROUP_STORED -> storeStaleGroup();
             case REPLICAS_HALTED ->
-                some(oracle.voters(), 1 + random.nextInt(PastCluster.REPLICAS)).forEach(this::halt);
+                some(cluster.nodes(), 1 + random.nextInt(cluster.nodes().size()))
+                        .forEach(this::halt);
         }
     }
 
@@ -172,7 +173,7 @@ final class PastSimulation {
                 .map(cluster::emptyFolder)
                 .toList();
         ShardBootstrap bootstrap = new ShardBootstrap(
-                "restore" + history.size(),
+                "restore@" + cluster.utcMillis(),
                 folders.stream().map(each -> new Member(each.node(), each.id())).toList());
         for (Folder folder : folders) {
             folder.edit(storage -> StoredReplica.write(

@@ -55,7 +55,8 @@ class GroupScriptTest {
     void scenario_hasExpectedEffects(String name) throws IOException {
         Script.check(SCRIPTS.resolve(name), new Player()::play);
         assertThat(exit.reasons())
-                .as("a replica that fails to load must not restart its node").noneMatch(reason -> reason.contains("has no leader"));
+                .as("a replica that fails to load must not restart its node")
+                .noneMatch(reason -> reason.contains("has no leader"));
     }
 
     /** Plays the commands of one script on a group of its own. */

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.cluster.MemberReport.ShardStatus;
+import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
+import io.rtmlocks.log.ReplicaGroup;
+import io.rtmlocks.log.ReplicaStatus;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the node {@code a} has left over from an earlier bootstrap, or hears about one, costs it no data. */
+class BootstrapProtocolTest {
+    private static final BootstrapProtocol.Conditions FIVE_NODES = new BootstrapProtocol.Conditions(true, true, 5);
+
+    /** @param names one letter for each node */
+    private static List<Member> members(String names) {
+        return Stream.of(names.split(""))
+                .map(name -> Member.withFolder(name, "disk", "1"))
+                .toList();
+    }
+
+    private static ReplicaGroup group(long index, String names) {
+        return new ReplicaGroup(index, List.of(names.split("")), List.of());
+    }
+
+    private static BootstrapProtocol voterOf(ShardBootstrap bootstrap, ReplicaGroup stored) {
+        return new BootstrapProtocol(
+                members("a").get(0), 0, new StoredBootstrap(bootstrap, true, stored), () -> "new@9");
+    }
+
+    @Test
+    void votersLoadSlowlyAndTheStoredGroupIsWrong_shardDoesNotRecoverFromOneOfThem() {
+        ShardBootstrap bootstrap = new ShardBootstrap("first@1", members("abc"));
+        ReplicaGroup stale = group(900, "ade");
+        BootstrapProtocol protocol = voterOf(bootstrap, stale);
+        protocol.onMembers(members("abcde"));
+        members("bcde")
+                .forEach(each ->
+                        protocol.onStatus(each, new ShardStatus(bootstrap, "bc".contains(each.name()), 0, stale)));
+
+        protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
+        protocol.onTick(2 * BootstrapProtocol.RECOVERY_MILLIS, ReplicaStatus.NONE, FIVE_NODES);
+
+        assertThat(protocol.bootstrap()).isEqualTo(bootstrap);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "own@1, other@2, true",
+        "own@2, other@1, false",
+        "own@2, other@1+recovery@3, false",
+        "own, other@1, false"
+    })
+    void minorityWithALeaderExpectsThisNode_itFollowsOnlyALaterBootstrap(
+            String ownId, String otherId, boolean follows) {
+        ShardBootstrap own = new ShardBootstrap(ownId, members("ade"));
+        ShardBootstrap other = new ShardBootstrap(otherId, members("abc"));
+        BootstrapProtocol protocol = voterOf(own, group(0, "ade"));
+        protocol.onMembers(members("abc"));
+        members("bc")
+                .forEach(each -> protocol.onStatus(
+                        each, new ShardStatus(other, true, each.name().equals("b") ? 3 : 0, group(0, "abc"))));
+
+        protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
+
+        assertThat(protocol.bootstrap()).isEqualTo(follows ? other : own);
+    }
+}
