@@ -185,7 +185,7 @@ final class BootstrapProtocol {
             return false;
         }
         return votersIn(current)
-                .filter(each -> !group.nodes().contains(each.name()))
+                .filter(each -> !group.voters().contains(each.name()))
                 .map(this::groupKnownTo)
                 .anyMatch(known -> known.index() > group.index());
     }

@@ -73,6 +73,9 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
     private boolean isSharedWithOthers(String member) {
         List<InetSocketAddress> addresses = addressesOf(member);
         boolean isOnlyEntry = cluster.members().size() == 1;
+        if (!isOnlyEntry && member.equals(HostAddress.withPort(cluster.host(), cluster.port()))) {
+            return false;
+        }
         return addresses.stream().anyMatch(this::isOwn)
                 && addresses.stream()
                         .filter(each -> !isOwn(each))

@@ -59,6 +59,7 @@ class MemberAddressesTest {
         "one, 'one:5701,unknown:5701', 2",
         "192.0.2.1, dual:5701, 2",
         "nat, nat:5701, 1",
+        "zone, 'zone:5701,all:5701', 2",
         "one, 'all:5701,zone:5701', 5",
         "one, 'one:5701,zone:5701', 2"
     })
