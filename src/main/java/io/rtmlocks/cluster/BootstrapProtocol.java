@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *              |   bootstrap, and this node has the first name       |
  * BOOTSTRAPPED | a node has one that supersedes this one             | BOOTSTRAPPED with that one
  * BOOTSTRAPPED | a majority of the nodes has another bootstrap       | BOOTSTRAPPED with that one
+ * BOOTSTRAPPED | no other node has this one, and the leader of       | BOOTSTRAPPED with that one
+ *              |   a later one counts this node among its voters     |
  * BOOTSTRAPPED | all nodes are up, but no majority of the shard's    |
  *              |   replicas votes,                                   |
  *              |   and no disk has a copy, for QUORUM_LOST_MILLIS    | NONE, the bootstrap is abandoned
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A shard recovers from a single copy, or starts empty, only when all nodes are up, because a node that is down may have a newer copy.
  * Two cases are left to the operator. If several copies exist but form no majority, {@code data restore} picks the latest. If a replica has
  * stopped, its files may hold the latest copy, and may load again once the fault is fixed.
+ *
+ * <p>A leader's word on the shard's group overrules what other nodes have stored or heard, whatever its index. Releases up to 1.1.0 can
+ * store and report the group of an earlier bootstrap, and only a leader can tell that from a change that it has missed.
  *
  * <p>Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
  *
@@ -69,15 +74,38 @@ final class BootstrapProtocol {
     /** Sorted by name. */
     private List<Member> members = List.of();
 
-    private @Nullable ShardBootstrap bootstrap;
+    private Adoption adoption = new Adoption(null);
     private @Nullable ShardBootstrap lastBootstrap;
     private Conditions conditions = new Conditions(false, false, 1);
-    private ReplicaStatus replica = ReplicaStatus.NONE;
-    private ReplicaGroup group = ReplicaGroup.NONE;
-    private boolean isVoter;
-    private boolean isRestoring;
-    private long restoringSinceMillis = NEVER;
-    private long quorumLostSinceMillis = NEVER;
+
+    /** All that this node knows under one bootstrap, or while it has none. It is replaced whole, because log indexes start again. */
+    private static final class Adoption {
+        private final @Nullable ShardBootstrap bootstrap;
+        private ReplicaStatus replica = ReplicaStatus.NONE;
+        private ReplicaGroup group = ReplicaGroup.NONE;
+        private boolean isRestoring;
+        private boolean isCopyOutdated;
+        private long restoringSinceMillis = NEVER;
+        private long quorumLostSinceMillis = NEVER;
+
+        Adoption(@Nullable ShardBootstrap bootstrap) {
+            this.bootstrap = bootstrap;
+        }
+
+        void onReplica(ReplicaStatus status, long nowMillis) {
+            boolean isOfBootstrap = bootstrap != null && status.bootstrapId().equals(bootstrap.id());
+            replica = isOfBootstrap ? status : ReplicaStatus.NONE;
+            boolean isRunning = isOfBootstrap && !replica.isStopped();
+            restoringSinceMillis = restoringSinceMillis == NEVER || !isRunning ? nowMillis : restoringSinceMillis;
+            isRestoring &= !replica.isVoter()
+                    && !replica.isReplacement()
+                    && nowMillis - restoringSinceMillis < RESTORE_MILLIS_MAX;
+        }
+
+        boolean isVoter() {
+            return replica.isVoter() || isRestoring;
+        }
+    }
 
     /**
      * The state of the whole cluster, as this node sees it.
@@ -96,39 +124,46 @@ final class BootstrapProtocol {
         this.self = self;
         this.shard = shard;
         this.idSupplier = idSupplier;
-        this.bootstrap = known == null ? null : known.bootstrap();
-        this.lastBootstrap = bootstrap;
-        this.isRestoring = known != null && known.isVoter();
-        this.isVoter = isRestoring;
-        this.group = known == null ? ReplicaGroup.NONE : known.group();
+        if (known != null) {
+            lastBootstrap = known.bootstrap();
+            adoption = new Adoption(known.bootstrap());
+            adoption.isRestoring = known.isVoter();
+            adoption.group = known.group();
+        }
     }
 
     @Nullable
     ShardBootstrap bootstrap() {
-        return bootstrap;
+        return adoption.bootstrap;
+    }
+
+    /** Whether the shard has recovered from this node's copy already, and its disk has since gone back to a time before that. */
+    boolean isCopyOutdated() {
+        return adoption.isCopyOutdated;
     }
 
     ShardStatus status() {
         return new ShardStatus(
-                bootstrap,
-                isVoter,
-                replica.isStopped() ? ShardStatus.STOPPED : replica.term(),
-                bootstrap == null ? null : group);
+                bootstrap(),
+                adoption.isVoter(),
+                adoption.replica.isStopped() ? ShardStatus.STOPPED : ownTerm(),
+                bootstrap() == null ? null : adoption.group);
     }
 
     /** The nodes with a replica of the shard, as far as this node knows. */
     ReplicaGroup group() {
-        return group;
+        return adoption.group;
     }
 
     /** The member that leads the shard with the highest term, or null. */
     @Nullable
     Member leader() {
-        Member leader = replica.term() > 0 ? self : null;
-        int term = replica.term();
+        int term = ownTerm();
+        Member leader = term > 0 ? self : null;
         for (Map.Entry<Member, ShardStatus> each : statusByMember.entrySet()) {
             if (each.getValue().term() > term
-                    && Objects.equals(bootstrap, each.getValue().bootstrap())) {
+                    && Objects.equals(bootstrap(), each.getValue().bootstrap())
+                    && !hasMissedGrowth(each.getValue().group())) {
                 leader = each.getKey();
                 term = each.getValue().term();
             }
@@ -136,10 +171,39 @@ final class BootstrapProtocol {
         return leader;
     }
 
+    private int ownTerm() {
+        return hasMissedGrowth(adoption.replica.group()) ? 0 : adoption.replica.term();
+    }
+
+    /**
+     * Whether this group has one voter, although another node votes in a later group. A disk that has gone back to the time of the first
+     * voter elects itself. It must not count as the leader, or it would add the real voters as learners and overwrite their copies.
+     */
+    private boolean hasMissedGrowth(@Nullable ReplicaGroup group) {
+        ShardBootstrap current = bootstrap();
+        if (current == null || group == null || group.voters().size() != 1) {
+            return false;
+        }
+        return votersIn(current)
+                .filter(each -> !group.voters().contains(each.name()))
+                .map(this::groupKnownTo)
+                .anyMatch(known -> known.index() > group.index());
+    }
+
+    private ReplicaGroup groupKnownTo(Member member) {
+        ShardStatus status = statusByMember.get(member);
+        return status == null ? adoption.group : Objects.requireNonNullElse(status.group(), ReplicaGroup.NONE);
+    }
+
+    /** A single voter has no majority to confirm its group, so it first hears every node that is up. */
+    boolean mayChangeGroup() {
+        return adoption.group.voters().size() != 1 || haveAllReported();
+    }
+
     Set<String> stoppedNodes() {
-        Set<String> nodes = new HashSet<>(replica.isStopped() ? Set.of(self.name()) : Set.of());
+        Set<String> nodes = new HashSet<>(adoption.replica.isStopped() ? Set.of(self.name()) : Set.of());
         statusByMember.forEach((member, status) -> {
-            if (status.isStopped() && Objects.equals(bootstrap, status.bootstrap())) {
+            if (status.isStopped() && Objects.equals(bootstrap(), status.bootstrap())) {
                 nodes.add(member.name());
             }
         });
@@ -162,30 +226,36 @@ final class BootstrapProtocol {
     /** @param replicaHere the replica of the shard on this node */
     void onTick(long nowMillis, ReplicaStatus replicaHere, Conditions currentConditions) {
         conditions = currentConditions;
-        boolean isOfBootstrap = bootstrap != null && replicaHere.bootstrapId().equals(bootstrap.id());
-        replica = isOfBootstrap ? replicaHere : ReplicaStatus.NONE;
-        boolean isRunning = isOfBootstrap && !replica.isStopped();
-        restoringSinceMillis = restoringSinceMillis == NEVER || !isRunning ? nowMillis : restoringSinceMillis;
-        isRestoring &= !replica.isVoter() && nowMillis - restoringSinceMillis < RESTORE_MILLIS_MAX;
-        isVoter = replica.isVoter() || isRestoring;
-        ShardBootstrap previous = bootstrap;
-        bootstrap = bootstrap == null ? findOrCreate() : keepOrReplace(bootstrap, nowMillis);
-        lastBootstrap = bootstrap == null ? lastBootstrap : bootstrap;
-        if (!Objects.equals(previous, bootstrap)) {
-            isRestoring = bootstrap != null && bootstrap.isRecoveredBy(self);
-            isVoter = isRestoring;
-            restoringSinceMillis = nowMillis;
-            replica = ReplicaStatus.NONE;
-            quorumLostSinceMillis = NEVER;
+        adoption.onReplica(replicaHere, nowMillis);
+        ShardBootstrap previous = bootstrap();
+        ShardBootstrap next = previous == null ? findOrCreate() : keepOrReplace(previous, nowMillis);
+        if (!Objects.equals(previous, next)) {
+            adopt(next);
         }
-        group = bootstrap == null ? ReplicaGroup.NONE : groupOf(bootstrap);
+        if (next != null) {
+            adoption.group = groupOf(next);
+        }
     }
 
-    /** The latest group of a bootstrap that this node or another one knows. */
+    private void adopt(@Nullable ShardBootstrap next) {
+        adoption = new Adoption(next);
+        lastBootstrap = next == null ? lastBootstrap : next;
+        if (next != null && next.isRecoveredBy(self)) {
+            adoption.isCopyOutdated = votersIn(next).findAny().isPresent();
+            adoption.isRestoring = !adoption.isCopyOutdated;
+        }
+    }
+
+    /** The group of a bootstrap according to its leader. Without a leader, the latest one that any node knows. */
     private ReplicaGroup groupOf(ShardBootstrap wanted) {
         ReplicaGroup latest = new ReplicaGroup(0, wanted.nodesOf(shard), List.of());
-        if (wanted.equals(bootstrap)) {
-            latest = latest.latest(group).latest(replica.group());
+        if (wanted.equals(bootstrap())) {
+            latest = latest.latest(adoption.replica.group());
+            Member leader = leader();
+            if (leader != null) {
+                return leader.equals(self) ? latest : latest.latest(groupKnownTo(leader));
+            }
+            latest = latest.latest(adoption.group);
         }
         for (ShardStatus each : statusByMember.values()) {
             ReplicaGroup known = each.group();
@@ -209,9 +279,16 @@ final class BootstrapProtocol {
         return other.equals(lastBootstrap) && hasQuorum(other);
     }
 
-    /** Whether the voting replicas of this bootstrap form a majority of its latest group. */
+    /**
+     * Whether the voting replicas of this bootstrap form a majority of its latest group. A replica that was removed while it was cut off
+     * still takes itself for a voter. It counts only if it is on a disk: the group may be wrong, and the operator can compare the copies.
+     */
     private boolean hasQuorum(ShardBootstrap wanted) {
-        return votersIn(wanted).count() > groupOf(wanted).voters().size() / 2;
+        List<String> voters = groupOf(wanted).voters();
+        return votersIn(wanted)
+                        .filter(each -> each.hasFolder() || voters.contains(each.name()))
+                        .count()
+                > voters.size() / 2;
     }
 
     private Stream<Member> votersIn(ShardBootstrap wanted) {
@@ -219,7 +296,7 @@ final class BootstrapProtocol {
                 .filter(each -> each.getValue().isVoter()
                         && wanted.equals(each.getValue().bootstrap()))
                 .map(Map.Entry::getKey);
-        return isVoter && wanted.equals(bootstrap) ? Stream.concat(Stream.of(self), others) : others;
+        return adoption.isVoter() && wanted.equals(bootstrap()) ? Stream.concat(Stream.of(self), others) : others;
     }
 
     private boolean canCreate() {
@@ -235,19 +312,42 @@ final class BootstrapProtocol {
             boolean isUsedByMajority =
                     bootstrapsOfOthers().filter(other::equals).count() > conditions.nodeCount() / 2;
             boolean mayReplace = !current.supersedes(other) && !abandonedIds.contains(other.id());
-            if (other.supersedes(current) || (isUsedByMajority && mayReplace)) {
+            if (other.supersedes(current)
+                    ? isOutcomeKnown(other)
+                    : mayReplace && (isUsedByMajority || (other.beganAfter(current) && isExpectedIn(other)))) {
                 abandonedIds.add(current.id());
                 return other;
             }
         }
-        if (!isEveryMemberKnown() || hasQuorum(current) || !stoppedNodes().isEmpty()) {
-            quorumLostSinceMillis = NEVER;
-        } else if (quorumLostSinceMillis == NEVER) {
-            quorumLostSinceMillis = nowMillis;
+        if (!isEveryMemberKnown()
+                || leader() != null
+                || hasQuorum(current)
+                || !stoppedNodes().isEmpty()) {
+            adoption.quorumLostSinceMillis = NEVER;
+        } else if (adoption.quorumLostSinceMillis == NEVER) {
+            adoption.quorumLostSinceMillis = nowMillis;
         } else {
-            return withoutQuorum(current, nowMillis - quorumLostSinceMillis);
+            return withoutQuorum(current, nowMillis - adoption.quorumLostSinceMillis);
         }
         return current;
+    }
+
+    /** A node whose disk has gone back to before a restore cannot wait for a majority, because it counts nodes that are long gone. */
+    private boolean isExpectedIn(ShardBootstrap other) {
+        return leader() == null
+                && bootstrapsOfOthers().allMatch(other::equals)
+                && haveAllReported()
+                && statusByMember.values().stream()
+                        .filter(each -> each.term() > 0)
+                        .map(ShardStatus::group)
+                        .anyMatch(group -> group != null && group.voters().contains(self.name()));
+    }
+
+    /** A node that hears of a recovery from its own copy has either crashed before it stored that, or has an outdated disk. */
+    private boolean isOutcomeKnown(ShardBootstrap other) {
+        return !other.isRecoveredBy(self)
+                || isEveryMemberKnown()
+                || votersIn(other).findAny().isPresent();
     }
 
     private @Nullable ShardBootstrap withoutQuorum(ShardBootstrap current, long lostMillis) {
@@ -267,6 +367,10 @@ final class BootstrapProtocol {
 
     /** Whether all nodes are up and have sent a report. */
     private boolean isEveryMemberKnown() {
-        return conditions.isComplete() && statusByMember.size() == members.size() - 1;
+        return conditions.isComplete() && haveAllReported();
+    }
+
+    private boolean haveAllReported() {
+        return statusByMember.size() == members.size() - 1;
     }
 }

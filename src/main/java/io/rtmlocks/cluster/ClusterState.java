@@ -9,6 +9,7 @@ import io.rtmlocks.log.ReplicaStatus;
 import io.rtmlocks.version.FormatVersion;
 import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -177,7 +178,8 @@ public final class ClusterState {
             }
         }
         roster.onTick(nowMillis, replicaNodes);
-        updatePlan(new PlanInput(roster.nodes(), groups, stopped, roster.hasQuorum()));
+        boolean mayMove = roster.hasQuorum() && protocols.stream().allMatch(BootstrapProtocol::mayChangeGroup);
+        updatePlan(new PlanInput(roster.nodes(), groups, stopped, mayMove));
         map = new ClusterMap(roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes());
         health = healthExchange.onTick(nowMillis, self.name(), map, replicas.values());
         return map;
@@ -210,6 +212,15 @@ public final class ClusterState {
 
     public ClusterMap map() {
         return map;
+    }
+
+    /** The shards that have recovered from this node's copy already, although its disk shows nothing of that. */
+    public BitSet outdatedCopies() {
+        BitSet shards = new BitSet();
+        for (int shard = 0; shard < protocols.size(); shard++) {
+            shards.set(shard, protocols.get(shard).isCopyOutdated());
+        }
+        return shards;
     }
 
     public ClusterHealth health() {

@@ -8,6 +8,7 @@ import io.rtmlocks.wire.binary.BinaryCodecs;
 import io.rtmlocks.wire.binary.BinaryReader;
 import io.rtmlocks.wire.binary.MessageHeader;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
 
     /** The content of a message that only announces its sender. */
     static final byte[] ENDPOINT_ANNOUNCEMENT = {0};
+
+    /** Also tells the receiver that the group has removed it for good. Releases up to 1.1.0 take it for a mere announcement. */
+    static final byte[] REMOVAL_NOTICE = {1};
 
     private static final BinaryCodec<ReplicaEnvelope> CODEC = BinaryCodecs.of(ReplicaEnvelope.class);
     private static final int KIND = 5;
@@ -58,6 +62,10 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
         } catch (BadMessageException e) {
             return null;
         }
+    }
+
+    boolean isRemovalNotice() {
+        return Arrays.equals(content, REMOVAL_NOTICE);
     }
 
     boolean isEndpointAnnouncement() {
