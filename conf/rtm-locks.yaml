@@ -439,24 +439,26 @@ limits:
   # disconnected. If it is too high, a client that ignores refusals wastes resources for longer.
   refusalsInARow: 500
   # The number of bytes that can be queued for a slow client before it is disconnected. If it is too low, a large snapshot disconnects a
-  # healthy client.
+  # healthy client. A long reply to getLock or getChannelMetadata counts with 1/64 of its size, because clients share its memory.
   queuedBytesPerConnection: 1048576
   # The number of bytes that all connections together can hold in buffers: requests that are incomplete or unanswered, and what clients
   # have not read yet. Near it, the node pauses the connections that hold the most, and then closes them. The affected clients reconnect
   # and keep their locks. 0 means an eighth of the heap.
   # Connections without a login are closed first. The kernel's socket buffers are not included; on Linux, net.ipv4.tcp_mem limits them.
-  # Lock lists and storage operations can have large replies. A user who has too many such requests in progress gets OVERLOADED. Raise this
-  # setting to allow more at once.
+  # Lock lists and storage operations can have large replies. If too many of them are in progress that cannot share a reply,
+  # further ones get OVERLOADED. Raise this setting to allow more at once.
   bufferBytes: 0
   # When a connection closes, the node remembers its session, so that the client can resume it. This is the number of bytes that such
-  # sessions can take. Beyond it, the node forgets some before session.rememberedMs has passed, first those of the users who have the most,
-  # and their locks expire after the ttl. 0 means half of the room that the connections leave free in their share of the heap.
+  # sessions can take. Beyond it, the node forgets some before session.rememberedMs has passed: first those without locks, waits and
+  # undelivered replies, and then those of the users who have the most, whose locks expire after the ttl. 0 means half of the room that the
+  # connections leave free in their share of the heap.
   # If the log event sessions-forgotten says that most of those sessions belonged to one user, fix that user's client. Otherwise raise the
   # heap or this setting, or lower session.rememberedMs.
   closedSessionBytes: 0
   # The number of connections to this node; any more are closed (1013). Each takes a few tens of kilobytes and a file descriptor. 0 means
   # as many as fit into the heap: about 18,700 with 512 MiB.
   # That assumes 14 KiB of heap for each, which is enough for a page with two subscriptions.
+  # Up to a sixteenth more are accepted for clients that resume their sessions.
   connections: 0
   # The number of connections from one address, or from one /64 network for IPv6; any more are refused with 429. 0 for no limit.
   # It counts WebSockets and clients of the HTTP fallback. Other HTTP connections are only closed at an eighth above it, and not at all

@@ -650,7 +650,8 @@ components:
             - `NOT_WAITING` answers `askForLock` and `changeWait` if the session is not waiting, and `releaseLock` if the user in `to` is
               not waiting.
             - `OVERLOADED` also answers a login, or a request behind a `subscribe`, that has waited too long for its turn. A shard's
-              backlog never refuses releases, or the requests of its owners and waiters.
+              backlog never refuses releases, or the requests of its owners and waiters. A node whose memory for connections is full
+              gives it to a new `subscribe`, and to `renewToken` with a larger token.
           enum: [BUSY, TIMEOUT, CANCELLED, UNSUBSCRIBED, LOGOUT, OFFLINE, REMOVED, QUEUE_FULL, TOO_MANY_LOCKS,
             TOO_MUCH_WORK, TOO_MANY_SESSIONS,
             TOO_MANY_CHANNELS, TOO_MANY_SUBSCRIPTIONS, TOO_MANY_IN_FLIGHT, NO_SUCH_KEY, TOO_MANY_HELD, TOO_MANY_WAITS, OTHER_MODE,

@@ -3,6 +3,7 @@ package io.rtmlocks.api;
 
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.budget.HttpRequestGate;
+import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.BadFrameException;
@@ -18,6 +19,7 @@ import io.vertx.core.http.HttpServerResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.lang.ref.WeakReference;
 import java.net.HttpURLConnection;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the paths below {@code /v1/}. It keeps nothing between requests, so any node answers any request. The checks come in this order:
+ * Serves the paths below {@code /v1/}. It keeps no state between requests, so any node answers any request. The checks come in this order:
  * the route, the token, the fields, the rights. Confined to the gateway's context.
  */
 public final class HttpApi {
@@ -48,6 +50,11 @@ public final class HttpApi {
 
     private final Backend backend;
     private final Callers callers;
+
+    /** Calls that have shared a read are answered one after the other, and share the encoding too. */
+    private WeakReference<EncodedList> latestList = new WeakReference<>(null);
+
+    private record EncodedList(Described list, String json) {}
 
     /** @param random cryptographically secure */
     public HttpApi(Backend backend, Random random) {
@@ -176,15 +183,27 @@ public final class HttpApi {
     }
 
     /** @return the size of the body */
-    private static int respond(HttpServerRequest request, Response response) {
+    private int respond(HttpServerRequest request, Response response) {
         if (response.createdId() != null) {
             String query = request.query() == null ? "" : "?" + request.query();
             String path = prefixOf(request) + request.path() + "/" + response.createdId();
             request.response().putHeader(HttpHeaders.LOCATION, path + query);
         }
-        String body = response.body() == null ? "" : FrameWriter.event(response.body());
+        String body = response.body() == null ? "" : encode(response.body());
         send(request.response(), response.status(), "application/json", body);
         return body.length();
+    }
+
+    private String encode(Described body) {
+        if (!(body instanceof LockActions.Locks)) {
+            return FrameWriter.event(body);
+        }
+        EncodedList latest = latestList.get();
+        if (latest == null || !latest.list.equals(body)) {
+            latest = new EncodedList(body, FrameWriter.event(body));
+            latestList = new WeakReference<>(latest);
+        }
+        return latest.json;
     }
 
     /** The path that a proxy has removed. Anybody may name it, because it changes nothing but the sender's own response. */

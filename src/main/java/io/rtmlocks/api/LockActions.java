@@ -5,6 +5,7 @@ import static io.rtmlocks.wire.RequestFields.LOCK_NAME;
 import static io.rtmlocks.wire.RequestFields.NAMES_TO_READ;
 import static io.rtmlocks.wire.RequestFields.PUT_IF_EXISTS;
 
+import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
@@ -20,6 +21,15 @@ final class LockActions {
 
     private LockActions() {}
 
+    /** A value, so that {@link HttpApi} recognizes the lists of calls that have shared a read. */
+    record Locks(List<LockView> locks) implements Described {
+
+        @Override
+        public void describe(FieldWriter out) {
+            out.list("locks", locks);
+        }
+    }
+
     /** Each named lock is read by itself, so the cost does not depend on the size of the channel. */
     static Future<Response> list(ApiCall call) throws BadFrameException {
         List<String> names = call.fields().has(NAMES_TO_READ) ? call.fields().names(NAMES_TO_READ) : List.of("");
@@ -30,7 +40,7 @@ final class LockActions {
         return Future.all(reads).map(all -> {
             List<LockView> locks =
                     reads.stream().flatMap(read -> read.result().stream()).toList();
-            return Response.of(out -> out.list("locks", locks));
+            return Response.of(new Locks(locks));
         });
     }
 

@@ -2,11 +2,13 @@
 package io.rtmlocks.auth;
 
 import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.version.Since;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -34,6 +36,11 @@ public record Rights(
 
     /** Only the operations that need no right. */
     public static final Rights NONE = new Rights(false, List.of(), List.of());
+
+    /** The heap of a rule, without the characters of its names. */
+    private static final int RULE_BYTES = 176;
+
+    private static final int ORDINARY_RULES_MAX = 8;
 
     /**
      * Parses rules.
@@ -168,6 +175,36 @@ public record Rights(
     public Rights onAllLocks() {
         return new Rights(
                 isUnrestricted, rules.stream().map(RightsRule::onAllLocks).toList(), locksMax);
+    }
+
+    /** Estimates the heap that the rules take. */
+    public long bytes() {
+        long bytes = 0;
+        for (RightsRule rule : rules) {
+            bytes += RULE_BYTES + bytesOf(rule.channelPattern()) + bytesOf(rule.lockPattern());
+        }
+        for (LocksMax line : locksMax) {
+            bytes += RULE_BYTES + bytesOf(line.channelPattern());
+        }
+        return bytes;
+    }
+
+    private static long bytesOf(Glob glob) {
+        return (long) Character.BYTES * glob.pattern().length();
+    }
+
+    /** Whether there are so many rules that copies of them matter. */
+    public boolean isLarge() {
+        return rules.size() + locksMax.size() > ORDINARY_RULES_MAX;
+    }
+
+    /** The part that {@link #allowsRequest} needs for the channels with these names. */
+    public Rights forChannels(Predicate<String> isMeant) {
+        List<RightsRule> needed = rules.stream()
+                .filter(rule -> !rule.channelPattern().isLiteral()
+                        || isMeant.test(rule.channelPattern().pattern()))
+                .toList();
+        return new Rights(isUnrestricted, needed, List.of());
     }
 
     /** The rules as in a token, or "everything". */

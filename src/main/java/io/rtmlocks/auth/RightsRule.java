@@ -11,6 +11,11 @@ import java.util.stream.Collectors;
 /** One rule of a token: the rights that it grants on the matching locks of the matching channels. */
 record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
 
+    RightsRule {
+        // A decoded rule would otherwise keep its own copy of the usual pattern.
+        lockPattern = lockPattern.equals(Glob.ANY) ? Glob.ANY : lockPattern;
+    }
+
     /**
      * Reads {@code PATTERN=RIGHTS}; the names of rights have no {@code =}.
      *

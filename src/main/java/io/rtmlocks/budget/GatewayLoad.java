@@ -47,6 +47,7 @@ public final class GatewayLoad {
 
     private static final int STRAINED_MILLIS = 10_000;
     private static final int STRAINED_DIVISOR = 8;
+    private static final int USERS_PER_GROUP = 4;
 
     /** The load that the gateways of a node have in common. Thread-safe. */
     public static final class NodeLoad {
@@ -202,14 +203,16 @@ public final class GatewayLoad {
      * Records that the reply to this work is a copy of a channel, whose size only the shard knows. The first such request for each channel
      * in a tick needs no limit, because together these replies cannot exceed the size of the state. Later ones count as repeats.
      *
-     * @return the number of the user's pending repeats, including this one; 0 if this is not a repeat
+     * @return the number of the user's pending repeats, including this one, multiplied by the groups of {@value #USERS_PER_GROUP} users
+     *     that have some; 0 if this is not a repeat
      */
     public int countRepeats(Work work, String userId, ChannelKey channel) {
-        if (node.channelsOfTick.add(channel)) {
+        if (work.isOver || node.channelsOfTick.add(channel)) {
             return 0;
         }
         work.repeatingUser = userId;
-        return node.repeatsByUser.merge(userId, 1, Integer::sum);
+        return node.repeatsByUser.merge(userId, 1, Integer::sum)
+                * Math.max(1, node.repeatsByUser.size() / USERS_PER_GROUP);
     }
 
     /** @param lateMillis how late this tick is, because it had to wait for the gateway's thread */

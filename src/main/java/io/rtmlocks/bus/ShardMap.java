@@ -24,4 +24,14 @@ public record ShardMap(int shards) {
         }
         return Math.floorMod(hash ^ (hash >>> 16), shards);
     }
+
+    /** Whether the channel of any type with this name belongs to the shard. */
+    public boolean hasChannelNamed(int shard, String name) {
+        for (ChannelType type : ChannelType.values()) {
+            if (shardOf(new ChannelKey(type, name)) == shard) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

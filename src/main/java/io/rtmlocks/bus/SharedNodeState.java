@@ -16,6 +16,8 @@ public final class SharedNodeState {
     private final AtomicInteger usedVersion = new AtomicInteger();
     private volatile @Nullable TableLimits limits;
     private volatile StateBudget stateBudget = new StateBudget(0, 0);
+    private final ConnectionMemory connectionMemory = new ConnectionMemory(this::stateBudget);
+    private final RightsCopies rightsCopies = new RightsCopies(connectionMemory);
 
     /** Sets the bootstrap by which this node takes part in a shard, whether it has a replica or not. */
     public void setBootstrapId(int shard, String bootstrapId) {
@@ -59,6 +61,14 @@ public final class SharedNodeState {
 
     public StateBudget stateBudget() {
         return stateBudget;
+    }
+
+    public ConnectionMemory connectionMemory() {
+        return connectionMemory;
+    }
+
+    public RightsCopies rightsCopies() {
+        return rightsCopies;
     }
 
     /** A shard of the cluster uses this version, see {@link LeaderAnnouncement}. */

@@ -52,6 +52,22 @@ final class Admission {
     /** How long a waiting acquire counts as backlog. The gateway is not told when it enters the queue, where it causes no more work. */
     private static final long WAIT_BACKLOG_MILLIS = 1_000;
 
+    /** The heap of a small request until its reply. A large one counts towards the buffers of its connection. */
+    private static final int REQUEST_BYTES = 512;
+
+    private static final int REQUESTS_UNDER_WAY_MIN = 20_000;
+
+    private static final Refusal SESSION_FULL = new Refusal(
+            Limit.IN_FLIGHT_PER_SESSION,
+            "too many requests in flight (limits.inFlightPerSession): wait for some replies first",
+            ErrorCause.TOO_MANY_IN_FLIGHT,
+            0);
+    private static final Refusal NODE_FULL = new Refusal(
+            Limit.BUFFER_BYTES,
+            "the node has too many requests in flight (limits.bufferBytes): wait for your replies first",
+            ErrorCause.TOO_MANY_IN_FLIGHT,
+            OVERLOAD_RETRY_MILLIS);
+
     /** @param cause for {@code detail.cause}, or null */
     record Refusal(Limit limit, String reason, @Nullable ErrorCause cause, long retryAfterMillis) {}
 
@@ -62,16 +78,22 @@ final class Admission {
     private final Exemptions exemptions;
     private final LimitReports reports;
     private final IntSupplier connections;
+    private final IntSupplier requestsUnderWay;
+    private final long requestsUnderWayMax;
     private final int tokenCheckCost;
 
-    /** @param connections how many the node has */
+    /**
+     * @param connections how many the node has
+     * @param requestsUnderWay about how many the node has, apart from long waits
+     */
     Admission(
             GatewaySettings settings,
             Accounts accounts,
             GatewayLoad load,
             Exemptions exemptions,
             LimitReports reports,
-            IntSupplier connections) {
+            IntSupplier connections,
+            IntSupplier requestsUnderWay) {
         this.reports = reports;
         this.settings = settings;
         this.limits = settings.config().limits();
@@ -79,6 +101,8 @@ final class Admission {
         this.load = load;
         this.exemptions = exemptions;
         this.connections = connections;
+        this.requestsUnderWay = requestsUnderWay;
+        this.requestsUnderWayMax = Math.max(REQUESTS_UNDER_WAY_MIN, limits.bufferBytes() / REQUEST_BYTES);
         this.tokenCheckCost = Cost.ofTokenCheck(settings.config().auth());
     }
 
@@ -148,12 +172,22 @@ final class Admission {
         }
     }
 
-    /** Whether the session may have another pending request. There is extra room for requests that keep or free its grants and waits. */
-    boolean hasRoomFor(ClientSession session, Request request) {
-        int excess = session.requests().size() - limits.inFlightPerSession();
-        return excess < 0
-                || (excess < limits.inFlightPerSession() + session.grants().size()
-                        && exemptions.demandOf(session, request).keepsOrFrees());
+    /**
+     * On a full node, each session can still have one request. There is extra room for those that keep or free its grants and waits.
+     *
+     * @return null if the session may have another pending request
+     */
+    @Nullable
+    Refusal refusalOfPending(ClientSession session, Request request) {
+        int pending = session.requests().size();
+        int excess = pending - limits.inFlightPerSession();
+        if (excess < 0 && (pending == 0 || requestsUnderWay.getAsInt() < requestsUnderWayMax)) {
+            return null;
+        }
+        boolean isExempt =
+                excess < limits.inFlightPerSession() + session.grants().size()
+                        && exemptions.demandOf(session, request).keepsOrFrees();
+        return isExempt ? null : excess < 0 ? NODE_FULL : SESSION_FULL;
     }
 
     /** @return null if a request of the HTTP API is admitted */
@@ -241,22 +275,20 @@ final class Admission {
         }
     }
 
-    /**
-     * Charges for a request that goes to a shard. The more copies of channels a user is waiting for, the smaller the next reply must be.
-     *
-     * <p>The first request for a copy of a channel in a quarter of a second is always served. If a user has n further ones under way, the
-     * next reply may take no more heap than {@code limits.bufferBytes} divided by n. A lock or an item of storage counts as 400 bytes, and
-     * each character of a value as 16 more. With 512 MiB of heap, one user can thus list 2,000 locks 80 times at once, or have 250 reads
-     * and writes of a full storage under way. In the ten seconds after an overload, the heaviest users get an eighth of that.
-     */
+    /** Charges for a request that goes to a shard. */
     Admitted begin(Account user, Request request, int cost) {
         GatewayLoad.Work work =
                 load.begin(user.allowance(), cost, request.mayWait() ? WAIT_BACKLOG_MILLIS : settings.replyTimeoutMs());
-        int repeats = request.copiesChannel() ? load.countRepeats(work, user.userId(), request.channel()) : 0;
         return new Admitted(
                 user.userId(),
                 work::finish,
-                repeats == 0 ? 0 : Math.max(1, load.shareOf(limits.bufferBytes(), user.allowance()) / repeats));
+                request.copiesChannel() ? () -> outputBytesMax(user, request, work) : () -> 0);
+    }
+
+    /** The more unshared copies of channels a user is waiting for, and the more users are, the smaller the next one must be. */
+    private long outputBytesMax(Account user, Request request, GatewayLoad.Work work) {
+        int repeats = load.countRepeats(work, user.userId(), request.channel());
+        return repeats == 0 ? 0 : Math.max(1, load.shareOf(limits.bufferBytes(), user.allowance()) / repeats);
     }
 
     /** Charges for the reports that a login asks the shards for. They count as backlog until they have arrived, or the login times out. */

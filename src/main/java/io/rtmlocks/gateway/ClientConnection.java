@@ -4,17 +4,15 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
-import io.rtmlocks.auth.Rights;
 import io.rtmlocks.budget.Account;
-import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.RequestRates;
+import io.rtmlocks.bus.ConnectionMemory.Priority;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
-import io.rtmlocks.gateway.session.SessionBytes;
 import io.rtmlocks.gateway.socket.ClientRefusalLog;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.lock.model.Demand;
@@ -57,13 +55,14 @@ final class ClientConnection implements ClientSocket.Listener {
             Presence presence,
             Heartbeats heartbeats,
             Subscriptions subscriptions,
-            ConnectionMemory memory,
+
             ClientRefusalLog refusalLog,
             TimerWheel timers,
             GatewayMeters meters) {}
 
     private final Services gateway;
     private final ClientSocket socket;
+    private final ClientPlace place;
     private final Admission admission;
     private final Consumer<ClientConnection> onClosed;
 
@@ -77,13 +76,13 @@ final class ClientConnection implements ClientSocket.Listener {
     /** The account that counts this connection. Null before the login, and after a login that failed before it was counted. */
     private @Nullable Account account;
 
-    private long rightsBytes;
     private long renewals;
     private long acceptedRenewal;
 
-    ClientConnection(Services gateway, ClientSocket socket, Consumer<ClientConnection> onClosed) {
+    ClientConnection(Services gateway, ClientSocket socket, ClientPlace place, Consumer<ClientConnection> onClosed) {
         this.gateway = gateway;
         this.socket = socket;
+        this.place = place;
         this.admission = gateway.admission();
         this.onClosed = onClosed;
     }
@@ -106,7 +105,6 @@ final class ClientConnection implements ClientSocket.Listener {
         newSession.onLoggedIn(
                 account, () -> new RequestRates(gateway.config().limits(), gateway.timers()::monotonicMillis));
         socket.onLoggedIn(account);
-        countMemoryOf(newSession.access().rights());
         closeTimer.cancel();
     }
 
@@ -117,11 +115,13 @@ final class ClientConnection implements ClientSocket.Listener {
         }
     }
 
-    /** Counts these rights in the node's {@link ConnectionMemory}, in place of the connection's earlier ones. */
-    private void countMemoryOf(Rights rights) {
-        long bytes = SessionBytes.ofRights(rights);
-        gateway.memory().add(bytes - rightsBytes);
-        rightsBytes = bytes;
+    /** Closes the connection, and returns false, unless the node has room for it. See {@link ClientPlace#take}. */
+    boolean takePlace(@Nullable Access access, Priority priority) {
+        Limit exceeded = place.take(access, priority);
+        if (exceeded != null) {
+            socket.closeForLimit(exceeded, CloseCode.OVERLOADED);
+        }
+        return exceeded == null;
     }
 
     @Override
@@ -257,9 +257,15 @@ final class ClientConnection implements ClientSocket.Listener {
 
     private void onRenewed(ClientSession session, long id, long renewal, Access access) {
         boolean isLatest = renewal > acceptedRenewal && session.isConnectedBy(socket);
+        if (isLatest && !place.renew(access, session.ownsOrWaits() ? Priority.OWNER : Priority.RESUME)) {
+            gateway.meters().limits().requestRefused(Limit.CONNECTION_MEMORY, session.userId());
+            String reason =
+                    "the node's memory for connections is full, and this token needs more of it: try again after a pause";
+            fail(id, Operation.RENEW_TOKEN, ErrorCode.UNAVAILABLE, reason, ErrorCause.OVERLOADED);
+            return;
+        }
         if (isLatest) {
             acceptedRenewal = renewal;
-            countMemoryOf(access.rights());
             gateway.presence().renewAccess(session, access);
             scheduleTokenExpiry(access, true);
         }
@@ -399,7 +405,7 @@ final class ClientConnection implements ClientSocket.Listener {
         closeTimer.cancel();
         tokenWarningTimer.cancel();
         onClosed.accept(this);
-        countMemoryOf(Rights.NONE);
+        place.leave();
         leaveAccount();
         if (session != null && session.isConnectedBy(socket)) {
             gateway.presence().onConnectionClosed(session, closure);

@@ -7,6 +7,7 @@ import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -17,6 +18,7 @@ import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.FrameWriter;
 import io.rtmlocks.wire.NameRules;
+import java.util.function.Consumer;
 
 /**
  * Passes each effect of a shard to the part of the gateway that it concerns. To a shard, a call of the HTTP API is a session too, but its
@@ -25,6 +27,7 @@ import io.rtmlocks.wire.NameRules;
  * <p>An effect that fails for a session ends its connection, and the batch goes on. Any other failure is thrown, and ends the stream.
  */
 record EffectHandler(
+        ShardSender shardSender,
         SessionRegistry sessions,
         ShardCalls calls,
         SessionReplies replies,
@@ -39,14 +42,16 @@ record EffectHandler(
     /** @param stream the one that has accepted the batch */
     void handle(EffectBatch batch, ShardStream stream) {
         replies.onBatchReceived();
+        Consumer<Effect> receiver = effect -> handle(effect, batch);
         boolean hasLockLost = false;
         for (Effect effect : batch.effects()) {
             hasLockLost |= effect instanceof Effect.LockLost;
             if (effect instanceof Effect.OfflineApplied applied) {
                 stream.onDepartureConfirmed(applied.sessionId(), applied.epoch());
             }
-            handle(effect, batch);
+            shardSender.deliver(batch.shard(), effect, receiver);
         }
+        replies.forgetSharedReply();
         if (hasLockLost) {
             stream.acknowledge(batch);
         }
@@ -82,6 +87,7 @@ record EffectHandler(
         } else if (effect instanceof Effect.RequestForbidden forbidden) {
             replies.onForbidden(session, forbidden);
         } else if (effect instanceof Effect.NotAccepted refusal) {
+            session.shards().onRefusal(shard);
             replies.onNotAccepted(session, refusal);
         } else if (effect instanceof Effect.LockLost lost) {
             subscriptions.beforeReply(session, lost.loss().channel());

@@ -7,10 +7,11 @@ import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.BufferBudget;
-import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.GatewayLoad;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
+import io.rtmlocks.bus.SharedNodeState;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.fanout.ChannelFeeds;
 import io.rtmlocks.gateway.fanout.NodeFeeds;
@@ -26,6 +27,7 @@ import io.rtmlocks.gateway.socket.ClientServer;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.NodeLimits;
 import io.rtmlocks.gateway.socket.SocketMeters;
+import io.rtmlocks.gateway.socket.WritePacer;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.upstream.ShardSender;
@@ -36,6 +38,7 @@ import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.time.AlignedTimers;
 import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.time.Slices;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.Future;
@@ -116,22 +119,30 @@ public final class GatewayVerticle extends VerticleBase {
             AtomicInteger clients,
             NodeSessions sessions) {
 
-        static SharedState of(GatewaySettings settings, Authenticator authenticator, NodeClocks clocks, Meters meters) {
-            NodeLimits limits = NodeLimits.of(settings.config(), settings.connectionsMax(), clocks);
-            AtomicInteger clients = new AtomicInteger();
+        static SharedState of(
+                GatewaySettings settings,
+                Authenticator authenticator,
+                SharedNodeState node,
+                NodeClocks clocks,
+                Meters meters) {
+            ConnectionMemory memory = node.connectionMemory();
+            NodeLimits limits = NodeLimits.of(settings.config(), settings.connectionsMax(), memory, clocks);
+            SocketMeters socketMeters = new SocketMeters(meters, clocks.nanos());
+            node.rightsCopies()
+                    .reportRefusalsTo(() -> socketMeters.limits().requestRefused(Limit.CONNECTION_MEMORY, null));
             return new SharedState(
                     settings,
                     authenticator,
                     clocks,
                     meters,
-                    new SocketMeters(meters, clocks.nanos()),
+                    socketMeters,
                     limits,
                     new GatewayLoad.NodeLoad(settings.backlogMax(), clocks::monotonicMillis),
                     new Exemptions.Uses(),
-                    new NodeFeeds(() -> limits.memory().copyBytesMax(clients.get())),
-                    new StaticFiles(),
+                    new NodeFeeds(memory::copyBytesMax),
+                    new StaticFiles(memory::add),
                     new AtomicInteger(),
-                    clients,
+                    new AtomicInteger(),
                     new NodeSessions());
         }
 
@@ -152,6 +163,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     // Created when the verticle starts
     private TimerWheel timers;
+    private WritePacer pacer;
     private SessionRegistry sessions;
     private ShardSender shardSender;
     private RequestTimeouts timeouts;
@@ -181,7 +193,7 @@ public final class GatewayVerticle extends VerticleBase {
             NodeBus bus,
             NodeClocks clocks,
             Meters meters) {
-        this(SharedState.of(settings, authenticator, clocks, meters), tickets, bus);
+        this(SharedState.of(settings, authenticator, bus.shared(), clocks, meters), tickets, bus);
     }
 
     @SuppressWarnings("NullAway.Init")
@@ -223,11 +235,13 @@ public final class GatewayVerticle extends VerticleBase {
 
     private void createParts(GatewaySettings settings, NodeClocks clocks) {
         timers = new TimerWheel(vertx, clocks.clock(config.session().offlineAfterMs()), clocks::monotonicMillis);
+        pacer = new WritePacer(Slices.on(vertx));
         sessions = new SessionRegistry(settings.resumeSecrets(), shared.sessions, bus.address(), clocks.random());
         shardSender = new ShardSender(
                 bus,
                 new ShardMap(config.cluster().shards()),
                 context,
+                Slices.on(vertx),
                 clocks,
                 this::onStreamStarted,
                 command -> effects.onNotSent(
@@ -236,12 +250,22 @@ public final class GatewayVerticle extends VerticleBase {
         GatewayLoad load = shared.load.addGateway();
         Exemptions exemptions = new Exemptions(shardSender, shared.exemptions);
         admission = new Admission(
-                settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
+                settings,
+                shared.limits.accounts(),
+                load,
+                exemptions,
+                meters.limits(),
+                shared.clients::get,
+                () -> timeouts.size() * shared.gateways.get());
         ChannelFeeds feeds = new ChannelFeeds(
                 shardSender, meters, timers, context, settings.fanOut(), load, shared.limits.memory(), shared.feeds);
-        subscriptions =
-                new Subscriptions(feeds, new SubscriptionLimits(config.limits(), meters), shardSender, meters, timers);
-        calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, timers, meters);
+        subscriptions = new Subscriptions(
+                feeds,
+                new SubscriptionLimits(config.limits(), shared.limits.memory(), meters),
+                shardSender,
+                meters,
+                timers);
+        calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, pacer, timers, meters);
         presence = new Presence(sessions, subscriptions, shardSender, timers, settings);
         locator = new SessionLocator(bus, sessions, shardSender, presence, timers);
         signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
@@ -253,9 +277,9 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     private EffectHandler createEffectHandler() {
-        SessionReplies replies = new SessionReplies(subscriptions, admission, meters, timers, vertx, tickets);
+        SessionReplies replies = new SessionReplies(subscriptions, admission, pacer, meters, timers, vertx, tickets);
         PresenceReports reports = new PresenceReports(bus.address(), shardSender, presence, subscriptions, heartbeats);
-        return new EffectHandler(sessions, calls, replies, reports, subscriptions, locator, admission);
+        return new EffectHandler(shardSender, sessions, calls, replies, reports, subscriptions, locator, admission);
     }
 
     private ClientServer createServer() {
@@ -295,7 +319,6 @@ public final class GatewayVerticle extends VerticleBase {
                 presence,
                 heartbeats,
                 subscriptions,
-                shared.limits.memory(),
                 shared.socketMeters.refusalLog(),
                 timers,
                 meters);
@@ -338,7 +361,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     private void shedLeftovers() {
         int configured = config.limits().closedSessionBytes();
-        long ofNode = configured > 0 ? configured : shared.limits.memory().leftoverBytesMax(shared.clients.get());
+        long ofNode = configured > 0 ? configured : shared.limits.memory().leftoverBytesMax();
         List<ClientSession> shed = sessions.leftovers().shedBeyond(shared.partOf(ofNode));
         shed.forEach(presence::forget);
         meters.limits()
@@ -407,25 +430,17 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     private void onConnection(ClientConnection.Services services, ClientSocket socket, boolean isOriginAllowed) {
-        ClientConnection connection = new ClientConnection(services, socket, this::onClosed);
+        ClientPlace place = new ClientPlace(shared.limits.memory(), shared.clients, shared.settings.connectionsMax());
+        ClientConnection connection = new ClientConnection(services, socket, place, connections::remove);
         connections.add(connection);
-        int clients = shared.clients.incrementAndGet();
+
         connection.open();
         if (!isOriginAllowed) {
             socket.close(CloseCode.ORIGIN_REFUSED);
         } else if (isDraining) {
             socket.close(CloseCode.DRAINING);
-        } else if (clients > shared.settings.connectionsMax()
-                || !shared.limits
-                        .memory()
-                        .hasRoomFor(clients, bus.shared().stateBudget().freeBytes())) {
-            socket.closeForLimit(Limit.CONNECTIONS, CloseCode.OVERLOADED);
-        }
-    }
-
-    private void onClosed(ClientConnection connection) {
-        if (connections.remove(connection)) {
-            shared.clients.decrementAndGet();
+        } else {
+            connection.takePlace(null, ConnectionMemory.Priority.OWNER);
         }
     }
 

@@ -6,6 +6,7 @@ import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.budget.Cost;
 import io.rtmlocks.budget.GatewayLoad;
+import io.rtmlocks.bus.ConnectionMemory.Priority;
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -144,9 +145,15 @@ final class Login implements PendingLogin {
         }
         if (resumeToken.isEmpty()) {
             findSession();
-        } else {
+        } else if (connection.takePlace(access, priorityOfResume())) {
             gateway.logins().add(this, isUrgent);
         }
+    }
+
+    /** Only the shards know what a session of another gateway owns, so its client is believed, as it is in the {@link LoginQueue}. */
+    private Priority priorityOfResume() {
+        ClientSession local = gateway.sessions().byResumeToken(resumeToken, userId);
+        return isUrgent || (local != null && local.ownsOrWaits()) ? Priority.OWNER : Priority.RESUME;
     }
 
     boolean isAbandoned() {
@@ -220,7 +227,7 @@ final class Login implements PendingLogin {
     }
 
     private void startNewSession() {
-        if (!isAdmitted(null)) {
+        if (!isAdmitted(null) || !connection.takePlace(access, Priority.ORDINARY)) {
             return;
         }
         ClientSession session = newSession(gateway.sessions().newRandomId());

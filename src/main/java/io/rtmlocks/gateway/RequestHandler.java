@@ -98,15 +98,11 @@ record RequestHandler(
             connection.fail(frame, ErrorCode.MALFORMED, "another pending request has this id: use a new one");
             return false;
         }
-        if (earlier == null && !admission.hasRoomFor(session, request)) {
-            String reason = "too many requests in flight (limits.inFlightPerSession): wait for some replies first";
-            connection.refuseForRate(
-                    session,
-                    frame,
-                    new Admission.Refusal(Limit.IN_FLIGHT_PER_SESSION, reason, ErrorCause.TOO_MANY_IN_FLIGHT, 0));
-            return false;
+        Admission.Refusal refusal = earlier == null ? admission.refusalOfPending(session, request) : null;
+        if (refusal != null) {
+            connection.refuseForRate(session, frame, refusal);
         }
-        return true;
+        return refusal == null;
     }
 
     /** Refuses a write that is invalid whatever the storage contains, with the reply that the shard would give. */

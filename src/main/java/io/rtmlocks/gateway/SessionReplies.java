@@ -9,6 +9,8 @@ import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.socket.SharedReply;
+import io.rtmlocks.gateway.socket.WritePacer;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Effect;
@@ -33,6 +35,7 @@ final class SessionReplies {
 
     private final Subscriptions subscriptions;
     private final Admission admission;
+    private final WritePacer pacer;
     private final GatewayMeters meters;
     private final TimerWheel timers;
     private final Vertx vertx;
@@ -41,15 +44,22 @@ final class SessionReplies {
     /** Latencies end at this time, so that the clock is read once for a whole batch of replies. */
     private long batchReceivedNanos;
 
+    /** The requests that have shared a read get the same reply object, one after the other. */
+    private @Nullable Encoded latestRead;
+
+    private record Encoded(StampedReply reply, SharedReply frame) {}
+
     SessionReplies(
             Subscriptions subscriptions,
             Admission admission,
+            WritePacer pacer,
             GatewayMeters meters,
             TimerWheel timers,
             Vertx vertx,
             TicketSigner tickets) {
         this.subscriptions = subscriptions;
         this.admission = admission;
+        this.pacer = pacer;
         this.meters = meters;
         this.timers = timers;
         this.vertx = vertx;
@@ -90,11 +100,32 @@ final class SessionReplies {
         if (rejection != null) {
             meters.limits().onRejected(rejection, session.userId());
             complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
+        } else if (pending.request().readsChannel()) {
+            SharedReply frame = encodeOnce(stampedReply);
+            beforeSending(session, pending, null, frame.length());
+            session.delivery().sendIfConnected(frame, pending.id());
         } else {
             if (pending.request() instanceof Request.AcquireLock) {
                 session.shards().onGranted(shard);
             }
             complete(session, pending, null, FrameWriter.reply(pending.id(), stampedReply));
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private SharedReply encodeOnce(StampedReply reply) {
+        if (latestRead == null || latestRead.reply != reply) {
+            forgetSharedReply();
+            latestRead = new Encoded(reply, new SharedReply(reply, pacer));
+        }
+        return latestRead.frame;
+    }
+
+    /** Call this after each batch. */
+    void forgetSharedReply() {
+        if (latestRead != null) {
+            latestRead.frame.close();
+            latestRead = null;
         }
     }
 
@@ -187,16 +218,22 @@ final class SessionReplies {
 
     /** @param error null for success */
     private void complete(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, String frame) {
-        Operation operation = pending.request().operation();
-        meters.countReply(operation, error);
-        admission.charge(session.account(), Cost.ofBytesOut(frame.length()));
-        subscriptions.beforeReply(session, pending.request().channel());
+        beforeSending(session, pending, error, frame.length());
         if (pending.isWaitingAcquire()) {
             session.delivery().sendFirst(frame);
         } else {
-            meters.recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
             session.delivery().sendIfConnected(frame);
         }
         subscriptions.onReply(session, pending, error != null);
+    }
+
+    private void beforeSending(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, int length) {
+        Operation operation = pending.request().operation();
+        meters.countReply(operation, error);
+        admission.charge(session.account(), Cost.ofBytesOut(length));
+        subscriptions.beforeReply(session, pending.request().channel());
+        if (!pending.isWaitingAcquire()) {
+            meters.recordLatency(operation, batchReceivedNanos - pending.receivedNanos());
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.rtmlocks.api.Problem;
 import io.rtmlocks.gateway.session.Admitted;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.gateway.socket.WritePacer;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.upstream.ShardStream;
@@ -53,10 +54,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardCalls {
 
+    /** About the length of a lock, or of an item without its value, in JSON. */
+    private static final int ELEMENT_LENGTH = 128;
+
     private final ShardSender shardSender;
     private final String address;
     private final RequestTimeouts timeouts;
     private final Admission admission;
+    private final WritePacer pacer;
     private final TimerWheel timers;
     private final GatewayMeters meters;
 
@@ -122,12 +127,14 @@ final class ShardCalls {
             String address,
             RequestTimeouts timeouts,
             Admission admission,
+            WritePacer pacer,
             TimerWheel timers,
             GatewayMeters meters) {
         this.shardSender = shardSender;
         this.address = address;
         this.timeouts = timeouts;
         this.admission = admission;
+        this.pacer = pacer;
         this.timers = timers;
         this.meters = meters;
     }
@@ -267,7 +274,23 @@ final class ShardCalls {
         }
         Rejection rejection = reply.rejection();
         remove(attempt, rejection == null ? null : ErrorCode.of(rejection.kind()));
-        attempt.reply.complete(reply);
+        if (attempt.request().readsChannel()) {
+            pacer.write(lengthOf(reply), () -> attempt.reply.complete(reply));
+        } else {
+            attempt.reply.complete(reply);
+        }
+    }
+
+    /** Estimates the length of the response. */
+    private static int lengthOf(Reply reply) {
+        if (reply instanceof Reply.MetadataItems storage) {
+            return storage.items().values().stream()
+                    .mapToInt(item -> ELEMENT_LENGTH + item.value().length())
+                    .sum();
+        }
+        return reply instanceof Reply.LockList list
+                ? ELEMENT_LENGTH * list.locks().size()
+                : 0;
     }
 
     /** The outcome is unknown rather than a failure, because the displacing attempt may be an abandoned one that was delayed. */

@@ -357,9 +357,26 @@ public final class LockTable {
         if (channel == null) {
             return 0;
         }
-        return request.operation().isStorage()
-                ? channel.metadata.outputBytes()
-                : (long) LockView.BYTES * channel.locks.size();
+        if (!(request instanceof Request.GetLock list)) {
+            return channel.metadata.outputBytes();
+        }
+        long views = 0;
+        for (Lock lock : channel.locks.values()) {
+            views += Math.max(1, Math.min(lock.grants.size(), Grants.VISIBLE_MAX));
+            views += list.withQueue() ? Math.min(lock.queue.size(), LockView.QUEUE_SHOWN_MAX) : 0;
+        }
+        return LockView.BYTES * views;
+    }
+
+    /** Whether the write is made in the name of an owner of a shared lock other than the first, with the token of that grant. */
+    public boolean isGuardedByLaterOwner(Request.WriteMetadata write) {
+        Request.LockGuard guard = write.guard();
+        Lock lock = channels.findLock(write.channel(), guard.lockName());
+        return lock != null
+                && lock.grants.toList().stream()
+                        .skip(1)
+                        .anyMatch(grant -> grant.fencingToken == guard.fencingToken()
+                                && grant.session.userId.equals(guard.ticketUserId()));
     }
 
     /** Whether the session owns a lock or waits for one. */

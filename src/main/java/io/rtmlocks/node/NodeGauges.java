@@ -2,6 +2,7 @@
 package io.rtmlocks.node;
 
 import io.micrometer.core.instrument.Timer;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.cluster.Cluster;
@@ -76,6 +77,9 @@ final class NodeGauges {
         ofClients(Metric.CONNECTIONS, Counts::connections);
         ofClients(Metric.HTTP_CONNECTIONS, Counts::httpConnections);
         meters.observe(Metric.BUFFER_BYTES, () -> node.gateways().buffers().usedBytes());
+        ConnectionMemory memory = node.bus().shared().connectionMemory();
+        meters.observe(Metric.CONNECTION_BYTES, memory::usedBytes);
+        meters.observe(Metric.CONNECTION_BUDGET, () -> memory.bytesMax(ConnectionMemory.Priority.ORDINARY));
         ofClients(Metric.OVERLOADED_THREADS, Counts::overloaded);
         ofClients(Metric.SUBSCRIPTIONS, Counts::subscriptions);
         ofClients(Metric.REQUESTS_IN_FLIGHT, Counts::pendingRequests);

@@ -11,6 +11,7 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.TableLimits;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,9 +28,12 @@ final class GatewayStreams {
 
     private final int shard;
     private final NodeBus bus;
+    private final Predicate<String> ownsOrWaits;
     private final Map<String, GatewayStream> byGateway = new HashMap<>();
 
-    GatewayStreams(int shard, NodeBus bus) {
+    /** @param ownsOrWaits tells this for the session with an id */
+    GatewayStreams(int shard, NodeBus bus, Predicate<String> ownsOrWaits) {
+        this.ownsOrWaits = ownsOrWaits;
         this.shard = shard;
         this.bus = bus;
     }
@@ -38,16 +42,47 @@ final class GatewayStreams {
     boolean acceptNext(CommandBatch batch) {
         GatewayStream stream = byGateway.get(batch.gateway());
         if (batch.sequenceNumber() == 0 && (stream == null || batch.stream() > stream.id)) {
-            stream = new GatewayStream(batch.stream(), batch.limits());
+            close(batch.gateway());
+            stream = new GatewayStream(batch.stream(), batch.limits(), bus.isLocal(batch.gateway()));
             byGateway.put(batch.gateway(), stream);
         } else if (stream == null || stream.id != batch.stream() || stream.receivedMessages != batch.sequenceNumber()) {
             return false;
         }
         stream.receivedMessages++;
         for (CommandBatch.GrantedRights granted : batch.grantedRights()) {
-            stream.rightsBySession.put(granted.sessionId(), granted);
+            keep(stream, granted);
         }
         return true;
+    }
+
+    /** A session that has had rights here is not refused, because one of its acquires may be on its way through the log. */
+    private void keep(GatewayStream stream, CommandBatch.GrantedRights granted) {
+        String sessionId = granted.sessionId();
+        boolean hadRights =
+                !stream.sessionsWithoutRoom.remove(sessionId) && stream.rightsBySession.containsKey(sessionId);
+        Rights rights = stream.isLocal
+                ? granted.rights()
+                : bus.shared().rightsCopies().retain(granted.rights(), hadRights || ownsOrWaits.test(sessionId));
+        if (rights == null) {
+            stream.sessionsWithoutRoom.add(sessionId);
+            rights = Rights.NONE;
+        }
+        release(
+                stream,
+                stream.rightsBySession.put(
+                        sessionId, new CommandBatch.GrantedRights(sessionId, granted.epoch(), rights)));
+    }
+
+    private void release(GatewayStream stream, CommandBatch.@Nullable GrantedRights granted) {
+        if (granted != null && !stream.isLocal) {
+            bus.shared().rightsCopies().release(granted.rights());
+        }
+    }
+
+    /** Whether the node had no memory for the session's rights. Its gateway sends them again after a refusal. */
+    boolean lacksRoomFor(String gateway, String sessionId) {
+        GatewayStream stream = byGateway.get(gateway);
+        return stream != null && stream.sessionsWithoutRoom.contains(sessionId);
     }
 
     /** Whether a later batch of the gateway has already arrived, which may have subscribed to the channel again. */
@@ -93,11 +128,11 @@ final class GatewayStreams {
 
     private void removeRights(String gateway, String sessionId, long epoch) {
         GatewayStream stream = byGateway.get(gateway);
-        if (stream != null) {
-            stream.rightsBySession.computeIfPresent(sessionId, (id, known) -> known.epoch() > epoch ? known : null);
-            if (!stream.rightsBySession.containsKey(sessionId)) {
-                stream.usersBySession.remove(sessionId);
-            }
+        CommandBatch.GrantedRights known = rightsOf(gateway, sessionId);
+        if (stream != null && (known == null || known.epoch() <= epoch)) {
+            release(stream, stream.rightsBySession.remove(sessionId));
+            stream.usersBySession.remove(sessionId);
+            stream.sessionsWithoutRoom.remove(sessionId);
         }
     }
 
@@ -108,7 +143,10 @@ final class GatewayStreams {
 
     /** Ends the stream of a gateway. */
     void close(String gateway) {
-        byGateway.remove(gateway);
+        GatewayStream stream = byGateway.remove(gateway);
+        if (stream != null) {
+            stream.rightsBySession.values().forEach(granted -> release(stream, granted));
+        }
     }
 
     /** @return the batch that was sent, null if the gateway has no stream */
@@ -149,7 +187,7 @@ final class GatewayStreams {
 
     /** Removes the streams of all other gateways. */
     void retainGateways(Predicate<String> isRetained) {
-        byGateway.keySet().removeIf(isRetained.negate());
+        gateways().stream().filter(isRetained.negate()).forEach(this::close);
     }
 
     /** The position of each stream, by the node of its gateway. */
@@ -167,11 +205,17 @@ final class GatewayStreams {
         private final @Nullable TableLimits limits;
         private final Map<String, CommandBatch.GrantedRights> rightsBySession = new HashMap<>();
         private final Map<String, String> usersBySession = new HashMap<>();
+        private final Set<String> sessionsWithoutRoom = new HashSet<>();
+
+        /** A gateway of this node has counted the rights already. */
+        private final boolean isLocal;
+
         private long receivedMessages;
         private long sentMessages;
 
-        GatewayStream(long id, @Nullable TableLimits limits) {
+        GatewayStream(long id, @Nullable TableLimits limits, boolean isLocal) {
             this.id = id;
+            this.isLocal = isLocal;
             this.limits = limits;
         }
     }

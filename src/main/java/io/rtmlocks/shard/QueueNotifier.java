@@ -101,7 +101,7 @@ final class QueueNotifier {
         nextNoticeMillis = Math.min(nextNoticeMillis, notice.publishedMillis + INTERVAL_MILLIS);
     }
 
-    private Set<String> subscribersOf(LockRef key) {
+    private List<String> subscribersOf(LockRef key) {
         return subscribedGateways.gatewaysOf(key.channel(), EventKind.QUEUE);
     }
 

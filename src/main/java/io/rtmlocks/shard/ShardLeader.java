@@ -53,6 +53,7 @@ final class ShardLeader {
     private final GatewayStreams gatewayStreams;
     private final OperatorCommands operatorCommands = new OperatorCommands();
     private final CommandQueue queue;
+    private final SharedLockWrites sharedLockWrites;
     private final LostGateways lostGateways;
     private final WaitRights waitRights;
     private final QuotaKeeper quota;
@@ -66,6 +67,7 @@ final class ShardLeader {
     private boolean isTickPending;
     private boolean isClosed;
     private long indexAtLastSweep;
+    private long audienceBytes;
 
     /** @param termScope runs a step at once, and ends the term if it fails. The caller uses it for its own calls too */
     ShardLeader(
@@ -88,8 +90,9 @@ final class ShardLeader {
         this.context = context;
         this.termScope = termScope;
         Slices timers = (delayMillis, task) -> context.owner().setTimer(delayMillis, id -> termScope.execute(task));
-        this.gatewayStreams = new GatewayStreams(shard, bus);
+        this.gatewayStreams = new GatewayStreams(shard, bus, table::ownsOrWaits);
         this.queue = new CommandQueue(table, log, clock::millis);
+        this.sharedLockWrites = new SharedLockWrites(table, log, timers, this::append, this::scheduleFlush);
         this.waitRights = new WaitRights(table, gatewayStreams);
         this.blockPublisher = new BlockPublisher(shard, table, gatewayStreams, bus);
         this.quota = new QuotaKeeper(shard, bus.shared().stateBudget());
@@ -133,6 +136,9 @@ final class ShardLeader {
         timer.cancel();
         webhooks.close();
         queue.clear();
+        sharedLockWrites.clear();
+        gatewayStreams.retainGateways(gateway -> false);
+        countAudiences();
         operatorCommands.failPending();
     }
 
@@ -195,7 +201,9 @@ final class ShardLeader {
     /** @return null if the log may get the request */
     private @Nullable Effect refusal(String gateway, Command.ClientRequest command) {
         if (!gatewayStreams.isAllowed(gateway, command)) {
-            return new Effect.RequestForbidden(command);
+            return gatewayStreams.lacksRoomFor(gateway, command.sessionId())
+                    ? new Effect.NotAccepted(command, true, false)
+                    : new Effect.RequestForbidden(command);
         }
         String userId = gatewayStreams.userOf(gateway, command.sessionId());
         return userId != null && table.refusesSession(command.sessionId(), userId)
@@ -205,6 +213,10 @@ final class ShardLeader {
 
     /** Gives the log at most this many commands, and a limited number in one turn of the event loop. */
     private void appendQueued(int countMax, BooleanSupplier mayContinue) {
+        if (sharedLockWrites.areWaiting()) {
+            flush();
+            return;
+        }
         long nowMillis = clock.millis();
         isAppending = true;
         try {
@@ -212,7 +224,7 @@ final class ShardLeader {
                 CommandQueue.Entry next = queue.poll();
                 if (next == null) {
                     break;
-                } else if (!queue.isAbandoned(next, nowMillis)) {
+                } else if (!queue.isAbandoned(next, nowMillis) && !sharedLockWrites.takes(next)) {
                     quota.renew(table, this::tryAppendOwn);
                     append(next.batch(), next.command());
                 }
@@ -309,6 +321,16 @@ final class ShardLeader {
     void onNoSubscribers(CommandBatch.NoSubscribers noSubscribers) {
         if (!gatewayStreams.isOvertaken(noSubscribers)) {
             effectRouter.subscribedGateways().remove(noSubscribers.channel(), noSubscribers.gateway());
+            countAudiences();
+        }
+    }
+
+    /** The leader cannot refuse a subscription, which its gateway has admitted. It leaves less room for this node's own clients. */
+    private void countAudiences() {
+        long bytes = isClosed ? 0 : effectRouter.subscribedGateways().bytes();
+        if (bytes != audienceBytes) {
+            bus.shared().connectionMemory().add(bytes - audienceBytes);
+            audienceBytes = bytes;
         }
     }
 
@@ -339,6 +361,7 @@ final class ShardLeader {
         }
         long nowMillis = clock.millis();
         effectRouter.flush(nowMillis);
+        countAudiences();
         long tickMillis = isTickPending ? NEVER : table.nextTickMillis();
         timer.schedule(Math.min(tickMillis, effectRouter.nextFlushMillis(nowMillis)), nowMillis);
     }
@@ -363,6 +386,7 @@ final class ShardLeader {
         LiveNodes liveNodes = bus.liveNodes();
         gatewayStreams.retainGateways(liveNodes::isLive);
         effectRouter.subscribedGateways().retainGateways(liveNodes::isLive);
+        countAudiences();
         settings.sweep();
         webhooks.sweep();
         quota.retainGateways(liveNodes::isLive);

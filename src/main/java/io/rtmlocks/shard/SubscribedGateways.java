@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
+import io.rtmlocks.lock.model.LockView;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,20 +23,35 @@ final class SubscribedGateways {
     private final Map<ChannelKey, Audience> byChannel = new HashMap<>();
     private final Map<String, Set<ChannelKey>> channelsByGateway = new HashMap<>();
     private long lastRevision;
+    private long bytes;
 
     private static final class Audience {
-        private final Map<EventKind, Set<String>> gatewaysByKind = new EnumMap<>(EventKind.class);
+        private final Map<EventKind, List<String>> gatewaysByKind = new EnumMap<>(EventKind.class);
 
         /** Null until a gateway keeps a copy of the locks. */
         private LockListSync.@Nullable Source source;
+
+        private long sourceBytes;
+    }
+
+    /** Estimates the heap that all of this takes. */
+    long bytes() {
+        return bytes;
+    }
+
+    private static int bytesOf(ChannelKey channel) {
+        return ConnectionMemory.AUDIENCE_BYTES + ConnectionMemory.ofName(channel.name());
     }
 
     void add(ChannelKey channel, EventKind kind, String gateway) {
-        audienceOf(channel)
-                .gatewaysByKind
-                .computeIfAbsent(kind, key -> new LinkedHashSet<>(2))
-                .add(gateway);
-        channelsByGateway.computeIfAbsent(gateway, key -> new HashSet<>()).add(channel);
+        List<String> gateways = audienceOf(channel).gatewaysByKind.computeIfAbsent(kind, key -> new ArrayList<>(1));
+        if (!gateways.contains(gateway)) {
+            // Each message from another node has its own copy of the address.
+            gateways.add(gateway.intern());
+        }
+        if (channelsByGateway.computeIfAbsent(gateway, key -> new HashSet<>()).add(channel)) {
+            bytes += bytesOf(channel);
+        }
     }
 
     private Audience audienceOf(ChannelKey channel) {
@@ -63,6 +80,10 @@ final class SubscribedGateways {
         if (audience.source == null) {
             audience.source = new LockListSync.Source();
         }
+        // The views share their texts with the table.
+        long sourceBytes = (long) LockView.BYTES / 2 * answer.snapshot().locks().size();
+        bytes += sourceBytes - audience.sourceBytes;
+        audience.sourceBytes = sourceBytes;
         return audience.source.reduce(answer, ++lastRevision);
     }
 
@@ -90,15 +111,17 @@ final class SubscribedGateways {
     }
 
     private void leave(ChannelKey channel, String gateway) {
-        Map<EventKind, Set<String>> gatewaysByKind = audienceOf(channel).gatewaysByKind;
-        gatewaysByKind.values().removeIf(gateways -> gateways.remove(gateway) && gateways.isEmpty());
-        if (gatewaysByKind.isEmpty()) {
+        bytes -= bytesOf(channel);
+        Audience audience = audienceOf(channel);
+        audience.gatewaysByKind.values().removeIf(gateways -> gateways.remove(gateway) && gateways.isEmpty());
+        if (audience.gatewaysByKind.isEmpty()) {
+            bytes -= audience.sourceBytes;
             byChannel.remove(channel);
         }
     }
 
-    Set<String> gatewaysOf(ChannelKey channel, EventKind kind) {
+    List<String> gatewaysOf(ChannelKey channel, EventKind kind) {
         Audience audience = byChannel.get(channel);
-        return audience == null ? Set.of() : audience.gatewaysByKind.getOrDefault(kind, Set.of());
+        return audience == null ? List.of() : audience.gatewaysByKind.getOrDefault(kind, List.of());
     }
 }

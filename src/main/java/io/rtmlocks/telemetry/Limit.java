@@ -38,7 +38,8 @@ public enum Limit {
     STATE_PER_USER("limits.statePercentPerUser"),
     LOGIN_QUEUE(null),
     DISK_SPACE(null),
-    CLOSED_SESSION_BYTES("limits.closedSessionBytes");
+    CLOSED_SESSION_BYTES("limits.closedSessionBytes"),
+    CONNECTION_MEMORY(null);
 
     private final @Nullable String setting;
 

@@ -14,6 +14,12 @@ public enum Metric {
     HTTP_CONNECTIONS(
             Kind.GAUGE, "rtm_http_connections", "Client connections that use the HTTP fallback instead of a WebSocket"),
     BUFFER_BYTES(Kind.GAUGE, "rtm_buffer_bytes", "Bytes that connections hold of limits.bufferBytes"),
+    CONNECTION_BYTES(
+            Kind.GAUGE, "rtm_connection_bytes", "Estimated bytes of connections, subscriptions, rights and caches"),
+    CONNECTION_BUDGET(
+            Kind.GAUGE,
+            "rtm_connection_budget_bytes",
+            "The value of rtm_connection_bytes at which new sessions are refused"),
     OVERLOADED_THREADS(
             Kind.GAUGE,
             "rtm_overloaded_threads",

@@ -175,7 +175,7 @@ public enum ErrorCause {
      */
     TOO_MANY_SESSIONS,
     /**
-     * The session has too many unanswered requests.
+     * The session or the node has too many unanswered requests.
      *
      * <p>{@link ErrorCode#RATE_LIMITED}
      */
@@ -187,8 +187,8 @@ public enum ErrorCause {
      */
     NO_SUCH_KEY,
     /**
-     * The service has too much work under way, or the user has too many [large replies](../../../conf/rtm-locks.yaml "limits") under way.
-     * Try again with backoff.
+     * The service has too much work or too many [large replies](../operating/capacity.md#large-replies) under way, or a node's
+     * [memory for connections](../operating/capacity.md#when-the-connections-share-is-full) is full. Try again with backoff.
      *
      * <p>{@link ErrorCode#UNAVAILABLE}, {@link ErrorCode#STORAGE_UNAVAILABLE}
      */

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.api.ApiClient;
-import io.rtmlocks.budget.ConnectionMemory;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.TestClient;
@@ -110,9 +110,11 @@ class ConnectionMemoryIT {
         });
 
         assertThat(bytes)
-                .isLessThan(ConnectionMemory.SESSION_BYTES
+                .isLessThan((ConnectionMemory.SOCKET_BYTES + ConnectionMemory.CLIENT_BYTES)
                         + (long) subscriptions
-                                * (ConnectionMemory.SUBSCRIPTION_BYTES + ConnectionMemory.CHANNEL_BYTES));
+                                * (ConnectionMemory.SUBSCRIPTION_BYTES
+                                        + ConnectionMemory.CHANNEL_BYTES
+                                        + ConnectionMemory.AUDIENCE_BYTES));
     }
 
     @Test
@@ -162,7 +164,7 @@ class ConnectionMemoryIT {
         String[] rules = IntStream.range(0, 500).mapToObj(i -> i + "/a=*").toArray(String[]::new);
 
         boolean hasRoom = true;
-        while (hasRoom && clients.size() < 1_200) {
+        while (hasRoom && clients.size() < 1_500) {
             hasRoom = logsIn(rules);
         }
 

@@ -72,7 +72,7 @@ class ArchitectureTest {
             raft:              bus lock lock.model log storage telemetry time version wire.binary
             shard:             auth bus lock lock.journal lock.model log telemetry time version webhook
             api:               auth budget lock.model telemetry text wire
-            gateway.socket:    api budget config lock.model telemetry time wire
+            gateway.socket:    api budget bus config lock.model telemetry time wire
             gateway.session:   auth budget bus gateway.socket lock.model telemetry text time version wire
             gateway.upstream:  auth bus gateway.session gateway.socket lock.model telemetry time version wire
             gateway.fanout:    auth budget bus config gateway.session gateway.socket gateway.upstream lock.model telemetry time wire

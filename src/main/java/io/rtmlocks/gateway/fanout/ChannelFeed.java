@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.GatewayLoad;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
@@ -105,8 +105,8 @@ final class ChannelFeed {
     /** @return a subscriber that is stopped */
     Subscriber add(ClientSession session, Subscriber.Options options) {
         Subscriber subscriber = new Subscriber(session, this, services, options);
-        services.memory.add(bytesOfOneMore());
         if (subscribers.isEmpty()) {
+            services.memory.add(ConnectionMemory.CHANNEL_BYTES);
             services.nodeFeeds.add(channel, this);
         }
         subscribers.add(subscriber);
@@ -114,19 +114,12 @@ final class ChannelFeed {
     }
 
     void remove(Subscriber subscriber) {
-        if (!subscribers.remove(subscriber)) {
-            return;
-        }
-        services.memory.add(-bytesOfOneMore());
-        if (subscribers.isEmpty()) {
+        if (subscribers.remove(subscriber) && subscribers.isEmpty()) {
+            services.memory.release(ConnectionMemory.CHANNEL_BYTES);
             dropCopy();
             services.nodeFeeds.remove(channel, this);
             onClosed.run();
         }
-    }
-
-    private int bytesOfOneMore() {
-        return ConnectionMemory.SUBSCRIPTION_BYTES + (subscribers.isEmpty() ? ConnectionMemory.CHANNEL_BYTES : 0);
     }
 
     FanOut fanOutFor(Subscriber.Options options) {
@@ -245,6 +238,7 @@ final class ChannelFeed {
 
     private void keepCopyIfItFits(long bytes) {
         if (services.nodeFeeds.reserveCopy(bytes - copyBytes)) {
+            services.memory.add(bytes - copyBytes);
             copyBytes = bytes;
             copyTimer = services.timers.after(COPY_KEPT_MILLIS, this::dropCopy);
         } else {
@@ -254,6 +248,7 @@ final class ChannelFeed {
 
     private void dropCopy() {
         services.nodeFeeds.releaseCopy(copyBytes);
+        services.memory.release(copyBytes);
         copyBytes = 0;
         copy = null;
         copyTimer.cancel();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.budget.ConnectionMemory;
 import io.rtmlocks.budget.GatewayLoad;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.upstream.ShardSender;

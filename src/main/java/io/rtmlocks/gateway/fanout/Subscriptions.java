@@ -142,12 +142,13 @@ public final class Subscriptions {
     }
 
     private void subscribe(ClientSession session, @Nullable Subscription known, Submitted change) {
-        String refusal = known == null ? limits.add(session, channelsOf(session).size()) : null;
+        ChannelKey channel = change.pending.request().channel();
+        SubscriptionLimits.Refusal refusal =
+                known == null ? limits.add(session, channel, channelsOf(session).size()) : null;
         if (refusal != null) {
-            refuse(session, change.pending, ErrorCode.FAILED, refusal, ErrorCause.TOO_MANY_SUBSCRIPTIONS);
+            refuse(session, change.pending, refusal.code(), refusal.reason(), refusal.cause());
             return;
         }
-        ChannelKey channel = change.pending.request().channel();
         Subscription subscription = bySession
                 .computeIfAbsent(session, key -> new LinkedHashMap<>(2))
                 .computeIfAbsent(
@@ -236,7 +237,7 @@ public final class Subscriptions {
             if (ofSession.isEmpty()) {
                 bySession.remove(subscription.session);
             }
-            subscription.session.account().removeSubscription();
+            limits.remove(subscription.session, subscription.channel);
             subscription.subscriber.close();
         }
     }

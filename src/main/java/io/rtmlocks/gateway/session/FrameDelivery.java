@@ -3,6 +3,7 @@ package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.socket.SharedReply;
 import io.rtmlocks.gateway.socket.TextFrame;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
@@ -136,6 +137,20 @@ public final class FrameDelivery {
     public void sendIfConnected(String frame) {
         if (socket != null) {
             send(frame);
+        }
+    }
+
+    /** The same for the reply to a read. A long one is not held back during a logout, because each request would need a copy of it. */
+    public void sendIfConnected(SharedReply reply, long id) {
+        ClientSocket current = socket;
+        if (!reply.isLong()) {
+            sendIfConnected(reply.textFor(id));
+        } else if (current != null) {
+            if (isHeldBack) {
+                release();
+                holdBack();
+            }
+            current.send(reply, id);
         }
     }
 

@@ -2,27 +2,28 @@
 package io.rtmlocks.gateway.session;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Counts what the sessions of a gateway keep in memory beyond their connections: the whole of a closed session, and the losses that a
  * connected one remembers. Nothing is refused for this memory. Beyond its budget, the gateway forgets the oldest of these early:
  *
  * <ol>
- *   <li>what belongs to users who have more than an eighth of the budget, so that one user cannot displace the others;
  *   <li>what no client would miss, such as a closed session without grants, waits and replies;
- *   <li>the rest.
+ *   <li>the rest, but only as much as is necessary.
  * </ol>
+ *
+ * <p>In each step it begins with the users who have more than an eighth of the budget, so that one user cannot displace the others.
  *
  * <p>A forgotten session cannot be resumed, and its locks expire after their ttl. Confined to the gateway's context.
  */
 public final class Leftovers {
 
-    /** A user's share is the budget divided by this. The same amount is freed at once, so that the sessions rarely need sorting. */
+    /** A user's share is the budget divided by this. The same amount is freed at once, so that the sessions are rarely searched. */
     private static final int USER_SHARE_DIVISOR = 8;
 
     /** In the order in which they were last counted. */
@@ -54,16 +55,22 @@ public final class Leftovers {
             return List.of();
         }
         long shareBytes = budgetBytes / USER_SHARE_DIVISOR;
+        List<ClientSession> closed = shed(session -> !session.isNeeded(), budgetBytes - shareBytes, shareBytes);
+        closed.addAll(shed(ClientSession::isNeeded, budgetBytes, shareBytes));
+        return closed;
+    }
+
+    private List<ClientSession> shed(Predicate<ClientSession> isCandidate, long keptBytes, long shareBytes) {
         Map<String, Long> bytesByUser = new HashMap<>();
         bytesBySession.forEach((session, count) -> bytesByUser.merge(session.userId(), count, Long::sum));
-        List<ClientSession> candidates = new ArrayList<>(bytesBySession.keySet());
-        candidates.sort(Comparator.comparing(ClientSession::isNeeded));
+        List<ClientSession> candidates =
+                bytesBySession.keySet().stream().filter(isCandidate).toList();
 
         List<ClientSession> closed = new ArrayList<>();
         for (long keptPerUser : new long[] {shareBytes, 0}) {
             for (ClientSession session : candidates) {
                 Long count = bytesBySession.get(session);
-                if (bytes > budgetBytes - shareBytes
+                if (bytes > keptBytes
                         && count != null
                         && bytesByUser.getOrDefault(session.userId(), 0L) > keptPerUser) {
                     bytesByUser.merge(session.userId(), -count, Long::sum);

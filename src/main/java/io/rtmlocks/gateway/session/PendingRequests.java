@@ -70,6 +70,12 @@ public final class PendingRequests {
         return latest;
     }
 
+    boolean hasAcquireIn(ChannelKey channel) {
+        return byId.values().stream()
+                .anyMatch(each -> each.request instanceof Request.AcquireLock
+                        && each.request.channel().equals(channel));
+    }
+
     /** @return the request that the gateway has sent under this number, or null */
     public @Nullable PendingRequest sentAs(long number) {
         PendingRequest pending = (number < 0 ? readsByNumber : byId).get(number);
@@ -207,6 +213,7 @@ public final class PendingRequests {
         private @Nullable Request forShard;
         private Runnable finishWork = () -> {};
         private Runnable freeBuffer = () -> {};
+        private @Nullable LongSupplier outputLimit;
         private long outputBytesMax;
         private boolean isQueued;
         private boolean hasEnded;
@@ -257,7 +264,7 @@ public final class PendingRequests {
             forShard = null;
         }
 
-        /** Whether the request is in the next message to its shard. */
+        /** Whether the request is about to be sent to its shard. */
         public void setQueued(boolean newIsQueued) {
             isQueued = newIsQueued;
         }
@@ -267,11 +274,15 @@ public final class PendingRequests {
         }
 
         public void onAdmitted(Admitted admitted) {
-            outputBytesMax = admitted.outputBytesMax();
+            outputLimit = admitted.outputBytesMax();
             finishWork = admitted.onDone();
         }
 
         public long outputBytesMax() {
+            if (outputLimit != null) {
+                outputBytesMax = outputLimit.getAsLong();
+                outputLimit = null;
+            }
             return outputBytesMax;
         }
 

@@ -2,8 +2,7 @@
 package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.auth.Authenticator.Access;
-import io.rtmlocks.auth.Rights;
-import io.rtmlocks.budget.ConnectionMemory;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Profile;
@@ -37,12 +36,18 @@ public final class SessionBytes {
         Profile profile = access.profile();
         return CLOSED_SESSION_BYTES
                 + USER_ID_COPIES * ofText(userId)
-                + ofRights(access.rights())
+                + access.rights().bytes()
                 + (profile == null ? 0 : ofText(profile.name()) + ofText(profile.picture()));
     }
 
-    public static long ofRights(Rights rights) {
-        return (long) (rights.rules().size() + rights.locksMax().size()) * ConnectionMemory.RULE_BYTES;
+    /** What a login adds to the fixed size of its connection. */
+    public static long ofLogin(Access access) {
+        Profile profile = access.profile();
+        return access.rights().bytes()
+                + (long) USER_ID_COPIES * ConnectionMemory.ofName(access.userId())
+                + (profile == null
+                        ? 0
+                        : ConnectionMemory.ofName(profile.name()) + ConnectionMemory.ofName(profile.picture()));
     }
 
     /** Adds the lock names, because a wait that began at another gateway has no frame to count here, but can name many locks. */

@@ -48,6 +48,7 @@ public final class SessionShards {
     /** The unreported shards that have had no leader since. Heartbeats confirm nothing about them. */
     private final BitSet absentShards = new BitSet();
 
+    private final BitSet refusingShards = new BitSet(0);
     private final BitSet awaitedShards = new BitSet();
     private @Nullable Wait wait;
     private boolean isWaitForLogout;
@@ -163,6 +164,18 @@ public final class SessionShards {
      */
     public boolean haveAllConfirmed() {
         return uncertainShards.isEmpty() && registeredShards.stream().allMatch(onlineShards::get);
+    }
+
+    /** The shard's leader has not accepted a request. */
+    public void onRefusal(int shard) {
+        refusingShards.set(shard);
+    }
+
+    /** Whether that has happened since the previous call. */
+    public boolean takeRefusal(int shard) {
+        boolean hasRefused = refusingShards.get(shard);
+        refusingShards.clear(shard);
+        return hasRefused;
     }
 
     public void onGranted(int shard) {

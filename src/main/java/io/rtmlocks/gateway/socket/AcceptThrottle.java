@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resets connections over {@link AcceptRate} as the kernel accepts them, before TLS or HTTP costs anything. Runs on the
- * thread of the listening channel.
+ * Resets connections that exceed the {@link AcceptRate} or find no {@link Room} as the kernel accepts them, before TLS or HTTP costs
+ * anything. Runs on the thread of the listening channel.
  *
  * <p>Hands the other connections to the serving event loop in small batches, one per turn, so that a burst of new connections does not
  * stall the open ones. A batch is one connection plus 1/{@value #BATCH_DIVISOR} of the backlog, up to a limit, so that a slow loop catches
@@ -34,7 +34,16 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
     private static final int BATCH_DIVISOR = 8;
     private static final int BATCH_MAX = 64;
 
+    /** Counts the open connections. */
+    interface Room {
+
+        /** @return the limit that refuses the connection, or null; then it counts until it is closed */
+        @Nullable
+        Limit take(Channel connection, String address);
+    }
+
     private final AcceptRate acceptLimits;
+    private final Room room;
     private final LongSupplier monotonicMillis;
     private final BiConsumer<Limit, String> onLimitExceeded;
     private final Executor servingLoop;
@@ -48,10 +57,12 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
      */
     AcceptThrottle(
             AcceptRate acceptLimits,
+            Room room,
             LongSupplier monotonicMillis,
             BiConsumer<Limit, String> onLimitExceeded,
             Executor servingLoop) {
         this.acceptLimits = acceptLimits;
+        this.room = room;
         this.monotonicMillis = monotonicMillis;
         this.onLimitExceeded = onLimitExceeded;
         this.servingLoop = servingLoop;
@@ -64,6 +75,7 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
         InetSocketAddress clientAddress = (InetSocketAddress) connection.remoteAddress();
         String address = clientAddress.getAddress().getHostAddress();
         Limit exceededLimit = acceptLimits.admitConnection(address, monotonicMillis.getAsLong());
+        exceededLimit = exceededLimit == null ? room.take(connection, address) : exceededLimit;
         if (exceededLimit == null) {
             ConnectionBuffers.limitReads(connection);
             waitingConnections.add(connection);

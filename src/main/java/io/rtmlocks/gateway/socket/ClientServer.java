@@ -86,7 +86,7 @@ public final class ClientServer {
         Executor afterCurrentTurn = task -> context.runOnContext(v -> task.run());
         originPolicy = new OriginPolicy(config.http().allowedOrigins(), config.isForThisMachine());
         writeCoalescer = new WriteCoalescer(afterCurrentTurn);
-        handshakeGuard = new HandshakeGuard(config.limits(), nodeLimits, timers, meters, afterCurrentTurn);
+        handshakeGuard = new HandshakeGuard(config, nodeLimits, timers, meters, afterCurrentTurn);
         int frameBytesMax = config.http().frameBytesMax();
         httpConnections = new HttpConnections(gateways, handshakeGuard, timers, afterCurrentTurn, frameBytesMax);
     }
@@ -105,7 +105,13 @@ public final class ClientServer {
                 .requestHandler(request -> onRequest(request, otherPaths))
                 .webSocketHandshakeHandler(this::onHandshake)
                 .webSocketHandler(this::onWebSocket);
-        return server.listen(port, config.http().host()).mapEmpty();
+        return server.listen(port, config.http().host())
+                .andThen(done -> {
+                    if (done.succeeded()) {
+                        handshakeGuard.onListening(ListeningChannel.of(done.result()));
+                    }
+                })
+                .mapEmpty();
     }
 
     private HttpServerOptions serverOptions(@Nullable KeyCertOptions tls) {

@@ -14,6 +14,7 @@ import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,6 +96,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private final IdleTimeout idleTimeout;
     private final PartialMessage message = new PartialMessage();
 
+    private final ReplyQueue replies;
     private Listener listener;
     private @Nullable Account user;
     private boolean isOverByteRate;
@@ -114,6 +116,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         this.config = config;
         this.timers = timers;
         this.meters = meters;
+        this.replies = new ReplyQueue(transport, timers, this::runOrClose);
         this.violations = new ViolationLimits(
                 config.limits().badFramesPerMinute(), config.limits().refusalsInARow());
         this.idleTimeout = new IdleTimeout(timers, config.session(), () -> listener.onIdle(), this::disconnect);
@@ -292,14 +295,30 @@ public final class ClientSocket implements FrameTransport.Receiver {
     /** Sends a text, or queues it while the client reads slowly; closes the connection when too much is queued. */
     public void send(String text) {
         if (shouldSend(1, text.length())) {
-            transport.write(text);
+            if (replies.isEmpty()) {
+                transport.write(text);
+            } else {
+                replies.add(List.of(text), text.length());
+            }
         }
     }
 
     /** Sends texts that other sockets get as well. */
     public void send(TextFrame frame) {
         if (!frame.texts().isEmpty() && shouldSend(frame.texts().size(), frame.length())) {
-            transport.write(frame);
+            if (replies.isEmpty()) {
+                transport.write(frame);
+            } else {
+                replies.add(frame.texts(), frame.length());
+            }
+        }
+    }
+
+    /** Sends a long reply, which other requests may get as well. */
+    public void send(SharedReply reply, long id) {
+        if (shouldSend(1, 0)) {
+            meters.framesOut(0, reply.length());
+            replies.add(reply, id);
         }
     }
 
@@ -318,9 +337,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Counts the bytes that wait for a slow client, pongs included; closes the connection when they are too many. */
     private boolean canQueue(int bytes) {
-        if (isSlowConsumer()) {
-            queuedBytes += bytes + FRAME_OVERHEAD_BYTES;
-            if (queuedBytes > config.limits().queuedBytesPerConnection() - WRITE_QUEUE_BYTES_MAX) {
+        if (isSlowConsumer() || !replies.isEmpty()) {
+            queuedBytes += replies.isEmpty() ? bytes + FRAME_OVERHEAD_BYTES : 0;
+            if (queuedBytes + replies.weight() > config.limits().queuedBytesPerConnection() - WRITE_QUEUE_BYTES_MAX) {
                 closeAsSlow();
                 return false;
             }
@@ -343,6 +362,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     public void onWritable() {
         queuedBytes = 0;
         if (!isClosed) {
+            replies.proceed();
             listener.onWritable();
         }
     }
@@ -409,6 +429,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private void close(short code, String reason, Closure closure) {
         if (!isClosed) {
             meters.connectionClosed(code);
+            replies.close();
             transport.close(code, reason);
             timers.after(CLOSE_TIMEOUT_MILLIS, transport::disconnect);
             onClosed(closure);
@@ -425,6 +446,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     private void onClosed(Closure closure) {
         isClosed = true;
+        replies.close();
         heartbeatTimer.cancel();
         idleTimeout.cancel();
         listener.onClosed(closure);

@@ -53,6 +53,11 @@ interface FrameTransport {
     /** The same for texts that other clients get as well. */
     void write(TextFrame frame);
 
+    /** The same for the reply to the request with this id. */
+    default void write(SharedReply reply, long id) {
+        write(reply.textFor(id));
+    }
+
     boolean isWriteQueueFull();
 
     /** Whether the transport has stopped reading, because the client goes on sending and does not read. */

@@ -5,9 +5,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.Future;
 import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.budget.HttpRequestGate;
+import io.rtmlocks.bus.ConnectionMemory;
+import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.socket.AcceptThrottle.AcceptRate;
 import io.rtmlocks.telemetry.Limit;
@@ -23,9 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Guards connections until they are WebSockets: applies the {@link NodeLimits}, and gives each a {@link HttpConnectionTimeout}. {@link
- * AcceptThrottle} has already refused those over the accept rate.
+ * AcceptThrottle} has already refused those for which the node has no room.
  */
 final class HandshakeGuard {
+
+    private static final AttributeKey<Boolean> IS_COUNTED = AttributeKey.valueOf(HandshakeGuard.class, "isCounted");
 
     private final NodeLimits nodeLimits;
     private final ConnectionLimits connectionLimits;
@@ -34,19 +39,16 @@ final class HandshakeGuard {
     private final SocketMeters meters;
     private final Executor afterCurrentTurn;
 
-    /** The listening channel that has an {@link AcceptThrottle}. */
-    private @Nullable Channel throttledListener;
+    private final int socketBytes;
 
     /** @param afterCurrentTurn runs a task on the gateway's context, after the tasks that are queued there */
     HandshakeGuard(
-            GatewayLimits limits,
-            NodeLimits nodeLimits,
-            TimerWheel timers,
-            SocketMeters meters,
-            Executor afterCurrentTurn) {
+            Config config, NodeLimits nodeLimits, TimerWheel timers, SocketMeters meters, Executor afterCurrentTurn) {
         this.nodeLimits = nodeLimits;
         this.connectionLimits = nodeLimits.connections();
-        this.limits = limits;
+        this.limits = config.limits();
+        this.socketBytes =
+                ConnectionMemory.SOCKET_BYTES + (config.http().tls().isSet() ? ConnectionMemory.TLS_BYTES : 0);
         this.timers = timers;
         this.meters = meters;
         this.afterCurrentTurn = afterCurrentTurn;
@@ -58,9 +60,9 @@ final class HandshakeGuard {
 
     void onConnection(HttpConnection connection) {
         Channel channel = channelOf(connection);
-        installAcceptThrottle(channel.parent());
         String address = connection.remoteAddress().hostAddress();
-        Limit exceededLimit = connectionLimits.admitConnection(address, timers.monotonicMillis());
+        // The very first connections can arrive before the throttle is installed.
+        Limit exceededLimit = channel.hasAttr(IS_COUNTED) ? null : count(channel, address);
         if (exceededLimit != null) {
             meters.limitExceeded(exceededLimit, address);
             close(channel);
@@ -80,28 +82,39 @@ final class HandshakeGuard {
                 connection,
                 nodeLimits.buffers(),
                 new HttpGuard(address, nodeLimits, meters.limits(), timers::monotonicMillis));
-        channel.closeFuture()
-                .addListener(done -> afterCurrentTurn.execute(() -> {
-                    timeout.cancel();
-                    connectionLimits.releaseConnection(address);
-                }));
+        channel.closeFuture().addListener(done -> afterCurrentTurn.execute(timeout::cancel));
     }
 
     /**
-     * Vert.x gives no access to the listening channel but through its connections, so the first connection installs the throttle. The
-     * gateways of a node share the channel.
+     * Counts a TCP connection until it is closed. Called on any thread.
+     *
+     * @return the limit that refuses the connection, or null
      */
-    private void installAcceptThrottle(Channel listener) {
-        if (listener.equals(throttledListener)) {
-            return;
+    private @Nullable Limit count(Channel channel, String address) {
+        Limit exceededLimit = connectionLimits.admitConnection(address, timers.monotonicMillis());
+        if (exceededLimit != null) {
+            return exceededLimit;
         }
-        throttledListener = listener;
+        if (!nodeLimits.memory().reserve(socketBytes, ConnectionMemory.Priority.OWNER)) {
+            connectionLimits.releaseConnection(address);
+            return Limit.CONNECTION_MEMORY;
+        }
+        channel.attr(IS_COUNTED).set(true);
+        channel.closeFuture().addListener(done -> {
+            nodeLimits.memory().release(socketBytes);
+            connectionLimits.releaseConnection(address);
+        });
+        return null;
+    }
+
+    /** Installs the {@link AcceptThrottle}. The gateways of a node share the listening channel. */
+    void onListening(@Nullable Channel listener) {
         synchronized (connectionLimits) {
-            if (listener.pipeline().get(AcceptThrottle.class) == null) {
+            if (listener != null && listener.pipeline().get(AcceptThrottle.class) == null) {
                 AcceptRate rate = new AcceptRate(limits, nodeLimits.proxies()::contains, timers.monotonicMillis());
                 listener.pipeline()
                         .addFirst(new AcceptThrottle(
-                                rate, timers::monotonicMillis, meters::limitExceeded, afterCurrentTurn));
+                                rate, this::count, timers::monotonicMillis, meters::limitExceeded, afterCurrentTurn));
             }
         }
     }

@@ -45,7 +45,8 @@ public final class LimitReports {
         strangerLines = new LogThrottle(monotonicNanos);
     }
 
-    public void requestRefused(Limit limit, String userId) {
+    /** @param userId null if it is not known */
+    public void requestRefused(Limit limit, @Nullable String userId) {
         refusals.increment(limit);
         log(LogEvent.REQUEST_LIMITED, limit, userId, null);
     }

@@ -3,7 +3,7 @@ package io.rtmlocks.gateway.socket;
 
 import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.budget.BufferBudget;
-import io.rtmlocks.budget.ConnectionMemory;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.time.NodeClocks;
@@ -21,17 +21,17 @@ public record NodeLimits(
     private static final long FRAMES_IN_BUDGET_MIN = 8;
 
     /** @param connectionsMax see {@link ConnectionLimits} */
-    public static NodeLimits of(Config config, int connectionsMax, NodeClocks clocks) {
+    public static NodeLimits of(Config config, int connectionsMax, ConnectionMemory memory, NodeClocks clocks) {
         LongSupplier monotonicMillis = clocks::monotonicMillis;
         long bufferBytes = Math.max(
                 config.limits().bufferBytes(),
                 FRAMES_IN_BUDGET_MIN * config.http().frameBytesMax());
         TrustedProxies proxies = new TrustedProxies(config.http().trustedProxies());
+        memory.setShareBytes(
+                (long) Math.max(connectionsMax, HeapShares.current().connections()) * HeapShares.CONNECTION_BYTES);
         return new NodeLimits(
                 new ConnectionLimits(config.limits(), connectionsMax, proxies::contains, monotonicMillis.getAsLong()),
-                new ConnectionMemory(
-                        Math.max(connectionsMax, HeapShares.current().connections()),
-                        config.http().tls().isSet()),
+                memory,
                 new Accounts(config.limits(), monotonicMillis),
                 new BufferBudget(bufferBytes, monotonicMillis),
                 proxies);

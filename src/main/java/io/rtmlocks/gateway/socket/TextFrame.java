@@ -29,7 +29,7 @@ public final class TextFrame implements AutoCloseable {
     static final int HEADER_BYTES_MAX = 4;
 
     /** Longer texts are split into fragments, because WebSocket libraries limit the size of a frame. */
-    private static final int FRAGMENT_BYTES_MAX = 0xFFFF;
+    static final int FRAGMENT_BYTES_MAX = 0xFFFF;
 
     /** A character has at most three bytes in UTF-8. */
     static final int CHARACTERS_MAX = FRAGMENT_BYTES_MAX / 3;
@@ -97,7 +97,7 @@ public final class TextFrame implements AutoCloseable {
     }
 
     /** @return null when Vert.x has to write the text */
-    private static @Nullable VertxConnection connection(ServerWebSocket socket) {
+    static @Nullable VertxConnection connection(ServerWebSocket socket) {
         ChannelHandler handler =
                 ((WebSocketInternal) socket).channelHandlerContext().handler();
         return handler instanceof VertxHandler<?> vertxHandler ? vertxHandler.getConnection() : null;
@@ -117,18 +117,27 @@ public final class TextFrame implements AutoCloseable {
     }
 
     static void encode(byte[] utf8, ByteBuf out) {
-        int from = 0;
+        encode(utf8, 0, out);
+    }
+
+    /** Encodes the fragments from this position on. */
+    static void encode(byte[] utf8, int start, ByteBuf out) {
+        int from = start;
         do {
             int bytes = Math.min(utf8.length - from, FRAGMENT_BYTES_MAX);
-            out.writeByte((from == 0 ? TEXT : 0) | (from + bytes == utf8.length ? FINAL : 0));
-            if (bytes <= ONE_BYTE_LENGTH_MAX) {
-                out.writeByte(bytes);
-            } else {
-                out.writeByte(TWO_BYTE_LENGTH).writeShort(bytes);
-            }
+            encodeHeader(from == 0, from + bytes == utf8.length, bytes, out);
             out.writeBytes(utf8, from, bytes);
             from += bytes;
         } while (from < utf8.length);
+    }
+
+    static void encodeHeader(boolean isFirst, boolean isFinal, int bytes, ByteBuf out) {
+        out.writeByte((isFirst ? TEXT : 0) | (isFinal ? FINAL : 0));
+        if (bytes <= ONE_BYTE_LENGTH_MAX) {
+            out.writeByte(bytes);
+        } else {
+            out.writeByte(TWO_BYTE_LENGTH).writeShort(bytes);
+        }
     }
 
     /** Releases one reference. Writes in progress continue. */

@@ -115,6 +115,11 @@ final class WebSocketTransport implements FrameTransport {
         frame.writeTo(webSocket);
     }
 
+    @Override
+    public void write(SharedReply reply, long id) {
+        reply.writeTo(webSocket, id);
+    }
+
     private void onQueued(int bytes) {
         if (buffers != null) {
             buffers.onQueued(bytes);

@@ -36,6 +36,8 @@ public final class BlockSync {
     private final BitSet shardsToRead = new BitSet();
     private int nextShard;
     private boolean isLoaded;
+    private long countedDigest;
+    private long countedBytes;
 
     /** @param onNewBlock gets each block that the gateway did not know */
     public BlockSync(ShardSender shardSender, Consumer<UserBlock> onNewBlock) {
@@ -78,8 +80,14 @@ public final class BlockSync {
         }
     }
 
-    /** Asks the next shard whose list differs. Called periodically. */
+    /** Asks the next shard whose list differs, and counts the memory of the own list. Called periodically. */
     public void sweep() {
+        if (countedDigest != blocks.digest()) {
+            long bytes = blocks.toList().stream().mapToLong(UserBlock::bytes).sum();
+            shardSender.memory().add(bytes - countedBytes);
+            countedBytes = bytes;
+            countedDigest = blocks.digest();
+        }
         int later = shardsToRead.nextSetBit(nextShard);
         int shard = later < 0 ? shardsToRead.nextSetBit(0) : later;
         if (shard >= 0) {

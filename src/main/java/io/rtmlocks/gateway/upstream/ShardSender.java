@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.upstream;
 
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -10,12 +12,14 @@ import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
 import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.time.Slices;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
 import java.util.ArrayList;
@@ -40,6 +44,7 @@ public final class ShardSender {
     private final Context context;
     private final NodeClocks clocks;
     private final List<ShardStream> streams = new ArrayList<>();
+    private final List<SharedReads> reads = new ArrayList<>();
     private final UserBlocks blocks = new UserBlocks();
     private boolean isFlushScheduled;
 
@@ -56,6 +61,7 @@ public final class ShardSender {
             NodeBus bus,
             ShardMap shardMap,
             Context context,
+            Slices timers,
             NodeClocks clocks,
             IntConsumer onStreamStarted,
             Consumer<Command.ClientRequest> onNotSent) {
@@ -66,8 +72,12 @@ public final class ShardSender {
         this.lastReadNumber = -(clocks.random().nextLong() >>> (Long.SIZE - FIRST_READ_NUMBER_BITS));
         for (int i = 0; i < shardMap.shards(); i++) {
             int shard = i;
-            streams.add(new ShardStream(
-                    shard, bus, clocks::monotonicMillis, () -> onStreamStarted.accept(shard), onNotSent));
+            reads.add(new SharedReads(this, shard, bus.address(), timers));
+            Runnable resync = () -> {
+                reads.get(shard).onStreamStarted();
+                onStreamStarted.accept(shard);
+            };
+            streams.add(new ShardStream(shard, bus, clocks::monotonicMillis, resync, onNotSent));
         }
     }
 
@@ -114,19 +124,34 @@ public final class ShardSender {
         int shard = shardOf(request.channel());
         if (session.shards().register(shard)) {
             announceOnline(session, shard);
+        } else if (session.shards().takeRefusal(shard)
+                && session.isOnline()
+                && session.rights().isLarge()) {
+            // The leader may have had no room for them.
+            addRights(shard, session);
         }
+        session.grants().onRequest(request);
         Caller caller = session.caller(pending == null ? 0 : pending.number());
-        long outputBytesMax = pending == null ? 0 : pending.outputBytesMax();
-        add(shard, new Command.ClientRequest(caller, inFormatOf(shard, request), null, outputBytesMax), pending);
+        // A list shows a limited number of the owners of a shared lock, but always the caller.
+        boolean isShareable = request.readsChannel()
+                && session.rights().allowsRequest(request)
+                && !session.shards().isUnreported(shard)
+                && !(request instanceof Request.GetLock && session.mayShareLockIn(request.channel()));
+        reads.get(shard)
+                .send(new SharedReads.Outgoing(
+                        caller, inFormatOf(shard, request), null, session, pending, isShareable));
+    }
+
+    /** Passes an effect of this shard on, see {@link SharedReads#deliver}. */
+    public void deliver(int shard, Effect effect, Consumer<Effect> receiver) {
+        reads.get(shard).deliver(effect, receiver);
     }
 
     /** Sends or repeats a call. */
     public void sendCall(Caller caller, Call call, PendingRequest pending) {
         int shard = shardOf(pending.request().channel());
-        add(
-                shard,
-                new Command.ClientRequest(caller, inFormatOf(shard, pending.request()), call, pending.outputBytesMax()),
-                pending);
+        Request request = inFormatOf(shard, pending.request());
+        reads.get(shard).send(new SharedReads.Outgoing(caller, request, call, null, pending, request.readsChannel()));
     }
 
     /** Until all nodes are upgraded, an acquire does what it did in the previous release, instead of being refused. */
@@ -161,6 +186,7 @@ public final class ShardSender {
     }
 
     public void announceOnline(ClientSession session, int shard) {
+        reads.get(shard).sendAllOf(session.id());
         long blockMillis = sendBlockOf(session.userId(), shard);
         // The sessions that a block has ended are offline and have no pending login, and stay so.
         long stampMillis = session.isOnline() || session.pendingLogin() != null ? blockMillis : 0;
@@ -175,6 +201,10 @@ public final class ShardSender {
     /** The blocked users, as this gateway knows them. Only {@link BlockSync} changes them. */
     public UserBlocks blocks() {
         return blocks;
+    }
+
+    ConnectionMemory memory() {
+        return bus.shared().connectionMemory();
     }
 
     public void sendBlock(int shard, UserBlock block) {
@@ -206,6 +236,7 @@ public final class ShardSender {
     }
 
     private void announceDeparture(ClientSession session, int shard, Command departure) {
+        reads.get(shard).sendAllOf(session.id());
         stream(shard).addDeparture(session.id(), session.epoch(), departure);
         add(shard, departure, null);
     }
@@ -225,16 +256,22 @@ public final class ShardSender {
 
     /** Tells all shards that know the session its present rights. The commands before this were sent under the former ones. */
     public void announceRights(ClientSession session) {
+        reads.forEach(ofShard -> ofShard.sendAllOf(session.id()));
         flush();
         session.shards().registered().forEach(shard -> addRights(shard, session));
         scheduleFlush();
     }
 
+    /** A leader on another node has to keep a copy, so it gets only the rules that can apply in its shard. */
     private void addRights(int shard, ClientSession session) {
-        stream(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), session.rights()));
+        Rights rights = session.rights();
+        if (rights.isLarge() && !stream(shard).isLocal()) {
+            rights = rights.forChannels(name -> shardMap.hasChannelNamed(shard, name));
+        }
+        stream(shard).addRights(new CommandBatch.GrantedRights(session.id(), session.epoch(), rights));
     }
 
-    private void add(int shard, Command command, @Nullable PendingRequest pending) {
+    void add(int shard, Command command, @Nullable PendingRequest pending) {
         if (stream(shard).add(command, pending)) {
             scheduleFlush();
         }
@@ -254,6 +291,7 @@ public final class ShardSender {
 
     public void onTick(long nowMillis) {
         streams.forEach(stream -> stream.onTick(nowMillis));
+        reads.forEach(SharedReads::onTick);
         boolean isConnected = bus.liveNodes().hasQuorum() && 2 * unreachableCount() <= streams.size();
         connectedSinceMillis = isConnected ? Math.min(connectedSinceMillis, nowMillis) : NOT_CONNECTED;
     }

@@ -130,6 +130,11 @@ public final class ShardStream {
         return leader != null;
     }
 
+    /** Whether the leader is on this node. */
+    boolean isLocal() {
+        return leader != null && bus.isLocal(leader);
+    }
+
     /** Whether the leader refuses what needs space on its disk. */
     boolean isDiskFull() {
         return leader != null && isDiskFull;
@@ -155,11 +160,16 @@ public final class ShardStream {
     /** @return whether this is the first command since the last flush */
     boolean add(Command command, @Nullable PendingRequest request) {
         commands.add(command);
+        carry(request);
+        return commands.size() == 1;
+    }
+
+    /** A command of the next message stands for this request. */
+    void carry(@Nullable PendingRequest request) {
         if (request != null) {
             pendingRequests.add(request);
             request.setQueued(true);
         }
-        return commands.size() == 1;
     }
 
     /** Treats a request as sent, for its timeouts, because it waits for the answer to a command in the next message. */

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.CRC32;
@@ -68,6 +69,12 @@ public final class StaticFiles {
             Map.entry("svg", "image/svg+xml"));
 
     private final Map<String, StaticFile> files = new ConcurrentHashMap<>();
+    private final LongConsumer onCached;
+
+    /** @param onCached gets the size of each file that stays in memory, on any thread */
+    public StaticFiles(LongConsumer onCached) {
+        this.onCached = onCached;
+    }
 
     /**
      * @param nodesJson see {@link DemoNodes}; null to serve neither the demo nor the manual
@@ -173,14 +180,19 @@ public final class StaticFiles {
             if (!files.containsKey(SdkPackage.LATEST)) {
                 SdkPackage sdk = SdkPackage.read();
                 StaticFile file = new StaticFile(sdk.tarball(), sdk.path());
-                files.put(sdk.path(), file);
-                files.put(SdkPackage.LATEST, file);
+                files.put(SdkPackage.LATEST, cache(sdk.path(), file));
             }
             return Optional.ofNullable(files.get(name));
         }
-        Optional<StaticFile> file = read(name).map(StaticFile::new);
-        file.ifPresent(found -> files.put(name, found));
-        return file;
+        return read(name).map(content -> cache(name, new StaticFile(content)));
+    }
+
+    /** @return the file that another thread has cached meanwhile, or else this one */
+    private StaticFile cache(String name, StaticFile file) {
+        return files.computeIfAbsent(name, key -> {
+            onCached.accept((long) file.content.length() + file.gzip.length());
+            return file;
+        });
     }
 
     private static Optional<Buffer> read(String name) throws IOException {

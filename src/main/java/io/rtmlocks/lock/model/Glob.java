@@ -31,6 +31,11 @@ public record Glob(String pattern) {
         return new Glob(pattern.toString());
     }
 
+    /** Whether the pattern has no wildcard, so that it matches only itself. */
+    public boolean isLiteral() {
+        return pattern.indexOf(ANY_TEXT) < 0;
+    }
+
     public boolean matchesAll() {
         return !pattern.isEmpty() && pattern.chars().allMatch(c -> c == ANY_TEXT);
     }

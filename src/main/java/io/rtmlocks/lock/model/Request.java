@@ -67,6 +67,11 @@ public sealed interface Request {
                 : operation().isStorage();
     }
 
+    /** Whether the request only reads all locks or the whole storage of the channel. */
+    default boolean readsChannel() {
+        return (this instanceof GetLock || this instanceof GetMetadata) && copiesChannel();
+    }
+
     /**
      * Whether an acquire is later than the one that a {@code releaseLock}, {@code cancelAcquire} or {@code changeWait} refers to. Those
      * requests may be delayed or repeated, and must not end a grant or a wait that the session has asked for since.

@@ -25,6 +25,7 @@ class AcceptThrottleTest {
     private final Queue<Runnable> servingLoop = new ArrayDeque<>();
     private final EmbeddedChannel listener = new EmbeddedChannel(new AcceptThrottle(
             new AcceptThrottle.AcceptRate(AcceptRateTest.limits(0, LIMIT), address -> false, 0),
+            (connection, address) -> null,
             () -> 0,
             (limit, address) -> exceededLimits.add(limit),
             servingLoop::add));

@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
+import io.rtmlocks.bus.SharedNodeState;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.time.NodeClocks;
@@ -27,7 +28,11 @@ class HttpGuardTest {
     void flood_delaysAllButTheOwnHealthChecksOfATrustedProxy(
             String peer, String path, String client, boolean isDelayed) {
         NodeClocks frozen = new NodeClocks(() -> 0, () -> 0, new Random(0));
-        NodeLimits limits = NodeLimits.of(Config.of(Map.of("http.trustedProxies", "192.0.2.1")), 100, frozen);
+        NodeLimits limits = NodeLimits.of(
+                Config.of(Map.of("http.trustedProxies", "192.0.2.1")),
+                100,
+                new SharedNodeState().connectionMemory(),
+                frozen);
         HttpGuard guard = new HttpGuard(peer, limits, new LimitReports(Meters.unexported(), () -> 0), () -> 0);
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.HEAD, path);
         request.headers().set("X-Forwarded-For", client);

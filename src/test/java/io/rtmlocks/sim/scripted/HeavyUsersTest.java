@@ -39,6 +39,12 @@ class HeavyUsersTest {
         return IntStream.range(0, count).mapToLong(request).boxed().toList();
     }
 
+    /** Sends a read that cannot share the previous one, because it has to see the request between them. */
+    private static long readAlone(TestClient client, String operation, String channel) {
+        client.send("removeLock", "channel", channel, "lockName", "none");
+        return client.send(operation, "channel", channel);
+    }
+
     /** Costs more than 100 units. */
     private static JsonObject largeRemoval(TestClient client) {
         JsonArray keys = new JsonArray(IntStream.range(0, 400)
@@ -79,14 +85,14 @@ class HeavyUsersTest {
 
     @Test
     void copiesOfALargeChannel_areBoundedByTheBuffers_andThoseOfASmallOneAreNot() {
-        cluster = SimulatedCluster.of(1, "limits.bufferBytes", "1000000");
+        cluster = SimulatedCluster.of(1, "limits.bufferBytes", "1000000", "limits.requestBurst", "2000");
         TestClient mallory = cluster.login(0, "mallory");
         outcomes(mallory, send(250, i -> mallory.send("setLock", "channel", "hall", "lockName", "seat" + i)));
         mallory.callLock("setLock", "l");
 
-        assertThat(outcomes(mallory, send(300, i -> mallory.send("getLock", "channel", "c"))))
+        assertThat(outcomes(mallory, send(300, i -> readAlone(mallory, "getLock", "c"))))
                 .containsOnlyKeys("0");
-        Map<String, Long> ofHall = outcomes(mallory, send(300, i -> mallory.send("getLock", "channel", "hall")));
+        Map<String, Long> ofHall = outcomes(mallory, send(300, i -> readAlone(mallory, "getLock", "hall")));
         assertThat(ofHall).containsOnlyKeys("0", "OVERLOADED");
         assertThat(ofHall.get("0")).isBetween(10L, 100L);
         cluster.runFor(1_000);
@@ -100,9 +106,48 @@ class HeavyUsersTest {
         JsonArray text = JsonArray.of(JsonObject.of("key", "k", "value", "x".repeat(16_000)));
         mallory.callSuccessfully("setChannelMetadata", "channel", "c", "data", text);
 
-        Map<String, Long> reads = outcomes(mallory, send(200, i -> mallory.send("getChannelMetadata", "channel", "c")));
+        Map<String, Long> reads = outcomes(mallory, send(200, i -> readAlone(mallory, "getChannelMetadata", "c")));
         assertThat(reads).containsOnlyKeys("0", "OVERLOADED");
         assertThat(reads.get("0")).isBetween(10L, 60L);
+    }
+
+    @Test
+    void copiesOfALargeStorage_areBoundedForAllUsersTogether() {
+        cluster = SimulatedCluster.of(3, "limits.bufferBytes", "1000000", "cluster.shards", "1");
+        List<TestClient> users = IntStream.range(0, 60)
+                .mapToObj(i -> cluster.login(0, "user-" + i))
+                .toList();
+        JsonArray text = JsonArray.of(JsonObject.of("key", "k", "value", "x".repeat(16_000)));
+        users.get(0).callSuccessfully("setChannelMetadata", "channel", "c", "data", text);
+
+        cluster.isolate(0, 600);
+        JsonArray item = JsonArray.of(JsonObject.of("key", "n", "value", "1"));
+        List<Long> ids = send(60, i -> users.get(i).send("setChannelMetadata", "channel", "c", "data", item));
+
+        assertThat(IntStream.range(0, 60)
+                        .filter(i -> users.get(i).reply(ids.get(i)).getInteger("errorCode") == 0))
+                .hasSizeBetween(10, 30);
+    }
+
+    @Test
+    @Tag(Tags.SLOW)
+    void requestsUnderWay_areBoundedForAllUsersTogether_butNotAFirstOneOrARelease() {
+        cluster = SimulatedCluster.of(3, "limits.bufferBytes", "1000000", "cluster.shards", "1");
+        List<TestClient> users = IntStream.range(0, 24)
+                .mapToObj(i -> cluster.login(0, "user-" + i))
+                .toList();
+        TestClient alice = cluster.login(0, "alice");
+        alice.callLock("acquireLock", "l", "create", true);
+
+        cluster.isolate(0, 1_500);
+        users.forEach(user -> send(900, i -> user.send("getLock", "channel", "other")));
+        cluster.runFor(500);
+        long first = alice.send("getLock", "channel", "c");
+        long second = alice.send("getLock", "channel", "c");
+        long release = alice.sendLock("releaseLock", "l");
+
+        assertThat(outcomes(alice, List.of(second))).containsOnlyKeys("TOO_MANY_IN_FLIGHT");
+        assertThat(outcomes(alice, List.of(first, release))).containsOnlyKeys("0");
     }
 
     @Test

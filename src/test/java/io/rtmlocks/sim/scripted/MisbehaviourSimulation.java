@@ -3,11 +3,12 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.budget.ConnectionMemory;
+import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.gateway.GatewayVerticle.Counts;
 import io.rtmlocks.gateway.MisbehaviourScenario;
 import io.rtmlocks.harness.HttpRequests;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.sim.runtime.SimulatedCall;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -111,7 +112,8 @@ public final class MisbehaviourSimulation {
                 .orElseThrow();
         return counts.leftoverBytes()
                 + (long) cluster.metric("rtm_buffer_bytes", nodes)
-                + (long) ConnectionMemory.SESSION_BYTES * (counts.connections() - MisbehaviourScenario.HONEST_USERS);
+                + (long) (ConnectionMemory.SOCKET_BYTES + ConnectionMemory.CLIENT_BYTES)
+                        * (counts.connections() - MisbehaviourScenario.HONEST_USERS);
     }
 
     private long reachableBytes() {

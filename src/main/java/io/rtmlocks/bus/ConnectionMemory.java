@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.bus;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * The connections' share of a node's heap. Whatever clients make the node keep is reserved here first, unless it is replicated state or a
+ * buffer. The node's gateways and shard leaders use the same object. Thread-safe.
+ *
+ * <p>{@code limits.connections} assumes typical clients. Those that need more memory may also use what the state leaves free, and their
+ * {@link Priority} decides who is refused first.
+ */
+public final class ConnectionMemory {
+
+    /** A TCP connection, from the moment it is accepted. */
+    public static final int SOCKET_BYTES = 6 << 10;
+
+    /** The extra memory of a socket if the node itself terminates TLS. */
+    public static final int TLS_BYTES = 12 << 10;
+
+    /** A client with its session, on any transport. */
+    public static final int CLIENT_BYTES = 6 << 10;
+
+    public static final int SUBSCRIPTION_BYTES = 512;
+
+    /** The memory that all subscribers of a channel at one gateway share. */
+    public static final int CHANNEL_BYTES = 960;
+
+    /** What a shard's leader keeps for each gateway that is subscribed to a channel. */
+    public static final int AUDIENCE_BYTES = 320;
+
+    /** Each gateway after the first, with its streams, timers and the buffers of its thread. */
+    public static final int GATEWAY_BYTES = 512 << 10;
+
+    /** The sizes above include a name of this length. */
+    private static final int ORDINARY_NAME_LENGTH = 24;
+
+    private static final int HEADROOM_DIVISOR = 16;
+    private static final int LEFTOVERS_MIN_DIVISOR = 8;
+    private static final int COPIES_DIVISOR = 4;
+
+    /** What memory is needed for, in the order in which a node refuses it as it fills up. */
+    public enum Priority {
+        /** More than a typical page needs. It gets only half of what the state leaves free. */
+        EXTRA,
+        /** A new session, and its first subscriptions. */
+        ORDINARY,
+        /** A session that resumes, or renews its token. */
+        RESUME,
+        /** An owner's subscription to the channel of its lock. */
+        KEEP,
+        /** The login of an owner or a waiter, and a connection that has not logged in yet, because it may be an owner's. */
+        OWNER;
+
+        /** The limit together with the headroom that is kept for this priority. */
+        public long withHeadroom(long limit) {
+            return switch (this) {
+                case EXTRA, ORDINARY -> limit;
+                case RESUME -> limit + limit / HEADROOM_DIVISOR / 2;
+                case KEEP -> limit + limit / HEADROOM_DIVISOR * 3 / 4;
+                case OWNER -> limit + limit / HEADROOM_DIVISOR;
+            };
+        }
+    }
+
+    private final Supplier<StateBudget> state;
+    private final AtomicLong usedBytes = new AtomicLong();
+    private volatile long shareBytes = Long.MAX_VALUE / 2;
+
+    /** There is no limit until {@link #setShareBytes} is called. */
+    public ConnectionMemory(Supplier<StateBudget> state) {
+        this.state = state;
+    }
+
+    public void setShareBytes(long bytes) {
+        shareBytes = bytes;
+    }
+
+    /** The extra memory for each copy of an unusually long name. */
+    public static int ofName(String name) {
+        return Character.BYTES * Math.max(0, name.length() - ORDINARY_NAME_LENGTH);
+    }
+
+    public long usedBytes() {
+        return usedBytes.get();
+    }
+
+    /** The limit for owners does not depend on the size of the state, so that a growing state cannot take their headroom. */
+    public long bytesMax(Priority priority) {
+        StateBudget budget = state.get();
+        long freeBytes = Math.max(0, budget.freeBytes());
+        long lentBytes = switch (priority) {
+            case EXTRA -> freeBytes / 2;
+            case ORDINARY, RESUME -> freeBytes;
+            case KEEP, OWNER -> budget.bytesMax();
+        };
+        return priority.withHeadroom(shareBytes) + lentBytes;
+    }
+
+    /** @return false, and counts nothing, if the bytes do not fit */
+    public boolean reserve(long bytes, Priority priority) {
+        long usedMax = bytesMax(priority) - bytes;
+        return usedBytes.getAndUpdate(used -> used <= usedMax ? used + bytes : used) <= usedMax;
+    }
+
+    /** Counts memory that is not refused here, because another limit bounds it. It leaves less room for the rest. */
+    public void add(long bytes) {
+        usedBytes.addAndGet(bytes);
+    }
+
+    public void release(long bytes) {
+        add(-bytes);
+    }
+
+    /**
+     * The budget for session data that outlives its connection. It is half of the memory that the connections leave free, so it never
+     * displaces a connection. It has a minimum, so that lock owners can still resume on a full node.
+     */
+    public long leftoverBytesMax() {
+        return Math.max(shareBytes / LEFTOVERS_MIN_DIVISOR, (shareBytes - usedBytes()) / 2);
+    }
+
+    /** The budget for the gateways' copies of large channels. It is a quarter of that for leftovers, so it shrinks in the same way. */
+    public long copyBytesMax() {
+        return leftoverBytesMax() / COPIES_DIVISOR;
+    }
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.socket;
+
+import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.time.TimerWheel.Timer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The long replies that a connection has not been sent yet, and the frames behind them. A {@link SharedReply} waits here as a reference,
+ * until the {@link WritePacer} has a turn for it and the client has read the previous one. The queue counts towards the buffer budget.
+ * Confined to the gateway's context.
+ */
+final class ReplyQueue {
+
+    /** Towards the limit of its connection, a shared reply counts with this part of its length. */
+    private static final int SHARED_DIVISOR = 64;
+
+    private static final int ENTRY_BYTES = 64;
+
+    /** This queue's part of a reply grows as other connections finish with it. */
+    private static final int RECOUNT_MILLIS = 250;
+
+    /** Either a reply with the id of its request, or other frames. */
+    private record Entry(@Nullable SharedReply reply, long id, List<String> texts, int weight) {}
+
+    private final FrameTransport transport;
+    private final TimerWheel timers;
+    private final Consumer<Runnable> scope;
+    private final Queue<Entry> entries = new ArrayDeque<>(1);
+    private Timer recountTimer = Timer.NONE;
+    private boolean awaitsTurn;
+    private long weight;
+    private long countedBytes;
+
+    /** @param scope runs a step, and closes the connection if it fails */
+    ReplyQueue(FrameTransport transport, TimerWheel timers, Consumer<Runnable> scope) {
+        this.transport = transport;
+        this.timers = timers;
+        this.scope = scope;
+    }
+
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    /** What counts towards {@code limits.queuedBytesPerConnection}. */
+    long weight() {
+        return weight;
+    }
+
+    void add(SharedReply reply, long id) {
+        if (entries.isEmpty()) {
+            recountTimer = timers.every(RECOUNT_MILLIS, this::recount);
+        }
+        // The first queue that gets a reply counts all of it, until the next recount.
+        add(new Entry(reply.retain(), id, List.of(), reply.length() / SHARED_DIVISOR), reply.takeUncountedBytes());
+        proceed();
+    }
+
+    /** Adds frames that must not overtake the replies. The queue is not empty. */
+    void add(List<String> texts, int length) {
+        add(new Entry(null, 0, texts, length), length);
+    }
+
+    private void add(Entry entry, int bytes) {
+        entries.add(entry);
+        weight += entry.weight;
+        count(countedBytes + ENTRY_BYTES + bytes);
+    }
+
+    private void recount() {
+        count(entries.stream()
+                .mapToLong(each -> ENTRY_BYTES + (each.reply == null ? each.weight : each.reply.bytesPerUser()))
+                .sum());
+    }
+
+    private void count(long bytes) {
+        long change = bytes - countedBytes;
+        countedBytes = bytes;
+        transport.addRequestBytes(change);
+    }
+
+    /** Call this when the client has read what was queued. */
+    void proceed() {
+        SharedReply next = entries.isEmpty() ? null : entries.element().reply;
+        if (next != null && !awaitsTurn && isWritable()) {
+            awaitsTurn = true;
+            next.pacer().write(next.length(), () -> scope.accept(this::onTurn));
+        }
+    }
+
+    private boolean isWritable() {
+        return transport.isOpen() && !transport.isWriteQueueFull();
+    }
+
+    private void onTurn() {
+        for (boolean isFirst = true;
+                !entries.isEmpty() && (isFirst || entries.element().reply == null);
+                isFirst = false) {
+            sendNext(true);
+        }
+        awaitsTurn = false;
+        proceed();
+    }
+
+    /** The connection is closing. It gets the other frames, but no replies that would have to wait: their requests can be repeated. */
+    void close() {
+        while (!entries.isEmpty()) {
+            sendNext(isWritable());
+        }
+    }
+
+    private void sendNext(boolean withReply) {
+        Entry next = entries.remove();
+        weight -= next.weight;
+        if (entries.isEmpty()) {
+            recountTimer.cancel();
+            count(0);
+        }
+        try (SharedReply reply = next.reply) {
+            if (reply == null && transport.isOpen()) {
+                next.texts.forEach(transport::write);
+            } else if (reply != null && withReply && transport.isOpen()) {
+                transport.write(reply, next.id);
+            }
+        }
+    }
+}

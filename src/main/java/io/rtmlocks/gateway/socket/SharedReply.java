@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.socket;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.concurrent.Future;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.wire.FrameWriter;
+import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.net.impl.MessageWrite;
+import io.vertx.core.net.impl.VertxConnection;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reply to any number of requests, encoded once. Their frames differ only in the id at the start, so all sockets get the same bytes
+ * after it. Confined to the gateway's context.
+ */
+public final class SharedReply implements AutoCloseable {
+
+    /** Copying a shorter reply costs less than sharing it. */
+    private static final int LONG_FROM_BYTES = 4 * 1024;
+
+    /** Leaves room for any id in the first fragment. */
+    private static final int FIRST_PART_BYTES_MAX = TextFrame.FRAGMENT_BYTES_MAX - 32;
+
+    /** The frame without its opening brace, in ASCII. */
+    private final String body;
+
+    private final WritePacer pacer;
+    private int users = 1;
+    private boolean isCounted;
+    private @Nullable ByteBuf encoded;
+
+    public SharedReply(StampedReply reply, WritePacer pacer) {
+        this.body = FrameWriter.reply(0, reply).substring(1);
+        this.pacer = pacer;
+    }
+
+    public int length() {
+        return body.length();
+    }
+
+    public boolean isLong() {
+        return length() >= LONG_FROM_BYTES;
+    }
+
+    /** A copy of the whole frame. */
+    public String textFor(long id) {
+        return headOf(id) + body;
+    }
+
+    private static String headOf(long id) {
+        return "{\"id\":" + id + ',';
+    }
+
+    WritePacer pacer() {
+        return pacer;
+    }
+
+    /** The part of the text and its encoding that falls to each of the current references. */
+    int bytesPerUser() {
+        return 2 * length() / users;
+    }
+
+    /** The memory of the text and its encoding at the first call, and 0 from then on. */
+    int takeUncountedBytes() {
+        int bytes = isCounted ? 0 : 2 * length();
+        isCounted = true;
+        return bytes;
+    }
+
+    /** Adds a reference, which the caller releases with {@link #close}. */
+    SharedReply retain() {
+        users++;
+        return this;
+    }
+
+    /** Writes the frame in order with everything else that the socket is sent. */
+    void writeTo(ServerWebSocket socket, long id) {
+        VertxConnection connection = TextFrame.connection(socket);
+        if (connection == null) {
+            socket.writeTextMessage(textFor(id));
+            return;
+        }
+        int firstBytes = Math.min(length(), FIRST_PART_BYTES_MAX);
+        if (encoded == null) {
+            byte[] bytes = body.getBytes(StandardCharsets.US_ASCII);
+            encoded = ByteBufAllocator.DEFAULT.directBuffer(
+                    length() + TextFrame.HEADER_BYTES_MAX * (length() / FIRST_PART_BYTES_MAX));
+            encoded.writeBytes(bytes, 0, firstBytes);
+            if (firstBytes < length()) {
+                TextFrame.encode(bytes, firstBytes, encoded);
+            }
+        }
+        String start = headOf(id);
+        ByteBuf head = ByteBufAllocator.DEFAULT.directBuffer(TextFrame.HEADER_BYTES_MAX + start.length());
+        TextFrame.encodeHeader(true, firstBytes == length(), start.length() + firstBytes, head);
+        head.writeCharSequence(start, StandardCharsets.US_ASCII);
+        connection.writeToChannel(new Write(connection, head, encoded.retainedDuplicate()));
+    }
+
+    /** One entry in the queue of the connection, so that nothing can come between the two parts. */
+    private record Write(VertxConnection connection, ByteBuf head, ByteBuf rest) implements MessageWrite {
+
+        @Override
+        public void write() {
+            Future<?> unusedHead = connection.unsafeWrite(head, false);
+            Future<?> unusedRest = connection.unsafeWrite(rest, false);
+        }
+
+        @Override
+        public void cancel(Throwable cause) {
+            head.release();
+            rest.release();
+        }
+    }
+
+    /** Releases one reference. Writes in progress continue. */
+    @Override
+    public void close() {
+        if (--users == 0 && encoded != null) {
+            encoded.release();
+        }
+    }
+}

@@ -1,0 +1,255 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.upstream;
+
+import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
+import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.Subject;
+import io.rtmlocks.time.Slices;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the requests for all locks or the whole storage of a channel share one read, in the stream to one shard.
+ *
+ * <pre>
+ * the channel       | input                                             | action
+ * ------------------+---------------------------------------------------+-----------------------------------------------
+ * has no round      | such a read                                       | sent at once; a round begins
+ * has a round       | such a read                                       | waits
+ * has a round       | any request of a session that has one waiting     | waits behind it
+ * has a round       | the round's last answer, or its second tick       | all that waits is sent, as the next round
+ * has a round       | a command about a session, such as its logout     | what that session has waiting is sent first
+ * any               | a new stream                                      | all is dropped: the resync sends it again
+ * </pre>
+ *
+ * <p>Reads stay linearizable, because a request only shares a read that is sent after it has arrived. The requests of a session to one
+ * channel keep their order, so a read also sees the session's earlier writes, and none of its later ones.
+ *
+ * <p>A shared read travels as a {@link Call}, so that it depends on none of its sessions. Confined to the gateway's context.
+ */
+final class SharedReads {
+
+    /** After a shared list, the next round waits a millisecond for this many locks. A crowd then needs few copies of a large channel. */
+    private static final int LOCKS_PER_PAUSE_MILLI = 40;
+
+    private static final int ROUND_TICKS_MAX = 2;
+
+    /** An overloaded shard drops reads without an answer. By this tick, their requests have timed out. */
+    private static final int ANSWER_TICKS_MAX = 40;
+
+    /**
+     * A request on its way to the shard.
+     *
+     * @param session null for a call
+     * @param pending null if no client waits for it
+     * @param isShareable whether it is a read whose reply is the same for everybody
+     */
+    record Outgoing(
+            Caller caller,
+            Request request,
+            @Nullable Call call,
+            @Nullable ClientSession session,
+            @Nullable PendingRequest pending,
+            boolean isShareable) {
+
+        private long outputBytesMax() {
+            return pending == null ? 0 : pending.outputBytesMax();
+        }
+
+        private void setQueued(boolean isQueued) {
+            if (pending != null) {
+                pending.setQueued(isQueued);
+            }
+        }
+
+        private boolean hasEnded() {
+            return pending != null && pending.hasEnded();
+        }
+    }
+
+    private record AnswerId(String sessionId, long requestId) {}
+
+    private record Read(Round round, List<Outgoing> requests) {}
+
+    private final class Round {
+        private final ChannelKey channel;
+        private final long startTick = tick;
+        private final Map<String, Queue<Outgoing>> waitingBySession = new LinkedHashMap<>();
+
+        /** The first read of each kind has no limit on its size, because the rounds bound their number. */
+        private final Set<Request> kinds = new HashSet<>();
+
+        private int unanswered;
+        private int pauseMillis;
+
+        Round(ChannelKey channel) {
+            this.channel = channel;
+        }
+    }
+
+    private final ShardSender sender;
+    private final int shard;
+    private final Call sharedCall;
+    private final Slices timers;
+    private final Map<ChannelKey, Round> rounds = new LinkedHashMap<>();
+    private final Map<AnswerId, Read> reads = new HashMap<>();
+    private long tick;
+
+    SharedReads(ShardSender sender, int shard, String gateway, Slices timers) {
+        this.sender = sender;
+        this.shard = shard;
+        this.sharedCall = new Call("", gateway, Call.WITHOUT_KEY_MILLIS, 0);
+        this.timers = timers;
+    }
+
+    void send(Outgoing next) {
+        Round round = rounds.isEmpty() ? null : rounds.get(next.request.channel());
+        String sessionId = next.caller.sessionId();
+        if (round != null && (next.isShareable || round.waitingBySession.containsKey(sessionId))) {
+            round.waitingBySession
+                    .computeIfAbsent(sessionId, any -> new ArrayDeque<>(1))
+                    .add(next);
+            next.setQueued(true);
+        } else if (next.isShareable && sender.stream(shard).hasLeader()) {
+            sendRead(List.of(next));
+        } else {
+            sendAlone(next);
+        }
+    }
+
+    private void sendAlone(Outgoing next) {
+        sender.add(
+                shard,
+                new Command.ClientRequest(next.caller, next.request, next.call, next.outputBytesMax()),
+                next.pending);
+    }
+
+    /** @param requests equal ones */
+    private void sendRead(List<Outgoing> requests) {
+        Outgoing first = requests.get(0);
+        Round round = rounds.computeIfAbsent(first.request.channel(), Round::new);
+        boolean isShared = requests.size() > 1;
+        Caller caller = isShared ? new Caller("read" + sender.nextReadNumber(), 1, 1) : first.caller;
+        long bytesMax = round.kinds.add(first.request) ? 0 : first.outputBytesMax();
+        round.unanswered++;
+        reads.put(new AnswerId(caller.sessionId(), caller.requestId()), new Read(round, requests));
+        sender.add(
+                shard,
+                new Command.ClientRequest(caller, first.request, isShared ? sharedCall : first.call, bytesMax),
+                null);
+        requests.forEach(each -> sender.stream(shard).carry(each.pending));
+    }
+
+    /** Takes one request of each session at a time, so that sessions with the same sequence of requests share each of their reads. */
+    private void sendInOrder(List<Queue<Outgoing>> queues) {
+        queues.forEach(queue -> queue.removeIf(Outgoing::hasEnded));
+        for (queues.removeIf(Queue::isEmpty); !queues.isEmpty(); queues.removeIf(Queue::isEmpty)) {
+            Map<Request, List<Outgoing>> equalReads = new LinkedHashMap<>();
+            for (Queue<Outgoing> queue : queues) {
+                while (!queue.isEmpty() && !queue.element().isShareable) {
+                    sendAlone(queue.remove());
+                }
+                Outgoing first = queue.peek();
+                while (first != null
+                        && !queue.isEmpty()
+                        && queue.element().isShareable
+                        && queue.element().request.equals(first.request)) {
+                    equalReads
+                            .computeIfAbsent(first.request, any -> new ArrayList<>())
+                            .add(queue.remove());
+                }
+            }
+            equalReads.values().forEach(this::sendRead);
+        }
+    }
+
+    private void end(Round round) {
+        if (rounds.remove(round.channel, round)) {
+            sender.stream(shard).run(() -> sendInOrder(new ArrayList<>(round.waitingBySession.values())));
+        }
+    }
+
+    /** Call this before a command that must not overtake the session's requests. */
+    void sendAllOf(String sessionId) {
+        for (Round round : rounds.values()) {
+            Queue<Outgoing> waiting = round.waitingBySession.remove(sessionId);
+            if (waiting != null) {
+                sendInOrder(new ArrayList<>(List.of(waiting)));
+            }
+        }
+    }
+
+    /** Passes an effect on. The answer to a shared read becomes one answer for each of its requests, all with the same reply object. */
+    void deliver(Effect effect, Consumer<Effect> receiver) {
+        Read read = !reads.isEmpty() && effect instanceof Effect.Answer answer
+                ? reads.remove(new AnswerId(answer.sessionId(), answer.requestId()))
+                : null;
+        if (read == null || read.requests.size() == 1) {
+            receiver.accept(effect);
+        } else {
+            read.requests.forEach(each -> deliverShared(effect, each, receiver));
+            if (effect instanceof Effect.Replied replied
+                    && replied.stampedReply().reply() instanceof Reply.LockList list) {
+                read.round.pauseMillis = list.locks().size() / LOCKS_PER_PAUSE_MILLI;
+            }
+        }
+        if (read != null && --read.round.unanswered == 0) {
+            if (read.round.pauseMillis == 0) {
+                end(read.round);
+            } else {
+                timers.schedule(read.round.pauseMillis, () -> end(read.round));
+            }
+        }
+    }
+
+    private void deliverShared(Effect answer, Outgoing to, Consumer<Effect> receiver) {
+        String sessionId = to.caller.sessionId();
+        long requestId = to.caller.requestId();
+        if (!(answer instanceof Effect.Replied replied)) {
+            receiver.accept(new Effect.NotAccepted(sessionId, requestId, true, false, Subject.of(to.request)));
+        } else if (to.session == null
+                || (to.session.epoch() == to.caller.epoch()
+                        && !to.session.shards().isUnconfirmed(shard))) {
+            receiver.accept(new Effect.Replied(
+                    replied.gateway(), sessionId, requestId, false, replied.stampedReply(), replied.subject()));
+        } else if (!to.hasEnded()) {
+            // The shard repeats a session's losses when it confirms the session. A list before that could show the next
+            // owner first.
+            sendAlone(to);
+        }
+    }
+
+    void onTick() {
+        tick++;
+        reads.values().removeIf(read -> tick - read.round.startTick >= ANSWER_TICKS_MAX);
+        rounds.values().stream()
+                .filter(round -> tick - round.startTick >= ROUND_TICKS_MAX)
+                .toList()
+                .forEach(this::end);
+    }
+
+    void onStreamStarted() {
+        rounds.values().stream()
+                .flatMap(round -> round.waitingBySession.values().stream())
+                .flatMap(Queue::stream)
+                .forEach(each -> each.setQueued(false));
+        rounds.clear();
+        reads.clear();
+    }
+}
