@@ -90,7 +90,7 @@ class LimitScenarioTest {
 
     /**
      * {@link OverloadTest}, {@link AdmissionTest} and {@link TransportTest} have the limits that depend on time, {@link
-     * AllowanceLimitsTest} and {@link BufferLimitsTest} and {@code sim.scripted.UserFootprintTest} the budgets.
+     * AllowanceLimitsTest}, {@link BufferLimitsTest}, {@code UserFootprintTest} and {@code CrowdMemoryIT} the budgets.
      */
     @Test
     void everyLimit_hasAScenario() {
@@ -115,7 +115,8 @@ class LimitScenarioTest {
                         Limit.BUFFER_BYTES,
                         Limit.LOGIN_QUEUE,
                         Limit.DISK_SPACE,
-                        Limit.CLOSED_SESSION_BYTES);
+                        Limit.CLOSED_SESSION_BYTES,
+                        Limit.CONNECTION_MEMORY);
     }
 
     /** A client that exceeds no limit, and gets all its replies and events. */
