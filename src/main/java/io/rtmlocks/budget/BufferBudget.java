@@ -65,7 +65,9 @@ public final class BufferBudget {
         return usedBytes;
     }
 
-    private void count(Allocation allocation, long bytes) {
+    public boolean isHalfFull() { return usedBytes() > bytesMax / 2; }
+
+private void count(Allocation allocation, long bytes) {
         usedBytes += bytes - allocation.bytes;
         allocation.bytes = bytes;
         if (bytes == 0) {

@@ -235,7 +235,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     private void createParts(GatewaySettings settings, NodeClocks clocks) {
         timers = new TimerWheel(vertx, clocks.clock(config.session().offlineAfterMs()), clocks::monotonicMillis);
-        pacer = new WritePacer(Slices.on(vertx));
+        pacer = new WritePacer(Slices.on(vertx), shared.limits.buffers());
         sessions = new SessionRegistry(settings.resumeSecrets(), shared.sessions, bus.address(), clocks.random());
         shardSender = new ShardSender(
                 bus,

@@ -95,9 +95,8 @@ class CrowdMemoryIT {
             fillState();
             check("with a full state");
         }
-        Awaitility.await("the memory of the crowd is free")
-                .until(() -> IntStream.range(0, nodes.size())
-                        .allMatch(node -> metric(node, USED) < idleBytes + (128 << 10)));
+        owners.forEach(TestClient::disconnect);
+Awaitility.await("the memory of the crowd is free").untilAsserted(() -> assertThat(IntStream.range(0, nodes.size())).map(node -> metric(node, USED)).allMatch(bytes -> bytes <= idleBytes));
     }
 
     private void addOwner(int hall) {

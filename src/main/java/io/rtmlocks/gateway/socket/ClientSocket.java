@@ -298,7 +298,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
             if (replies.isEmpty()) {
                 transport.write(text);
             } else {
-                replies.add(List.of(text), text.length());
+                replies.add(text);
             }
         }
     }
@@ -309,7 +309,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
             if (replies.isEmpty()) {
                 transport.write(frame);
             } else {
-                replies.add(frame.texts(), frame.length());
+                replies.add(frame);
             }
         }
     }

@@ -24,8 +24,17 @@ final class ReplyQueue {
     /** This queue's part of a reply grows as other connections finish with it. */
     private static final int RECOUNT_MILLIS = 250;
 
-    /** Either a reply with the id of its request, or other frames. */
-    private record Entry(@Nullable SharedReply reply, long id, List<String> texts, int weight) {}
+    /**
+     * One of three things: a reply with the id of its request, frames that other connections get as well, or a text.
+     *
+     * @param addedBytes what the buffer budget has counted for it before any recount
+     */
+private record Entry(@Nullable SharedReply reply, long id, @Nullable TextFrame frames, String text, int addedBytes) {
+
+int weight() { return reply != null ? reply.length() / SHARED_DIVISOR : frames != null ? frames.length() : text.length(); }
+
+int bytes() { return reply != null ? reply.bytesPerUser() : frames != null ? frames.bytesPerUser() : text.length(); }
+}
 
     private final FrameTransport transport;
     private final TimerWheel timers;
@@ -57,26 +66,23 @@ final class ReplyQueue {
             recountTimer = timers.every(RECOUNT_MILLIS, this::recount);
         }
         // The first queue that gets a reply counts all of it, until the next recount.
-        add(new Entry(reply.retain(), id, List.of(), reply.length() / SHARED_DIVISOR), reply.takeUncountedBytes());
+        add(new Entry(reply.retain(), id, null, "", reply.takeUncountedBytes()));
         proceed();
     }
 
-    /** Adds frames that must not overtake the replies. The queue is not empty. */
-    void add(List<String> texts, int length) {
-        add(new Entry(null, 0, texts, length), length);
-    }
+    /** Adds a text that must not overtake the replies. The queue is not empty. */
+void add(String text) { add(new Entry(null, 0, null, text, text.length())); }
 
-    private void add(Entry entry, int bytes) {
-        entries.add(entry);
-        weight += entry.weight;
-        count(countedBytes + ENTRY_BYTES + bytes);
-    }
+/** The same for frames that other connections get as well. */
+void add(TextFrame frames) { add(new Entry(null, 0, frames.retain(), "", frames.bytesPerUser())); }
 
-    private void recount() {
-        count(entries.stream()
-                .mapToLong(each -> ENTRY_BYTES + (each.reply == null ? each.weight : each.reply.bytesPerUser()))
-                .sum());
-    }
+private void add(Entry entry) {
+entries.add(entry);
+weight += entry.weight();
+count(countedBytes + ENTRY_BYTES + entry.addedBytes);
+}
+
+private void recount() { count(entries.stream().mapToLong(each -> ENTRY_BYTES + each.bytes()).sum()); }
 
     private void count(long bytes) {
         long change = bytes - countedBytes;
@@ -116,17 +122,12 @@ final class ReplyQueue {
 
     private void sendNext(boolean withReply) {
         Entry next = entries.remove();
-        weight -= next.weight;
-        if (entries.isEmpty()) {
-            recountTimer.cancel();
-            count(0);
-        }
-        try (SharedReply reply = next.reply) {
-            if (reply == null && transport.isOpen()) {
-                next.texts.forEach(transport::write);
-            } else if (reply != null && withReply && transport.isOpen()) {
-                transport.write(reply, next.id);
-            }
-        }
+        weight -= next.weight();
+if (entries.isEmpty()) { recountTimer.cancel(); }
+count(entries.isEmpty() ? 0 : Math.max(0, countedBytes - ENTRY_BYTES - next.addedBytes));
+try (SharedReply reply = next.reply; TextFrame frames = next.frames) {
+if (!transport.isOpen()) { return; }
+if (frames != null) { transport.write(frames); } else if (reply == null) { transport.write(next.text); } else if (withReply) { transport.write(reply, next.id); }
+}
     }
 }

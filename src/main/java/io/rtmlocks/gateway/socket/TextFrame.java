@@ -63,7 +63,10 @@ public final class TextFrame implements AutoCloseable {
         return length / ++sockets;
     }
 
-    /** Adds a reference, which the caller releases with {@link #close}. */
+    /** The part of the memory that falls to each of the current references. */
+int bytesPerUser() { return length / users; }
+
+/** Adds a reference, which the caller releases with {@link #close}. */
     public TextFrame retain() {
         users++;
         return this;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import io.rtmlocks.budget.BufferBudget;
+
 import io.rtmlocks.time.Slices;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -14,14 +16,19 @@ public final class WritePacer {
     /** Takes about a millisecond. */
     private static final int BYTES_PER_TURN = 1 << 20;
 
-    private record Write(int bytes, Runnable action) {}
+    /** Over TLS or HTTP, each write is a copy. This pause lets clients read theirs before the budget has to close connections. */
+private static final int SCARCE_PAUSE_MILLIS = 50;
+
+private record Write(int bytes, Runnable action) {}
 
     private final Slices timers;
+private final BufferBudget buffers;
     private final Queue<Write> waiting = new ArrayDeque<>();
     private long bytesOfTurn;
     private boolean isTurnScheduled;
 
-    public WritePacer(Slices timers) {
+    public WritePacer(Slices timers, BufferBudget buffers) {
+this.buffers = buffers;
         this.timers = timers;
     }
 
@@ -36,7 +43,7 @@ public final class WritePacer {
 
     private void run(int bytes, Runnable action) {
         if (!isTurnScheduled) {
-            timers.schedule(Slices.PAUSE_MILLIS, this::nextTurn);
+            timers.schedule(buffers.isHalfFull() ? SCARCE_PAUSE_MILLIS : Slices.PAUSE_MILLIS, this::nextTurn);
             isTurnScheduled = true;
         }
         bytesOfTurn += bytes;
