@@ -139,7 +139,7 @@ public final class ShardSender {
                 && !(request instanceof Request.GetLock && session.mayShareLockIn(request.channel()));
         reads.get(shard)
                 .send(new SharedReads.Outgoing(
-                        caller, inFormatOf(shard, request), null, session, pending, isShareable));
+                        caller, request, null, session, pending, isShareable));
     }
 
     /** Passes an effect of this shard on, see {@link SharedReads#deliver}. */
@@ -150,17 +150,11 @@ public final class ShardSender {
     /** Sends or repeats a call. */
     public void sendCall(Caller caller, Call call, PendingRequest pending) {
         int shard = shardOf(pending.request().channel());
-        Request request = inFormatOf(shard, pending.request());
+        Request request = pending.request();
         reads.get(shard).send(new SharedReads.Outgoing(caller, request, call, null, pending, request.readsChannel()));
     }
 
-    /** Until all nodes are upgraded, an acquire does what it did in the previous release, instead of being refused. */
-    private Request inFormatOf(int shard, Request request) {
-        return stream(shard).version() < FormatVersion.PERMANENCE_RIGHT
-                        && request instanceof Request.AcquireLock acquire
-                ? acquire.withKeepsTemporary(false)
-                : request;
-    }
+    
 
     /** Sends a command that belongs to no session. It is lost with its stream. */
     public void send(int shard, Command command) {
