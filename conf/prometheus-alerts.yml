@@ -224,12 +224,13 @@ groups:
           runbook_url: manual/operating/runbook.md#clients-run-into-a-limit
 
       - alert: RtmConnectionsRefused
-        expr: rate(rtm_refusals_total{limit="connections"}[5m]) > 0
+        expr: rate(rtm_refusals_total{limit=~"connections|connection_memory"}[5m]) > 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.instance }} has reached limits.connections and is refusing clients"
+          summary: "{{ $labels.instance }} is full and is refusing clients or subscriptions"
           description: >-
-            The limit can also be the connections' share of the heap. Add nodes, or raise the limit within the node's capacity.
+            For the limit connections, add nodes, or raise limits.connections within the node's capacity. For connection_memory, the
+            connections' share of the heap is full: add nodes or raise the heap.
           runbook_url: manual/operating/runbook.md#clients-cannot-connect-or-log-in
 
       - alert: RtmLoginsRefused

@@ -458,7 +458,7 @@ limits:
   # The number of connections to this node; any more are closed (1013). Each takes a few tens of kilobytes and a file descriptor. 0 means
   # as many as fit into the heap: about 18,700 with 512 MiB.
   # That assumes 14 KiB of heap for each, which is enough for a page with two subscriptions.
-  # Up to a sixteenth more are accepted for clients that resume their sessions.
+  # Up to an eighth more are accepted for clients that resume their sessions.
   connections: 0
   # The number of connections from one address, or from one /64 network for IPv6; any more are refused with 429. 0 for no limit.
   # It counts WebSockets and clients of the HTTP fallback. Other HTTP connections are only closed at an eighth above it, and not at all

@@ -65,9 +65,11 @@ public final class BufferBudget {
         return usedBytes;
     }
 
-    public boolean isHalfFull() { return usedBytes() > bytesMax / 2; }
+    public boolean isHalfFull() {
+        return usedBytes() > bytesMax / 2;
+    }
 
-private void count(Allocation allocation, long bytes) {
+    private void count(Allocation allocation, long bytes) {
         usedBytes += bytes - allocation.bytes;
         allocation.bytes = bytes;
         if (bytes == 0) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,6 @@ public final class GatewayLoad {
 
     private static final int STRAINED_MILLIS = 10_000;
     private static final int STRAINED_DIVISOR = 8;
-    private static final int USERS_PER_GROUP = 4;
 
     /** The load that the gateways of a node have in common. Thread-safe. */
     public static final class NodeLoad {
@@ -57,6 +57,7 @@ public final class GatewayLoad {
         private final Set<ChannelKey> channelsOfTick = ConcurrentHashMap.newKeySet();
         private final Map<String, Integer> repeatsByUser = new ConcurrentHashMap<>();
         private final AtomicLong backlog = new AtomicLong();
+        private final AtomicInteger requests = new AtomicInteger();
 
         /** The part of the backlog that was admitted while the node was strained, for users who had spent their allowance. */
         private final AtomicLong excessBacklog = new AtomicLong();
@@ -77,6 +78,7 @@ public final class GatewayLoad {
 
         private void addBacklog(int cost, boolean isExcess) {
             backlog.addAndGet(cost);
+            requests.addAndGet(Integer.signum(cost));
             if (isExcess) {
                 excessBacklog.addAndGet(cost);
             }
@@ -203,16 +205,23 @@ public final class GatewayLoad {
      * Records that the reply to this work is a copy of a channel, whose size only the shard knows. The first such request for each channel
      * in a tick needs no limit, because together these replies cannot exceed the size of the state. Later ones count as repeats.
      *
-     * @return the number of the user's pending repeats, including this one, multiplied by the groups of {@value #USERS_PER_GROUP} users
-     *     that have some; 0 if this is not a repeat
+     * @return the number of the user's pending repeats, including this one; 0 if this is not a repeat
      */
     public int countRepeats(Work work, String userId, ChannelKey channel) {
         if (work.isOver || node.channelsOfTick.add(channel)) {
             return 0;
         }
         work.repeatingUser = userId;
-        return node.repeatsByUser.merge(userId, 1, Integer::sum)
-                * Math.max(1, node.repeatsByUser.size() / USERS_PER_GROUP);
+        return node.repeatsByUser.merge(userId, 1, Integer::sum);
+    }
+
+    public int usersWithRepeats() {
+        return node.repeatsByUser.size();
+    }
+
+    /** The number of requests in the backlog of the node. */
+    public int requestsUnderWay() {
+        return node.requests.get();
     }
 
     /** @param lateMillis how late this tick is, because it had to wait for the gateway's thread */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -53,20 +52,23 @@ public final class ConnectionMemory {
         /** The login of an owner or a waiter, and a connection that has not logged in yet, because it may be an owner's. */
         OWNER;
 
-        /** The limit together with the headroom that is kept for this priority. */
-        public long withHeadroom(long limit) {
+        /** The part of a limit's headroom that this priority may use. */
+        public long partOf(long headroom) {
             return switch (this) {
-                case EXTRA, ORDINARY -> limit;
-                case RESUME -> limit + limit / HEADROOM_DIVISOR / 2;
-                case KEEP -> limit + limit / HEADROOM_DIVISOR * 3 / 4;
-                case OWNER -> limit + limit / HEADROOM_DIVISOR;
+                case EXTRA, ORDINARY -> 0;
+                case RESUME -> headroom / 2;
+                case KEEP -> headroom * 3 / 4;
+                case OWNER -> headroom;
             };
         }
     }
 
     private final Supplier<StateBudget> state;
-    private final AtomicLong usedBytes = new AtomicLong();
     private volatile long shareBytes = Long.MAX_VALUE / 2;
+    private long usedBytes;
+
+    /** What has been {@linkplain #add added} to a full node. It does not count against the owners' headroom. */
+    private long excessBytes;
 
     /** There is no limit until {@link #setShareBytes} is called. */
     public ConnectionMemory(Supplier<StateBudget> state) {
@@ -82,35 +84,49 @@ public final class ConnectionMemory {
         return Character.BYTES * Math.max(0, name.length() - ORDINARY_NAME_LENGTH);
     }
 
-    public long usedBytes() {
-        return usedBytes.get();
+    public synchronized long usedBytes() {
+        return usedBytes;
     }
 
     /** The limit for owners does not depend on the size of the state, so that a growing state cannot take their headroom. */
-    public long bytesMax(Priority priority) {
+    public synchronized long bytesMax(Priority priority) {
         StateBudget budget = state.get();
         long freeBytes = Math.max(0, budget.freeBytes());
         long lentBytes = switch (priority) {
             case EXTRA -> freeBytes / 2;
             case ORDINARY, RESUME -> freeBytes;
-            case KEEP, OWNER -> budget.bytesMax();
+            case KEEP, OWNER -> budget.bytesMax() + excessBytes;
         };
-        return priority.withHeadroom(shareBytes) + lentBytes;
+        return shareBytes + priority.partOf(shareBytes / HEADROOM_DIVISOR) + lentBytes;
     }
 
     /** @return false, and counts nothing, if the bytes do not fit */
-    public boolean reserve(long bytes, Priority priority) {
-        long usedMax = bytesMax(priority) - bytes;
-        return usedBytes.getAndUpdate(used -> used <= usedMax ? used + bytes : used) <= usedMax;
+    public synchronized boolean reserve(long bytes, Priority priority) {
+        boolean fits = usedBytes + bytes <= bytesMax(priority);
+        usedBytes += fits ? bytes : 0;
+        return fits;
     }
 
-    /** Counts memory that is not refused here, because another limit bounds it. It leaves less room for the rest. */
-    public void add(long bytes) {
-        usedBytes.addAndGet(bytes);
+    /** Undoes {@link #reserve}. */
+    public synchronized void release(long bytes) {
+        usedBytes -= bytes;
+        limitExcess();
     }
 
-    public void release(long bytes) {
-        add(-bytes);
+    /**
+     * Counts memory that is not refused here, because another limit bounds it. It leaves less room for everybody but owners.
+     *
+     * @param bytes negative when the memory is free again
+     */
+    public synchronized void add(long bytes) {
+        usedBytes += bytes;
+        excessBytes += bytes;
+        limitExcess();
+    }
+
+    private void limitExcess() {
+        excessBytes = Math.max(
+                0, Math.min(excessBytes, usedBytes - shareBytes - state.get().bytesMax()));
     }
 
     /**

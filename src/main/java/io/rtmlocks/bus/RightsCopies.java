@@ -50,7 +50,7 @@ public final class RightsCopies {
         if (copies.computeIfPresent(
                         rights, (key, copy) -> copy.users == 1 ? null : new Copy(copy.rights, copy.users - 1))
                 == null) {
-            memory.release(rights.bytes());
+            memory.add(-rights.bytes());
         }
     }
 }

@@ -57,6 +57,11 @@ final class Admission {
 
     private static final int REQUESTS_UNDER_WAY_MIN = 20_000;
 
+    /** How many users may have their full share of large replies at once. The estimates of their sizes allow for that. */
+    private static final int LIST_SHARES = 4;
+
+    private static final int STORAGE_SHARES = 16;
+
     private static final Refusal SESSION_FULL = new Refusal(
             Limit.IN_FLIGHT_PER_SESSION,
             "too many requests in flight (limits.inFlightPerSession): wait for some replies first",
@@ -78,22 +83,17 @@ final class Admission {
     private final Exemptions exemptions;
     private final LimitReports reports;
     private final IntSupplier connections;
-    private final IntSupplier requestsUnderWay;
     private final long requestsUnderWayMax;
     private final int tokenCheckCost;
 
-    /**
-     * @param connections how many the node has
-     * @param requestsUnderWay about how many the node has, apart from long waits
-     */
+    /** @param connections how many the node has */
     Admission(
             GatewaySettings settings,
             Accounts accounts,
             GatewayLoad load,
             Exemptions exemptions,
             LimitReports reports,
-            IntSupplier connections,
-            IntSupplier requestsUnderWay) {
+            IntSupplier connections) {
         this.reports = reports;
         this.settings = settings;
         this.limits = settings.config().limits();
@@ -101,7 +101,6 @@ final class Admission {
         this.load = load;
         this.exemptions = exemptions;
         this.connections = connections;
-        this.requestsUnderWay = requestsUnderWay;
         this.requestsUnderWayMax = Math.max(REQUESTS_UNDER_WAY_MIN, limits.bufferBytes() / REQUEST_BYTES);
         this.tokenCheckCost = Cost.ofTokenCheck(settings.config().auth());
     }
@@ -181,7 +180,7 @@ final class Admission {
     Refusal refusalOfPending(ClientSession session, Request request) {
         int pending = session.requests().size();
         int excess = pending - limits.inFlightPerSession();
-        if (excess < 0 && (pending == 0 || requestsUnderWay.getAsInt() < requestsUnderWayMax)) {
+        if (excess < 0 && (pending == 0 || load.requestsUnderWay() < requestsUnderWayMax)) {
             return null;
         }
         boolean isExempt =
@@ -288,7 +287,11 @@ final class Admission {
     /** The more unshared copies of channels a user is waiting for, and the more users are, the smaller the next one must be. */
     private long outputBytesMax(Account user, Request request, GatewayLoad.Work work) {
         int repeats = load.countRepeats(work, user.userId(), request.channel());
-        return repeats == 0 ? 0 : Math.max(1, load.shareOf(limits.bufferBytes(), user.allowance()) / repeats);
+        int fullShares = request.operation().isStorage() ? STORAGE_SHARES : LIST_SHARES;
+        long bytes = load.shareOf(limits.bufferBytes(), user.allowance())
+                * fullShares
+                / Math.max(fullShares, load.usersWithRepeats());
+        return repeats == 0 ? 0 : Math.max(1, bytes / repeats);
     }
 
     /** Charges for the reports that a login asks the shards for. They count as backlog until they have arrived, or the login times out. */

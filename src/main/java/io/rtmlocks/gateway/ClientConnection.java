@@ -55,7 +55,6 @@ final class ClientConnection implements ClientSocket.Listener {
             Presence presence,
             Heartbeats heartbeats,
             Subscriptions subscriptions,
-
             ClientRefusalLog refusalLog,
             TimerWheel timers,
             GatewayMeters meters) {}

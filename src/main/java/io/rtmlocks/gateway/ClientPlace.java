@@ -5,6 +5,7 @@ import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.ConnectionMemory.Priority;
 import io.rtmlocks.gateway.session.SessionBytes;
+import io.rtmlocks.gateway.socket.ConnectionLimits;
 import io.rtmlocks.telemetry.Limit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,8 @@ final class ClientPlace {
      */
     @Nullable
     Limit take(@Nullable Access access, Priority priority) {
-        if (Math.min(clientsAtArrival, clients.get()) > priority.withHeadroom(clientsMax)) {
+        if (Math.min(clientsAtArrival, clients.get())
+                > clientsMax + priority.partOf(clientsMax / ConnectionLimits.HEADROOM_DIVISOR)) {
             return Limit.CONNECTIONS;
         }
         return resize(bytesOf(access), priority) ? null : Limit.CONNECTION_MEMORY;

@@ -253,15 +253,17 @@ public final class GatewayVerticle extends VerticleBase {
         GatewayLoad load = shared.load.addGateway();
         Exemptions exemptions = new Exemptions(shardSender, shared.exemptions);
         admission = new Admission(
-                settings,
-                shared.limits.accounts(),
-                load,
-                exemptions,
-                meters.limits(),
-                shared.clients::get,
-                () -> timeouts.size() * shared.gateways.get());
+                settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
         ChannelFeeds feeds = new ChannelFeeds(
-                shardSender, meters, timers, context, clocks, settings.fanOut(), load, shared.limits.memory(), shared.feeds);
+                shardSender,
+                meters,
+                timers,
+                context,
+                clocks,
+                settings.fanOut(),
+                load,
+                shared.limits.memory(),
+                shared.feeds);
         subscriptions = new Subscriptions(
                 feeds,
                 new SubscriptionLimits(config.limits(), shared.limits.memory(), meters),
@@ -435,7 +437,6 @@ public final class GatewayVerticle extends VerticleBase {
         ClientPlace place = new ClientPlace(shared.limits.memory(), shared.clients, shared.settings.connectionsMax());
         ClientConnection connection = new ClientConnection(services, socket, place, connections::remove);
         connections.add(connection);
-
         connection.open();
         if (!isOriginAllowed) {
             socket.close(CloseCode.ORIGIN_REFUSED);

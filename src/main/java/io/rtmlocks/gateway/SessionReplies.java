@@ -101,9 +101,13 @@ final class SessionReplies {
             meters.limits().onRejected(rejection, session.userId());
             complete(session, pending, ErrorCode.of(rejection.kind()), FrameWriter.reply(pending.id(), stampedReply));
         } else if (pending.request().readsChannel()) {
-            SharedReply frame = encodeOnce(stampedReply);
+            SharedReply frame = encodeOnce(pending.request().operation(), stampedReply);
             beforeSending(session, pending, null, frame.length());
-            session.delivery().sendIfConnected(frame, pending.id());
+            session.delivery()
+                    .sendIfConnected(
+                            frame,
+                            pending.id(),
+                            () -> session.ownsOrWaits() || session.delivery().owesLoss());
         } else {
             if (pending.request() instanceof Request.AcquireLock) {
                 session.shards().onGranted(shard);
@@ -113,10 +117,10 @@ final class SessionReplies {
     }
 
     @SuppressWarnings("ReferenceEquality")
-    private SharedReply encodeOnce(StampedReply reply) {
+    private SharedReply encodeOnce(Operation operation, StampedReply reply) {
         if (latestRead == null || latestRead.reply != reply) {
             forgetSharedReply();
-            latestRead = new Encoded(reply, new SharedReply(reply, pacer));
+            latestRead = new Encoded(reply, new SharedReply(operation, reply, pacer));
         }
         return latestRead.frame;
     }

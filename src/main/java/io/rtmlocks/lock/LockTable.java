@@ -368,17 +368,6 @@ public final class LockTable {
         return LockView.BYTES * views;
     }
 
-    /** Whether the write is made in the name of an owner of a shared lock other than the first, with the token of that grant. */
-    public boolean isGuardedByLaterOwner(Request.WriteMetadata write) {
-        Request.LockGuard guard = write.guard();
-        Lock lock = channels.findLock(write.channel(), guard.lockName());
-        return lock != null
-                && lock.grants.toList().stream()
-                        .skip(1)
-                        .anyMatch(grant -> grant.fencingToken == guard.fencingToken()
-                                && grant.session.userId.equals(guard.ticketUserId()));
-    }
-
     /** Whether the session owns a lock or waits for one. */
     public boolean ownsOrWaits(String sessionId) {
         Session session = sessions.get(sessionId);

@@ -198,7 +198,7 @@ public final class DurableShardLog implements ShardLog {
 
     @Override
     public LogStatus status() {
-        return new LogStatus(pendingCommands + nextEntry.proposals().size(), 0, 0, 0, 0, 0);
+        return new LogStatus(pendingCommands, 0, 0, 0, 0, 0);
     }
 
     @Override

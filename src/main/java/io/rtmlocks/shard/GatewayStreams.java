@@ -55,14 +55,16 @@ final class GatewayStreams {
         return true;
     }
 
-    /** A session that has had rights here is not refused, because one of its acquires may be on its way through the log. */
+    /** Rights that replace others of at least their size need no further room. */
     private void keep(GatewayStream stream, CommandBatch.GrantedRights granted) {
         String sessionId = granted.sessionId();
-        boolean hadRights =
-                !stream.sessionsWithoutRoom.remove(sessionId) && stream.rightsBySession.containsKey(sessionId);
+        CommandBatch.GrantedRights former = stream.rightsBySession.get(sessionId);
+        boolean isReplacement =
+                former != null && former.rights().bytes() >= granted.rights().bytes();
+        stream.sessionsWithoutRoom.remove(sessionId);
         Rights rights = stream.isLocal
                 ? granted.rights()
-                : bus.shared().rightsCopies().retain(granted.rights(), hadRights || ownsOrWaits.test(sessionId));
+                : bus.shared().rightsCopies().retain(granted.rights(), isReplacement || ownsOrWaits.test(sessionId));
         if (rights == null) {
             stream.sessionsWithoutRoom.add(sessionId);
             rights = Rights.NONE;

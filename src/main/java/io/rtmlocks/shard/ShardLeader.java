@@ -53,7 +53,6 @@ final class ShardLeader {
     private final GatewayStreams gatewayStreams;
     private final OperatorCommands operatorCommands = new OperatorCommands();
     private final CommandQueue queue;
-    private final SharedLockWrites sharedLockWrites;
     private final LostGateways lostGateways;
     private final WaitRights waitRights;
     private final QuotaKeeper quota;
@@ -92,7 +91,6 @@ final class ShardLeader {
         Slices timers = (delayMillis, task) -> context.owner().setTimer(delayMillis, id -> termScope.execute(task));
         this.gatewayStreams = new GatewayStreams(shard, bus, table::ownsOrWaits);
         this.queue = new CommandQueue(table, log, clock::millis);
-        this.sharedLockWrites = new SharedLockWrites(table, log, timers, this::append, this::scheduleFlush);
         this.waitRights = new WaitRights(table, gatewayStreams);
         this.blockPublisher = new BlockPublisher(shard, table, gatewayStreams, bus);
         this.quota = new QuotaKeeper(shard, bus.shared().stateBudget());
@@ -136,7 +134,6 @@ final class ShardLeader {
         timer.cancel();
         webhooks.close();
         queue.clear();
-        sharedLockWrites.clear();
         gatewayStreams.retainGateways(gateway -> false);
         countAudiences();
         operatorCommands.failPending();
@@ -213,10 +210,6 @@ final class ShardLeader {
 
     /** Gives the log at most this many commands, and a limited number in one turn of the event loop. */
     private void appendQueued(int countMax, BooleanSupplier mayContinue) {
-        if (sharedLockWrites.areWaiting()) {
-            flush();
-            return;
-        }
         long nowMillis = clock.millis();
         isAppending = true;
         try {
@@ -224,7 +217,7 @@ final class ShardLeader {
                 CommandQueue.Entry next = queue.poll();
                 if (next == null) {
                     break;
-                } else if (!queue.isAbandoned(next, nowMillis) && !sharedLockWrites.takes(next)) {
+                } else if (!queue.isAbandoned(next, nowMillis)) {
                     quota.renew(table, this::tryAppendOwn);
                     append(next.batch(), next.command());
                 }

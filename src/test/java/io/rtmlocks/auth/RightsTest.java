@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import java.util.stream.Stream;
-import io.rtmlocks.bus.ShardMap;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.cli.Commands;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -22,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,19 +30,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A token grants exactly the rights of its rules. */
 class RightsTest {
 
-@Test
-void partForAShard_decidesItsChannelsAsAllRulesDo() {
-Rights all = Rights.of(List.of("a=get", "b=get", "c/l=acquire", "d*=get", "e\\*=get", "*/m=acquire"));
-ShardMap shards = new ShardMap(16);
+    @Test
+    void partForAShard_decidesItsChannelsAsAllRulesDo() {
+        Rights all = Rights.of(List.of("a=get", "b=get", "c/l=acquire", "d*=get", "e\\*=get", "*/m=acquire"));
+        ShardMap shards = new ShardMap(16);
 
-for (ChannelType type : ChannelType.values()) {
-for (String name : List.of("a", "b", "c", "d1", "e*", "e1")) {
-int shard = shards.shardOf(new ChannelKey(type, name));
-Rights part = all.forChannels(each -> shards.hasChannelNamed(shard, each));
+        for (ChannelType type : ChannelType.values()) {
+            for (String name : List.of("a", "b", "c", "d1", "e*", "e1")) {
+                int shard = shards.shardOf(new ChannelKey(type, name));
+                Rights part = all.forChannels(each -> shards.hasChannelNamed(shard, each));
 
-assertThat(part.bytes()).isLessThan(all.bytes());
-assertThat(Operation.values()).allMatch(op -> Stream.of("l", "m").allMatch(lock -> part.allows(op, name, lock) == all.allows(op, name, lock)));
-} } }
+                assertThat(part.bytes()).isLessThan(all.bytes());
+                assertThat(Operation.values())
+                        .allMatch(op -> Stream.of("l", "m")
+                                .allMatch(lock -> part.allows(op, name, lock) == all.allows(op, name, lock)));
+            }
+        }
+    }
 
     private static final Set<Operation> ALWAYS_ALLOWED = EnumSet.of(
             Operation.LOGIN,

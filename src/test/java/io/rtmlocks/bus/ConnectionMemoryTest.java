@@ -51,6 +51,20 @@ class ConnectionMemoryTest {
     }
 
     @Test
+    void whatCannotBeRefused_neitherTakesNorEnlargesTheOwnersHeadroom() {
+        ConnectionMemory memory = memoryFor(800, 0);
+        memory.reserve(memory.bytesMax(Priority.ORDINARY), Priority.ORDINARY);
+        long headroom = memory.bytesMax(Priority.OWNER) - memory.usedBytes();
+
+        for (long added : new long[] {10 * headroom, -headroom, -9 * headroom}) {
+            memory.add(added);
+            assertThat(memory.reserve(headroom, Priority.OWNER)).isTrue();
+            assertThat(memory.reserve(1, Priority.OWNER)).isFalse();
+            memory.release(headroom);
+        }
+    }
+
+    @Test
     void eachPriority_leavesRoomForTheNext_andARefusalCountsNothing() {
         ConnectionMemory memory = memoryFor(800, 1 << 20);
 

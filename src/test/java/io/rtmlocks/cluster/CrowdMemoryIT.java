@@ -96,7 +96,10 @@ class CrowdMemoryIT {
             check("with a full state");
         }
         owners.forEach(TestClient::disconnect);
-Awaitility.await("the memory of the crowd is free").untilAsserted(() -> assertThat(IntStream.range(0, nodes.size())).map(node -> metric(node, USED)).allMatch(bytes -> bytes <= idleBytes));
+        Awaitility.await("the memory of the crowd is free")
+                .untilAsserted(() -> assertThat(IntStream.range(0, nodes.size()))
+                        .map(node -> metric(node, USED))
+                        .allMatch(bytes -> bytes <= idleBytes));
     }
 
     private void addOwner(int hall) {

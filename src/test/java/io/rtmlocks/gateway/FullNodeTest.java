@@ -9,6 +9,7 @@ import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.ops.Scrape;
 import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.rtmlocks.tls.TestCertificate;
+import io.vertx.core.json.JsonObject;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,6 +64,10 @@ class FullNodeTest {
             assertThat(late.closeCode()).isEqualTo(1013);
         }
 
-        assertThat(cluster.resume(0, alice).loginReply.getJsonArray("held")).hasSize(1);
+        IntStream.range(0, CONNECTIONS / 8 - 1).forEach(notLoggedIn -> cluster.connect(0));
+        TestClient back = cluster.connect(0);
+        JsonObject reply =
+                back.callSuccessfully("login", "userId", "alice", "resumeToken", alice.resumeToken, "urgent", true);
+        assertThat(reply.getJsonArray("held")).hasSize(1);
     }
 }

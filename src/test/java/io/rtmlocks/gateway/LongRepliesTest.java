@@ -3,18 +3,45 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.ops.Scrape;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replies that share their bytes arrive whole and in order, on real sockets. */
 class LongRepliesTest {
+
+    @Test
+    @Tag(Tags.SLOW)
+    void ownerThatReadsSlowly_hasItsListsRefused_insteadOfWaitingBehindThem() {
+        try (RunningNode node = RunningNode.withoutRateLimits()) {
+            TestClient owner = node.login("alice");
+            IntStream.range(0, 400).forEach(i -> owner.callLock("setLock", i + "x".repeat(230)));
+            owner.callLock("acquireLock", "l", "create", true);
+
+            owner.pauseReading();
+            List<Long> ids = IntStream.range(0, 300)
+                    .mapToObj(i -> owner.send("getLock", "channel", "c"))
+                    .toList();
+            Awaitility.await()
+                    .until(() ->
+                            Scrape.of(node.node().managementPort()).value("rtm_refusals_total{limit=\"queued_bytes\"}")
+                                    > 0);
+            owner.resumeReading();
+
+            assertThat(ids).map(id -> owner.reply(id).getInteger("errorCode")).containsOnly(0, -10_021);
+            owner.callLock("releaseLock", "l");
+        }
+    }
 
     /** The lists take a part of one WebSocket fragment, and several. */
     @ParameterizedTest

@@ -75,5 +75,10 @@ class GatewayStreamsTest {
         assertThat(memory.usedBytes()).isZero();
         announce(other, 3, "bob", rightsTo("b"));
         assertThat(other.lacksRoomFor("node.b", "bob")).isFalse();
+        announce(other, 4, "carol", Rights.of(List.of("c=*")));
+        announce(other, 5, "carol", rightsTo("c"));
+        assertThat(other.lacksRoomFor("node.b", "carol"))
+                .as("after a renewal with more rules")
+                .isTrue();
     }
 }

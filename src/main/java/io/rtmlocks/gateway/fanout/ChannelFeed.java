@@ -109,7 +109,7 @@ final class ChannelFeed {
 
     void remove(Subscriber subscriber) {
         if (subscribers.remove(subscriber) && subscribers.isEmpty()) {
-            services.memory.release(ConnectionMemory.CHANNEL_BYTES);
+            services.memory.add(-ConnectionMemory.CHANNEL_BYTES);
             dropCopy();
             services.nodeFeeds.remove(channel, this);
             onClosed.run();
@@ -242,7 +242,7 @@ final class ChannelFeed {
 
     private void dropCopy() {
         services.nodeFeeds.releaseCopy(copyBytes);
-        services.memory.release(copyBytes);
+        services.memory.add(-copyBytes);
         copyBytes = 0;
         copy = null;
         copyTimer.cancel();

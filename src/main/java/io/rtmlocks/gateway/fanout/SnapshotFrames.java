@@ -2,6 +2,7 @@
 package io.rtmlocks.gateway.fanout;
 
 import io.rtmlocks.gateway.socket.TextFrame;
+import io.rtmlocks.gateway.upstream.CrowdedLocks;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.GrantRef;
@@ -22,8 +23,7 @@ final class SnapshotFrames implements AutoCloseable {
     private final boolean mayPack;
     private final Map<Form, TextFrame> framesByForm = new HashMap<>(2);
 
-    /** The shared locks with more owners than they list. */
-    private final Map<String, LockView> crowdedLocks = new HashMap<>(0);
+    private final CrowdedLocks crowdedLocks;
 
     private record Form(Subscriber.Options options, boolean withEmptyQueues) {}
 
@@ -31,11 +31,7 @@ final class SnapshotFrames implements AutoCloseable {
     SnapshotFrames(Effect.SubscriptionStarted snapshot, boolean mayPack) {
         this.snapshot = snapshot;
         this.mayPack = mayPack;
-        for (LockView lock : Objects.requireNonNullElse(snapshot.locks(), List.<LockView>of())) {
-            if (lock.holderCount() > lock.holders().size()) {
-                crowdedLocks.put(lock.lockName(), lock);
-            }
-        }
+        this.crowdedLocks = new CrowdedLocks(Objects.requireNonNullElse(snapshot.locks(), List.of()));
     }
 
     Effect.SubscriptionStarted snapshot() {
@@ -51,13 +47,7 @@ final class SnapshotFrames implements AutoCloseable {
 
     /** Whether one of these grants is not among the listed owners of its lock. A session's snapshot lists all its own. */
     boolean omitsAny(Stream<GrantRef> grants) {
-        return !crowdedLocks.isEmpty() && grants.anyMatch(this::omits);
-    }
-
-    private boolean omits(GrantRef grant) {
-        LockView lock = crowdedLocks.get(grant.lockName());
-        return lock != null
-                && lock.holders().stream().noneMatch(holder -> holder.fencingToken() == grant.fencingToken());
+        return crowdedLocks.omitAny(grants);
     }
 
     /**

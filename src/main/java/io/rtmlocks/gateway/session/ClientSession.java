@@ -9,7 +9,6 @@ import io.rtmlocks.budget.RequestRates;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.ClientSocket.Closure;
 import io.rtmlocks.lock.model.Caller;
-import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.LoginOptions;
 import java.util.Objects;
@@ -217,11 +216,6 @@ public final class ClientSession {
 
     public boolean ownsOrWaits() {
         return grants.hasAny() || !requests.waits().isEmpty();
-    }
-
-    /** Whether the session may own a shared lock of the channel by the time the shard gets its next request. */
-    public boolean mayShareLockIn(ChannelKey channel) {
-        return grants.mayBeShared() && (grants.in(channel).findAny().isPresent() || requests.hasAcquireIn(channel));
     }
 
     /** Whether the client would miss something if the gateway forgot the session, or the losses that it still has to report. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -141,7 +142,7 @@ public final class FrameDelivery {
     }
 
     /** The same for the reply to a read. A long one is not held back during a logout, because each request would need a copy of it. */
-    public void sendIfConnected(SharedReply reply, long id) {
+    public void sendIfConnected(SharedReply reply, long id, BooleanSupplier hasLocks) {
         ClientSocket current = socket;
         if (!reply.isLong()) {
             sendIfConnected(reply.textFor(id));
@@ -150,7 +151,7 @@ public final class FrameDelivery {
                 release();
                 holdBack();
             }
-            current.send(reply, id);
+            current.send(reply, id, hasLocks);
         }
     }
 

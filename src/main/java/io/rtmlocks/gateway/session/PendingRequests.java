@@ -70,12 +70,6 @@ public final class PendingRequests {
         return latest;
     }
 
-    boolean hasAcquireIn(ChannelKey channel) {
-        return byId.values().stream()
-                .anyMatch(each -> each.request instanceof Request.AcquireLock
-                        && each.request.channel().equals(channel));
-    }
-
     /** @return the request that the gateway has sent under this number, or null */
     public @Nullable PendingRequest sentAs(long number) {
         PendingRequest pending = (number < 0 ? readsByNumber : byId).get(number);

@@ -5,8 +5,6 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.GrantRef;
 import io.rtmlocks.lock.model.LockView;
-import io.rtmlocks.lock.model.Mode;
-import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.wire.LoginOptions;
 import java.util.Collection;
 import java.util.Comparator;
@@ -39,18 +37,6 @@ public final class SessionGrants {
     /** The bootstrap in which each shard last confirmed the session. */
     private final Map<Integer, String> bootstrapIdsByShard = new HashMap<>();
 
-    private boolean mayBeShared;
-
-    /** Whether the session has ever asked for a shared lock. A shard does not report the mode of each new grant. */
-    boolean mayBeShared() {
-        return mayBeShared;
-    }
-
-    public void onRequest(Request request) {
-        mayBeShared |= request instanceof Request.AcquireLock acquire
-                && acquire.terms().isShared();
-    }
-
     /**
      * Whether the shard has been bootstrapped again and has lost one of these grants. {@code wasKnown} is not enough to detect this: the
      * shard reports an unknown session only once, and that report may be lost with its stream.
@@ -70,9 +56,7 @@ public final class SessionGrants {
         shardsByGrant.values().removeIf(each -> each == shard);
         for (LockView.HeldLock held : resumed.heldLocks()) {
             shardsByGrant.put(held.grant(), shard);
-            mayBeShared |= held.mode() == Mode.SHARED;
         }
-        mayBeShared |= resumed.queuedRequests().stream().anyMatch(wait -> wait.mode() == Mode.SHARED);
     }
 
     public void onChanged(int shard, Effect.GrantChanged change) {

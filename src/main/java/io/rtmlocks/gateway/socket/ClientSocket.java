@@ -14,7 +14,7 @@ import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
-import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,8 +99,8 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private final IdleTimeout idleTimeout;
     private final ReadLag readLag;
     private final PartialMessage message = new PartialMessage();
-
     private final ReplyQueue replies;
+
     private Listener listener;
     private @Nullable Account user;
     private boolean isOverByteRate;
@@ -121,7 +121,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
         this.config = config;
         this.timers = timers;
         this.meters = meters;
-        this.replies = new ReplyQueue(transport, timers, this::runOrClose);
+        this.replies = new ReplyQueue(
+                transport,
+                timers,
+                this::runOrClose,
+                () -> meters.limits().requestRefused(Limit.QUEUED_BYTES, userId()));
         this.violations = new ViolationLimits(
                 config.limits().badFramesPerMinute(), config.limits().refusalsInARow());
         this.idleTimeout = new IdleTimeout(timers, config.session(), () -> listener.onIdle(), this::disconnect);
@@ -323,18 +327,18 @@ public final class ClientSocket implements FrameTransport.Receiver {
                 transport.write(frame);
             } else {
                 replies.add(frame);
-}
-readLag.onSent(frame.length());
-scheduleExtraHeartbeat();
+            }
+            readLag.onSent(frame.length());
+            scheduleExtraHeartbeat();
         }
     }
 
-    /** Sends a long reply, which other requests may get as well. */
-    public void send(SharedReply reply, long id) {
+    /** Sends a long reply, which other requests may get as well. See {@link ReplyQueue#add(SharedReply, long, BooleanSupplier)}. */
+    public void send(SharedReply reply, long id, BooleanSupplier hasLocks) {
         if (shouldSend(1, 0)) {
             meters.framesOut(0, reply.length());
-            replies.add(reply, id);
-readLag.onSent(reply.length());
+            replies.add(reply, id, hasLocks);
+            readLag.onSent(reply.length());
             scheduleExtraHeartbeat();
         }
     }

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionLimits {
 
-    private static final int HEADROOM_DIVISOR = 8;
+    /** The node accepts this part of a limit beyond it: for sessions that resume, and to refuse the others with a reason. */
+    public static final int HEADROOM_DIVISOR = 8;
+
     private static final int HEADROOM_MIN = 16;
 
     /** Idle HTTP connections may use up this part of a limit. Anybody can open them, without logging in. */

@@ -94,8 +94,10 @@ public final class LimitReports {
     }
 
     private void log(LogEvent event, Limit limit, @Nullable String userId, @Nullable String address) {
-        // Thousands of users wait for their logins after a failover, and none of them is the cause.
-        String subject = limit == Limit.LOGIN_QUEUE ? "" : userId == null ? address : userId;
+        // Thousands of users wait for their logins after a failover, or meet a full node, and none of them is the
+        // cause.
+        String subject =
+                limit == Limit.LOGIN_QUEUE || limit == Limit.CONNECTION_MEMORY ? "" : userId == null ? address : userId;
         if (!(userId == null ? strangerLines : userLines).shouldLog(event + " " + limit + " " + subject)) {
             return;
         }

@@ -4,22 +4,25 @@ package io.rtmlocks.gateway.socket;
 import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The long replies that a connection has not been sent yet, and the frames behind them. A {@link SharedReply} waits here as a reference,
  * until the {@link WritePacer} has a turn for it and the client has read the previous one. The queue counts towards the buffer budget.
- * Confined to the gateway's context.
+ *
+ * <p>Heartbeats, grants and losses wait here too. So that this costs no lock, the replies of an owner or a waiter are refused once they have
+ * waited for {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the gateway's context.
  */
 final class ReplyQueue {
 
-    /** Towards the limit of its connection, a shared reply counts with this part of its length. */
+    /** Towards the limit of its connection, a shared entry counts with this part of its length. */
     private static final int SHARED_DIVISOR = 64;
 
     private static final int ENTRY_BYTES = 64;
+    private static final int OWNER_WAIT_MILLIS_MAX = 2_000;
 
     /** This queue's part of a reply grows as other connections finish with it. */
     private static final int RECOUNT_MILLIS = 250;
@@ -29,16 +32,29 @@ final class ReplyQueue {
      *
      * @param addedBytes what the buffer budget has counted for it before any recount
      */
-private record Entry(@Nullable SharedReply reply, long id, @Nullable TextFrame frames, String text, int addedBytes) {
+    private record Entry(
+            @Nullable SharedReply reply,
+            long id,
+            @Nullable TextFrame frames,
+            String text,
+            int addedBytes,
+            long sinceMillis) {
 
-int weight() { return reply != null ? reply.length() / SHARED_DIVISOR : frames != null ? frames.length() : text.length(); }
+        int weight() {
+            return reply != null
+                    ? reply.length() / SHARED_DIVISOR
+                    : frames != null ? frames.length() / SHARED_DIVISOR : text.length();
+        }
 
-int bytes() { return reply != null ? reply.bytesPerUser() : frames != null ? frames.bytesPerUser() : text.length(); }
-}
+        int bytes() {
+            return reply != null ? reply.bytesPerUser() : frames != null ? frames.bytesPerUser() : text.length();
+        }
+    }
 
     private final FrameTransport transport;
     private final TimerWheel timers;
     private final Consumer<Runnable> scope;
+    private final Runnable onRefused;
     private final Queue<Entry> entries = new ArrayDeque<>(1);
     private Timer recountTimer = Timer.NONE;
     private boolean awaitsTurn;
@@ -46,10 +62,11 @@ int bytes() { return reply != null ? reply.bytesPerUser() : frames != null ? fra
     private long countedBytes;
 
     /** @param scope runs a step, and closes the connection if it fails */
-    ReplyQueue(FrameTransport transport, TimerWheel timers, Consumer<Runnable> scope) {
+    ReplyQueue(FrameTransport transport, TimerWheel timers, Consumer<Runnable> scope, Runnable onRefused) {
         this.transport = transport;
         this.timers = timers;
         this.scope = scope;
+        this.onRefused = onRefused;
     }
 
     boolean isEmpty() {
@@ -61,28 +78,42 @@ int bytes() { return reply != null ? reply.bytesPerUser() : frames != null ? fra
         return weight;
     }
 
-    void add(SharedReply reply, long id) {
+    /** @param hasLocks whether the session owns a lock, waits for one, or has just lost one */
+    void add(SharedReply reply, long id, BooleanSupplier hasLocks) {
         if (entries.isEmpty()) {
-            recountTimer = timers.every(RECOUNT_MILLIS, this::recount);
+            recountTimer = timers.every(RECOUNT_MILLIS, () -> scope.accept(() -> onTick(hasLocks)));
         }
         // The first queue that gets a reply counts all of it, until the next recount.
-        add(new Entry(reply.retain(), id, null, "", reply.takeUncountedBytes()));
+        add(new Entry(reply.retain(), id, null, "", reply.takeUncountedBytes(), timers.millis()));
         proceed();
     }
 
     /** Adds a text that must not overtake the replies. The queue is not empty. */
-void add(String text) { add(new Entry(null, 0, null, text, text.length())); }
+    void add(String text) {
+        add(new Entry(null, 0, null, text, text.length(), timers.millis()));
+    }
 
-/** The same for frames that other connections get as well. */
-void add(TextFrame frames) { add(new Entry(null, 0, frames.retain(), "", frames.bytesPerUser())); }
+    /** The same for frames that other connections get as well. */
+    void add(TextFrame frames) {
+        add(new Entry(null, 0, frames.retain(), "", frames.bytesPerUser(), timers.millis()));
+    }
 
-private void add(Entry entry) {
-entries.add(entry);
-weight += entry.weight();
-count(countedBytes + ENTRY_BYTES + entry.addedBytes);
-}
+    private void add(Entry entry) {
+        entries.add(entry);
+        weight += entry.weight();
+        count(countedBytes + ENTRY_BYTES + entry.addedBytes);
+    }
 
-private void recount() { count(entries.stream().mapToLong(each -> ENTRY_BYTES + each.bytes()).sum()); }
+    private void onTick(BooleanSupplier hasLocks) {
+        if (!entries.isEmpty()
+                && timers.millis() - entries.element().sinceMillis >= OWNER_WAIT_MILLIS_MAX
+                && hasLocks.getAsBoolean()) {
+            while (!entries.isEmpty()) {
+                sendNext(false);
+            }
+        }
+        count(entries.stream().mapToLong(each -> ENTRY_BYTES + each.bytes()).sum());
+    }
 
     private void count(long bytes) {
         long change = bytes - countedBytes;
@@ -113,7 +144,7 @@ private void recount() { count(entries.stream().mapToLong(each -> ENTRY_BYTES + 
         proceed();
     }
 
-    /** The connection is closing. It gets the other frames, but no replies that would have to wait: their requests can be repeated. */
+    /** The connection is closing. Replies that would have to wait are refused. */
     void close() {
         while (!entries.isEmpty()) {
             sendNext(isWritable());
@@ -123,11 +154,25 @@ private void recount() { count(entries.stream().mapToLong(each -> ENTRY_BYTES + 
     private void sendNext(boolean withReply) {
         Entry next = entries.remove();
         weight -= next.weight();
-if (entries.isEmpty()) { recountTimer.cancel(); }
-count(entries.isEmpty() ? 0 : Math.max(0, countedBytes - ENTRY_BYTES - next.addedBytes));
-try (SharedReply reply = next.reply; TextFrame frames = next.frames) {
-if (!transport.isOpen()) { return; }
-if (frames != null) { transport.write(frames); } else if (reply == null) { transport.write(next.text); } else if (withReply) { transport.write(reply, next.id); }
-}
+        if (entries.isEmpty()) {
+            recountTimer.cancel();
+        }
+        count(entries.isEmpty() ? 0 : Math.max(0, countedBytes - ENTRY_BYTES - next.addedBytes));
+        try (SharedReply reply = next.reply;
+                TextFrame frames = next.frames) {
+            if (!transport.isOpen()) {
+                return;
+            }
+            if (frames != null) {
+                transport.write(frames);
+            } else if (reply == null) {
+                transport.write(next.text);
+            } else if (withReply) {
+                transport.write(reply, next.id);
+            } else {
+                onRefused.run();
+                transport.write(reply.refusalFor(next.id, timers.utcMillis()));
+            }
+        }
     }
 }

@@ -4,7 +4,9 @@ package io.rtmlocks.gateway.socket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.util.concurrent.Future;
+import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.FrameWriter;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.net.impl.MessageWrite;
@@ -27,13 +29,15 @@ public final class SharedReply implements AutoCloseable {
     /** The frame without its opening brace, in ASCII. */
     private final String body;
 
+    private final Operation operation;
     private final WritePacer pacer;
     private int users = 1;
     private boolean isCounted;
     private @Nullable ByteBuf encoded;
 
-    public SharedReply(StampedReply reply, WritePacer pacer) {
+    public SharedReply(Operation operation, StampedReply reply, WritePacer pacer) {
         this.body = FrameWriter.reply(0, reply).substring(1);
+        this.operation = operation;
         this.pacer = pacer;
     }
 
@@ -48,6 +52,12 @@ public final class SharedReply implements AutoCloseable {
     /** A copy of the whole frame. */
     public String textFor(long id) {
         return headOf(id) + body;
+    }
+
+    /** A short frame to send in its place. Clients repeat the request after a pause. */
+    String refusalFor(long id, long utcMillis) {
+        String reason = "too many long replies are waiting to be read on this connection: ask for one at a time";
+        return FrameWriter.rateLimited(id, utcMillis, operation, reason, ErrorCause.TOO_MANY_IN_FLIGHT, 0);
     }
 
     private static String headOf(long id) {

@@ -64,9 +64,11 @@ public final class TextFrame implements AutoCloseable {
     }
 
     /** The part of the memory that falls to each of the current references. */
-int bytesPerUser() { return length / users; }
+    int bytesPerUser() {
+        return length / users;
+    }
 
-/** Adds a reference, which the caller releases with {@link #close}. */
+    /** Adds a reference, which the caller releases with {@link #close}. */
     public TextFrame retain() {
         users++;
         return this;

@@ -2,7 +2,6 @@
 package io.rtmlocks.gateway.socket;
 
 import io.rtmlocks.budget.BufferBudget;
-
 import io.rtmlocks.time.Slices;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -17,18 +16,18 @@ public final class WritePacer {
     private static final int BYTES_PER_TURN = 1 << 20;
 
     /** Over TLS or HTTP, each write is a copy. This pause lets clients read theirs before the budget has to close connections. */
-private static final int SCARCE_PAUSE_MILLIS = 50;
+    private static final int SCARCE_PAUSE_MILLIS = 50;
 
-private record Write(int bytes, Runnable action) {}
+    private record Write(int bytes, Runnable action) {}
 
     private final Slices timers;
-private final BufferBudget buffers;
+    private final BufferBudget buffers;
     private final Queue<Write> waiting = new ArrayDeque<>();
     private long bytesOfTurn;
     private boolean isTurnScheduled;
 
     public WritePacer(Slices timers, BufferBudget buffers) {
-this.buffers = buffers;
+        this.buffers = buffers;
         this.timers = timers;
     }
 

@@ -20,7 +20,6 @@ import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
 import io.rtmlocks.time.NodeClocks;
 import io.rtmlocks.time.Slices;
-import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,16 +129,11 @@ public final class ShardSender {
             // The leader may have had no room for them.
             addRights(shard, session);
         }
-        session.grants().onRequest(request);
         Caller caller = session.caller(pending == null ? 0 : pending.number());
-        // A list shows a limited number of the owners of a shared lock, but always the caller.
         boolean isShareable = request.readsChannel()
                 && session.rights().allowsRequest(request)
-                && !session.shards().isUnreported(shard)
-                && !(request instanceof Request.GetLock && session.mayShareLockIn(request.channel()));
-        reads.get(shard)
-                .send(new SharedReads.Outgoing(
-                        caller, request, null, session, pending, isShareable));
+                && !session.shards().isUnreported(shard);
+        reads.get(shard).send(new SharedReads.Outgoing(caller, request, null, session, pending, isShareable));
     }
 
     /** Passes an effect of this shard on, see {@link SharedReads#deliver}. */
@@ -153,8 +147,6 @@ public final class ShardSender {
         Request request = pending.request();
         reads.get(shard).send(new SharedReads.Outgoing(caller, request, call, null, pending, request.readsChannel()));
     }
-
-    
 
     /** Sends a command that belongs to no session. It is lost with its stream. */
     public void send(int shard, Command command) {

@@ -8,12 +8,15 @@ import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Subject;
 import io.rtmlocks.time.Slices;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Reads stay linearizable, because a request only shares a read that is sent after it has arrived. The requests of a session to one
- * channel keep their order, so a read also sees the session's earlier writes, and none of its later ones.
+ * channel keep their order, so a read also sees the session's earlier writes, and none of its later ones. The exception is a read
+ * whose shared answer does not suit its session. It is repeated alone, as after a lost message, and may then see later writes too.
  *
  * <p>A shared read travels as a {@link Call}, so that it depends on none of its sessions. Confined to the gateway's context.
  */
@@ -58,7 +62,7 @@ final class SharedReads {
      *
      * @param session null for a call
      * @param pending null if no client waits for it
-     * @param isShareable whether it is a read whose reply is the same for everybody
+     * @param isShareable whether it is a read that may share its answer
      */
     record Outgoing(
             Caller caller,
@@ -98,6 +102,9 @@ final class SharedReads {
         private int unanswered;
         private int pauseMillis;
 
+        /** A write does not wait for the pause. */
+        private boolean hasWrite;
+
         Round(ChannelKey channel) {
             this.channel = channel;
         }
@@ -126,6 +133,10 @@ final class SharedReads {
                     .computeIfAbsent(sessionId, any -> new ArrayDeque<>(1))
                     .add(next);
             next.setQueued(true);
+            round.hasWrite |= !next.request.isRead();
+            if (round.hasWrite && round.unanswered == 0) {
+                end(round);
+            }
         } else if (next.isShareable && sender.stream(shard).hasLeader()) {
             sendRead(List.of(next));
         } else {
@@ -142,7 +153,11 @@ final class SharedReads {
 
     /** @param requests equal ones */
     private void sendRead(List<Outgoing> requests) {
-        Outgoing first = requests.get(0);
+        // The size limit is that of the least busy session, so that a flood does not get the others refused.
+        Outgoing first = Collections.min(
+                requests,
+                Comparator.comparingInt(each ->
+                        each.session == null ? 1 : each.session.requests().size()));
         Round round = rounds.computeIfAbsent(first.request.channel(), Round::new);
         boolean isShared = requests.size() > 1;
         Caller caller = isShared ? new Caller("read" + sender.nextReadNumber(), 1, 1) : first.caller;
@@ -203,14 +218,22 @@ final class SharedReads {
         if (read == null || read.requests.size() == 1) {
             receiver.accept(effect);
         } else {
-            read.requests.forEach(each -> deliverShared(effect, each, receiver));
-            if (effect instanceof Effect.Replied replied
-                    && replied.stampedReply().reply() instanceof Reply.LockList list) {
-                read.round.pauseMillis = list.locks().size() / LOCKS_PER_PAUSE_MILLI;
+            List<LockView> locks = effect instanceof Effect.Replied replied
+                            && replied.stampedReply().reply() instanceof Reply.LockList list
+                    ? list.locks()
+                    : List.of();
+            CrowdedLocks crowded = new CrowdedLocks(locks);
+            for (Outgoing each : read.requests) {
+                if (suits(effect, crowded, each)) {
+                    receiver.accept(answerFor(each, effect));
+                } else if (!each.hasEnded()) {
+                    sendAlone(each);
+                }
             }
+            read.round.pauseMillis = Math.max(read.round.pauseMillis, locks.size() / LOCKS_PER_PAUSE_MILLI);
         }
         if (read != null && --read.round.unanswered == 0) {
-            if (read.round.pauseMillis == 0) {
+            if (read.round.pauseMillis == 0 || read.round.hasWrite) {
                 end(read.round);
             } else {
                 timers.schedule(read.round.pauseMillis, () -> end(read.round));
@@ -218,21 +241,33 @@ final class SharedReads {
         }
     }
 
-    private void deliverShared(Effect answer, Outgoing to, Consumer<Effect> receiver) {
-        String sessionId = to.caller.sessionId();
-        long requestId = to.caller.requestId();
-        if (!(answer instanceof Effect.Replied replied)) {
-            receiver.accept(new Effect.NotAccepted(sessionId, requestId, true, false, Subject.of(to.request)));
-        } else if (to.session == null
-                || (to.session.epoch() == to.caller.epoch()
-                        && !to.session.shards().isUnconfirmed(shard))) {
-            receiver.accept(new Effect.Replied(
-                    replied.gateway(), sessionId, requestId, false, replied.stampedReply(), replied.subject()));
-        } else if (!to.hasEnded()) {
-            // The shard repeats a session's losses when it confirms the session. A list before that could show the next
-            // owner first.
-            sendAlone(to);
+    /** Whether the shard would have given the session the same answer. */
+    private boolean suits(Effect answer, CrowdedLocks crowded, Outgoing to) {
+        ClientSession session = to.session;
+        if (session == null) {
+            return true;
         }
+        if (!(answer instanceof Effect.Replied)) {
+            return !session.ownsOrWaits();
+        }
+        // The shard repeats a session's losses when it confirms the session.
+        // A list before that could show the next owner first.
+        return session.epoch() == to.caller.epoch()
+                && !session.shards().isUnconfirmed(shard)
+                && !crowded.omitAny(session.grants().in(to.request.channel()));
+    }
+
+    private static Effect answerFor(Outgoing to, Effect answer) {
+        Caller caller = to.caller;
+        return answer instanceof Effect.Replied replied
+                ? new Effect.Replied(
+                        replied.gateway(),
+                        caller.sessionId(),
+                        caller.requestId(),
+                        false,
+                        replied.stampedReply(),
+                        replied.subject())
+                : new Effect.NotAccepted(caller.sessionId(), caller.requestId(), true, false, Subject.of(to.request));
     }
 
     void onTick() {

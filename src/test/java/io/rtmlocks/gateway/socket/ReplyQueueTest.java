@@ -1,66 +1,92 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import java.util.Map;
-import io.rtmlocks.config.Config;
-import io.rtmlocks.lock.model.StampedReply;
-import java.util.List;
-import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.harness.RunningNode;
-import java.util.Queue;
-import io.rtmlocks.budget.BufferBudget;
-import java.util.ArrayDeque;
-import org.junit.jupiter.api.Test;
-import io.rtmlocks.lock.model.ChannelType;
-import io.rtmlocks.lock.model.Reply;
-import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.telemetry.Meters;
-import io.rtmlocks.budget.Accounts;
-import io.rtmlocks.lock.model.ChannelKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.budget.Accounts;
+import io.rtmlocks.budget.BufferBudget;
+import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.telemetry.Meters;
+import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A thousand connections wait for the same list, and for the same snapshot behind it. */
 @ExtendWith(VertxExtension.class)
 class ReplyQueueTest {
 
-private static final int CONNECTIONS = 1_000;
-private static final String LONG = "x".repeat(50_000);
+    private static final int CONNECTIONS = 1_000;
+    private static final String LONG = "x".repeat(50_000);
 
-private final BufferBudget budget = new BufferBudget(8 << 20, () -> 0);
-private final Queue<Runnable> turns = new ArrayDeque<>();
-private long pauseMillis;
-private final WritePacer pacer = new WritePacer((millis, turn) -> { pauseMillis = millis; turns.add(turn); }, budget);
+    private final BufferBudget budget = new BufferBudget(8 << 20, () -> 0);
+    private final Queue<Runnable> turns = new ArrayDeque<>();
+    private long pauseMillis;
+    private final WritePacer pacer = new WritePacer(
+            (millis, turn) -> {
+                pauseMillis = millis;
+                turns.add(turn);
+            },
+            budget);
 
-@Test
-void waitingFramesCountOnce_andWritesSlowDownAsTheirCopiesFillTheBuffers(Vertx vertx) {
-RunningNode.await(Future.future(done -> vertx.runOnContext(v -> Future.succeededFuture().map(none -> { check(vertx); return none; }).onComplete(done))));
-}
+    @Test
+    void waitingFramesCountOnce_andWritesSlowDownAsTheirCopiesFillTheBuffers(Vertx vertx) {
+        RunningNode.await(Future.future(done -> vertx.runOnContext(v -> Future.succeededFuture()
+                .map(none -> {
+                    check(vertx);
+                    return none;
+                })
+                .onComplete(done))));
+    }
 
-private void check(Vertx vertx) {
-TimerWheel timers = new TimerWheel(vertx, NodeClocks.SYSTEM.clock(15_000), () -> 0);
-SharedReply list = new SharedReply(new StampedReply(1, new Reply.Removed(new ChannelKey(ChannelType.MESSAGE, "c"), LONG)), pacer);
-TextFrame snapshot = new TextFrame(List.of(LONG));
-Config config = Config.of(Map.of());
-SocketMeters meters = new SocketMeters(Meters.unexported(), () -> 0);
-Accounts accounts = new Accounts(config.limits(), () -> 0);
-for (int i = 0; i < CONNECTIONS; i++) {
-HttpTransport transport = new HttpTransport("", "", timers, task -> {}, budget.newAllocation(() -> { throw new AssertionError("evicted"); }), () -> {});
-transport.open(new ClientSocket(transport, config, timers, meters, accounts), 1 << 20);
-ReplyQueue queue = new ReplyQueue(transport, timers, Runnable::run);
-queue.add(list, 1);
-queue.add(list, 2);
-if (!queue.isEmpty()) { queue.add(snapshot); }
-}
+    private void check(Vertx vertx) {
+        TimerWheel timers = new TimerWheel(vertx, NodeClocks.SYSTEM.clock(15_000), () -> 0);
+        SharedReply list = new SharedReply(
+                Operation.GET_LOCK,
+                new StampedReply(1, new Reply.Removed(new ChannelKey(ChannelType.MESSAGE, "c"), LONG)),
+                pacer);
+        TextFrame snapshot = new TextFrame(List.of(LONG));
+        Config config = Config.of(Map.of());
+        SocketMeters meters = new SocketMeters(Meters.unexported(), () -> 0);
+        Accounts accounts = new Accounts(config.limits(), () -> 0);
+        for (int i = 0; i < CONNECTIONS; i++) {
+            HttpTransport transport = new HttpTransport(
+                    "",
+                    "",
+                    timers,
+                    task -> {},
+                    budget.newAllocation(() -> {
+                        throw new AssertionError("evicted");
+                    }),
+                    () -> {});
+            transport.open(new ClientSocket(transport, config, timers, meters, accounts), 1 << 20);
+            ReplyQueue queue = new ReplyQueue(transport, timers, Runnable::run, () -> {});
+            queue.add(list, 1, () -> false);
+            queue.add(list, 2, () -> false);
+            if (!queue.isEmpty()) {
+                queue.add(snapshot);
+            }
+        }
 
-assertThat(budget.usedBytes()).isBetween(1L << 19, 2L << 20);
-assertThat(pauseMillis).isOne();
-while (!budget.isHalfFull()) { turns.remove().run(); }
-turns.remove().run();
-assertThat(pauseMillis).isGreaterThan(1);
-}
+        assertThat(budget.usedBytes()).isBetween(1L << 19, 2L << 20);
+        assertThat(pauseMillis).isOne();
+        while (!budget.isHalfFull()) {
+            turns.remove().run();
+        }
+        turns.remove().run();
+        assertThat(pauseMillis).isGreaterThan(1);
+    }
 }

@@ -114,7 +114,7 @@ class HeavyUsersTest {
     @Test
     void copiesOfALargeStorage_areBoundedForAllUsersTogether() {
         cluster = SimulatedCluster.of(3, "limits.bufferBytes", "1000000", "cluster.shards", "1");
-        List<TestClient> users = IntStream.range(0, 60)
+        List<TestClient> users = IntStream.range(0, 120)
                 .mapToObj(i -> cluster.login(0, "user-" + i))
                 .toList();
         JsonArray text = JsonArray.of(JsonObject.of("key", "k", "value", "x".repeat(16_000)));
@@ -122,11 +122,11 @@ class HeavyUsersTest {
 
         cluster.isolate(0, 600);
         JsonArray item = JsonArray.of(JsonObject.of("key", "n", "value", "1"));
-        List<Long> ids = send(60, i -> users.get(i).send("setChannelMetadata", "channel", "c", "data", item));
+        List<Long> ids = send(120, i -> users.get(i).send("setChannelMetadata", "channel", "c", "data", item));
 
-        assertThat(IntStream.range(0, 60)
+        assertThat(IntStream.range(0, 120)
                         .filter(i -> users.get(i).reply(ids.get(i)).getInteger("errorCode") == 0))
-                .hasSizeBetween(10, 30);
+                .hasSizeBetween(50, 80);
     }
 
     @Test

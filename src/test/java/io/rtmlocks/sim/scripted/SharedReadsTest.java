@@ -50,6 +50,8 @@ class SharedReadsTest {
         pages.get(20).login("over-http");
         IntStream.range(0, SEATS).forEach(i -> pages.get(0).callLock("setLock", "seat-" + i));
 
+        pages.forEach(page -> page.callLock("acquireLock", "seat-0", "mode", "shared"));
+
         List<Runnable> checks = new ArrayList<>();
         for (int i = 0; i < 15; i++) {
             for (TestClient page : pages) {

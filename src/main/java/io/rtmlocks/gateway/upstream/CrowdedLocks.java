@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.upstream;
+
+import io.rtmlocks.lock.model.GrantRef;
+import io.rtmlocks.lock.model.LockView;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The shared locks of a list that have more owners than it shows. A list that is made for one session always shows that session too. */
+public final class CrowdedLocks {
+
+    private final Map<String, LockView> byName = new HashMap<>(0);
+
+    public CrowdedLocks(List<LockView> locks) {
+        for (LockView lock : locks) {
+            if (lock.holderCount() > lock.holders().size()) {
+                byName.put(lock.lockName(), lock);
+            }
+        }
+    }
+
+    /** Whether one of these grants is not among the listed owners of its lock. */
+    public boolean omitAny(Stream<GrantRef> grants) {
+        return !byName.isEmpty() && grants.anyMatch(this::omit);
+    }
+
+    private boolean omit(GrantRef grant) {
+        LockView lock = byName.get(grant.lockName());
+        return lock != null
+                && lock.holders().stream().noneMatch(holder -> holder.fencingToken() == grant.fencingToken());
+    }
+}
