@@ -135,7 +135,9 @@ public final class BufferBudget {
             }
         }
 
-        boolean isCounted() {
+        boolean isLoggedIn() { return isLoggedIn; }
+
+boolean isCounted() {
             return bytes > 0;
         }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.budget;
 
+import java.util.Queue;
+import java.util.ArrayDeque;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -60,7 +63,12 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     private final Channel channel;
     private final BufferBudget.Allocation allocation;
     private final ConnectionGuard guard;
-    private Intake intake;
+    
+/** What has been read, and waits for {@link ConnectionGuard#decodeInTurn}. Reading is paused meanwhile. */
+private final Queue<ByteBuf> undecoded = new ArrayDeque<>(0);
+
+private long undecodedBytes;
+private Intake intake;
     private long queuedBytes;
     private long requestBytes;
     private long unwritableReadBytes;
@@ -145,13 +153,25 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         } else if (!allocation.mayDecode()) {
             bytes.release();
             evict();
-        } else {
-            unwritableReadBytes += channel.isWritable() ? 0 : bytes.readableBytes();
-            intake.onBytes(bytes.readableBytes());
-            context.fireChannelRead(bytes);
-        }
-        update();
-    }
+        } else if (undecoded.isEmpty() && (allocation.isLoggedIn() || bytes.readableBytes() < READ_BYTES_MAX / 2)) { decode(context, bytes); } else {
+undecoded.add(bytes);
+undecodedBytes += bytes.capacity();
+guard.decodeInTurn(() -> decodeNext(context));
+}
+update(); }
+
+private void decode(ChannelHandlerContext context, ByteBuf bytes) {
+unwritableReadBytes += channel.isWritable() ? 0 : bytes.readableBytes();
+intake.onBytes(bytes.readableBytes());
+context.fireChannelRead(bytes); }
+
+private void decodeNext(ChannelHandlerContext context) {
+ByteBuf bytes = undecoded.poll();
+if (bytes != null) {
+undecodedBytes -= bytes.capacity();
+decode(context, bytes);
+context.fireChannelReadComplete();
+update(); } }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
@@ -193,7 +213,9 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        allocation.close();
+        undecoded.forEach(ByteBuf::release);
+undecoded.clear();
+allocation.close();
         context.fireChannelInactive();
     }
 
@@ -204,9 +226,9 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
 
     /** Recomputes the connection's memory use, and pauses or resumes reading. */
     public void update() {
-        allocation.hold(intake.bufferedBytes() + requestBytes + queuedBytes + unsentBytes());
+        allocation.hold(undecodedBytes + intake.bufferedBytes() + requestBytes + queuedBytes + unsentBytes());
         boolean wasStopped = isStopped;
-        isStopped = intake.isFull() || isJammed() || !allocation.mayRead();
+        isStopped = !undecoded.isEmpty() || intake.isFull() || isJammed() || !allocation.mayRead();
         if (!wasStopped && !allocation.mayRead() && !allocation.isClosed()) {
             guard.onStoppedForBudget();
         }

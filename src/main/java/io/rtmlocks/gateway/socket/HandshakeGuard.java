@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import java.util.concurrent.TimeUnit;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.time.Slices;
+
+import io.netty.channel.EventLoop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequestDecoder;
@@ -40,6 +45,7 @@ final class HandshakeGuard {
     private final Executor afterCurrentTurn;
 
     private final int socketBytes;
+private @Nullable DecodingTurns decodingTurns;
 
     /** @param afterCurrentTurn runs a task on the gateway's context, after the tasks that are queued there */
     HandshakeGuard(
@@ -81,9 +87,16 @@ final class HandshakeGuard {
         HttpRequestGate.install(
                 connection,
                 nodeLimits.buffers(),
-                new HttpGuard(address, nodeLimits, meters.limits(), timers::monotonicMillis));
+                new HttpGuard(address, nodeLimits, meters.limits(), decodingTurnsOn(channel.eventLoop())::add, timers::monotonicMillis));
         channel.closeFuture().addListener(done -> afterCurrentTurn.execute(timeout::cancel));
     }
+
+    /** All connections of a gateway have the same event loop. */
+private DecodingTurns decodingTurnsOn(EventLoop loop) {
+if (decodingTurns == null) {
+Slices turns = (millis, task) -> { Future<?> unused = loop.schedule(() -> FailureScope.TASK.run(task), millis, TimeUnit.MILLISECONDS); };
+decodingTurns = new DecodingTurns(turns, System::nanoTime); }
+return decodingTurns; }
 
     /**
      * Counts a TCP connection until it is closed. Called on any thread.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import java.util.function.Consumer;
+
 import io.netty.handler.codec.http.HttpRequest;
 import io.rtmlocks.budget.ConnectionGuard;
 import io.rtmlocks.budget.FloodLimit;
@@ -15,6 +17,7 @@ final class HttpGuard implements ConnectionGuard {
     private final LimitReports reports;
     private final LongSupplier monotonicMillis;
     private final FloodLimit floodLimit;
+private final Consumer<Runnable> decodingTurns;
 
     /** The client of the latest request. A proxy sends the requests of many clients on one connection. */
     private String client;
@@ -22,14 +25,17 @@ final class HttpGuard implements ConnectionGuard {
     /** A trusted proxy's own health check is free. If clients could make it wait, the proxy would take the node out for everybody. */
     private boolean isProxyCheck;
 
-    HttpGuard(String peer, NodeLimits limits, LimitReports reports, LongSupplier monotonicMillis) {
+    HttpGuard(String peer, NodeLimits limits, LimitReports reports, Consumer<Runnable> decodingTurns, LongSupplier monotonicMillis) {
         this.peer = peer;
         this.limits = limits;
         this.reports = reports;
         this.monotonicMillis = monotonicMillis;
         this.floodLimit = new FloodLimit(monotonicMillis.getAsLong());
-        this.client = peer;
-    }
+        this.decodingTurns = decodingTurns;
+this.client = peer; }
+
+@Override
+public void decodeInTurn(Runnable decoding) { decodingTurns.accept(decoding); }
 
     @Override
     public long delayMillis(HttpRequest head) {
