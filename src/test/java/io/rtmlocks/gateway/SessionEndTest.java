@@ -86,14 +86,16 @@ class SessionEndTest {
     /** The leader has forgotten the rights of the session, and would refuse the request as forbidden. */
     @Test
     void signOut_frameWaitsForItsTurn_isNotSentAfterTheLogout() {
-        int openReadsMax = 4;
+        
         Map<String, String> settings = Map.of("limits.workPerSecond", "100000");
         try (GatewayWithFakeShards other = new GatewayWithFakeShards(SHORT_TIMEOUT_MS, SHORT_TIMEOUT_MS, settings)) {
             TestClient alice = other.login("alice");
-            for (int i = 0; i <= openReadsMax; i++) {
+            for (int i = 0; i < 5; i++) {
                 alice.send("getLock", "channel", "c");
             }
-            awaitCommands(other, Command.ClientRequest.class, openReadsMax);
+            // The other reads wait for the answer to the first.
+alice.call("ping");
+awaitCommands(other, Command.ClientRequest.class, 1);
 
             other.deliverBlock(BLOCK);
 

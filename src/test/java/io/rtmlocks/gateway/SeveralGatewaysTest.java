@@ -94,7 +94,9 @@ class SeveralGatewaysTest {
             node.login("bob").callSuccessfully("subscribe", "channel", "c");
         }
         assertThat(RunningNode.await(node.node().counts()).connections()).isEqualTo(CLIENTS);
-        assertThat(node.connect().closeCode()).isEqualTo(1013);
+        TestClient late = node.connect();
+late.send("login", "userId", "late");
+assertThat(late.closeCode()).isEqualTo(1013);
 
         clients.get(0).close(1000);
         Awaitility.await().until(() -> RunningNode.await(node.node().counts()).connections() < CLIENTS);
