@@ -65,6 +65,10 @@ public final class BufferBudget {
         return usedBytes;
     }
 
+    public boolean isHalfFull() {
+        return usedBytes() > bytesMax / 2;
+    }
+
     private void count(Allocation allocation, long bytes) {
         usedBytes += bytes - allocation.bytes;
         allocation.bytes = bytes;
@@ -131,7 +135,9 @@ public final class BufferBudget {
             }
         }
 
-        boolean isCounted() {
+        boolean isLoggedIn() { return isLoggedIn; }
+
+boolean isCounted() {
             return bytes > 0;
         }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,7 @@ public final class GatewayLoad {
         private final Set<ChannelKey> channelsOfTick = ConcurrentHashMap.newKeySet();
         private final Map<String, Integer> repeatsByUser = new ConcurrentHashMap<>();
         private final AtomicLong backlog = new AtomicLong();
+        private final AtomicInteger requests = new AtomicInteger();
 
         /** The part of the backlog that was admitted while the node was strained, for users who had spent their allowance. */
         private final AtomicLong excessBacklog = new AtomicLong();
@@ -76,6 +78,7 @@ public final class GatewayLoad {
 
         private void addBacklog(int cost, boolean isExcess) {
             backlog.addAndGet(cost);
+            requests.addAndGet(Integer.signum(cost));
             if (isExcess) {
                 excessBacklog.addAndGet(cost);
             }
@@ -205,11 +208,20 @@ public final class GatewayLoad {
      * @return the number of the user's pending repeats, including this one; 0 if this is not a repeat
      */
     public int countRepeats(Work work, String userId, ChannelKey channel) {
-        if (node.channelsOfTick.add(channel)) {
+        if (work.isOver || node.channelsOfTick.add(channel)) {
             return 0;
         }
         work.repeatingUser = userId;
         return node.repeatsByUser.merge(userId, 1, Integer::sum);
+    }
+
+    public int usersWithRepeats() {
+        return node.repeatsByUser.size();
+    }
+
+    /** The number of requests in the backlog of the node. */
+    public int requestsUnderWay() {
+        return node.requests.get();
     }
 
     /** @param lateMillis how late this tick is, because it had to wait for the gateway's thread */

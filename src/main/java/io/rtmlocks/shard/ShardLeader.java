@@ -66,6 +66,7 @@ final class ShardLeader {
     private boolean isTickPending;
     private boolean isClosed;
     private long indexAtLastSweep;
+    private long audienceBytes;
 
     /** @param termScope runs a step at once, and ends the term if it fails. The caller uses it for its own calls too */
     ShardLeader(
@@ -88,7 +89,7 @@ final class ShardLeader {
         this.context = context;
         this.termScope = termScope;
         Slices timers = (delayMillis, task) -> context.owner().setTimer(delayMillis, id -> termScope.execute(task));
-        this.gatewayStreams = new GatewayStreams(shard, bus);
+        this.gatewayStreams = new GatewayStreams(shard, bus, table::ownsOrWaits);
         this.queue = new CommandQueue(table, log, clock::millis);
         this.waitRights = new WaitRights(table, gatewayStreams);
         this.blockPublisher = new BlockPublisher(shard, table, gatewayStreams, bus);
@@ -133,6 +134,8 @@ final class ShardLeader {
         timer.cancel();
         webhooks.close();
         queue.clear();
+        gatewayStreams.retainGateways(gateway -> false);
+        countAudiences();
         operatorCommands.failPending();
     }
 
@@ -195,7 +198,9 @@ final class ShardLeader {
     /** @return null if the log may get the request */
     private @Nullable Effect refusal(String gateway, Command.ClientRequest command) {
         if (!gatewayStreams.isAllowed(gateway, command)) {
-            return new Effect.RequestForbidden(command);
+            return gatewayStreams.lacksRoomFor(gateway, command.sessionId())
+                    ? new Effect.NotAccepted(command, true, false)
+                    : new Effect.RequestForbidden(command);
         }
         String userId = gatewayStreams.userOf(gateway, command.sessionId());
         return userId != null && table.refusesSession(command.sessionId(), userId)
@@ -309,6 +314,16 @@ final class ShardLeader {
     void onNoSubscribers(CommandBatch.NoSubscribers noSubscribers) {
         if (!gatewayStreams.isOvertaken(noSubscribers)) {
             effectRouter.subscribedGateways().remove(noSubscribers.channel(), noSubscribers.gateway());
+            countAudiences();
+        }
+    }
+
+    /** The leader cannot refuse a subscription, which its gateway has admitted. It leaves less room for this node's own clients. */
+    private void countAudiences() {
+        long bytes = isClosed ? 0 : effectRouter.subscribedGateways().bytes();
+        if (bytes != audienceBytes) {
+            bus.shared().connectionMemory().add(bytes - audienceBytes);
+            audienceBytes = bytes;
         }
     }
 
@@ -339,6 +354,7 @@ final class ShardLeader {
         }
         long nowMillis = clock.millis();
         effectRouter.flush(nowMillis);
+        countAudiences();
         long tickMillis = isTickPending ? NEVER : table.nextTickMillis();
         timer.schedule(Math.min(tickMillis, effectRouter.nextFlushMillis(nowMillis)), nowMillis);
     }
@@ -363,6 +379,7 @@ final class ShardLeader {
         LiveNodes liveNodes = bus.liveNodes();
         gatewayStreams.retainGateways(liveNodes::isLive);
         effectRouter.subscribedGateways().retainGateways(liveNodes::isLive);
+        countAudiences();
         settings.sweep();
         webhooks.sweep();
         quota.retainGateways(liveNodes::isLive);

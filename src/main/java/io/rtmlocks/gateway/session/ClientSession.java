@@ -214,6 +214,10 @@ public final class ClientSession {
                         + delivery.queuedBytes();
     }
 
+    public boolean ownsOrWaits() {
+        return grants.hasAny() || !requests.waits().isEmpty();
+    }
+
     /** Whether the client would miss something if the gateway forgot the session, or the losses that it still has to report. */
     boolean isNeeded() {
         return delivery.owesLoss()

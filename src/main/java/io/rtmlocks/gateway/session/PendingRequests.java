@@ -207,6 +207,7 @@ public final class PendingRequests {
         private @Nullable Request forShard;
         private Runnable finishWork = () -> {};
         private Runnable freeBuffer = () -> {};
+        private @Nullable LongSupplier outputLimit;
         private long outputBytesMax;
         private boolean isQueued;
         private boolean hasEnded;
@@ -257,7 +258,7 @@ public final class PendingRequests {
             forShard = null;
         }
 
-        /** Whether the request is in the next message to its shard. */
+        /** Whether the request is about to be sent to its shard. */
         public void setQueued(boolean newIsQueued) {
             isQueued = newIsQueued;
         }
@@ -267,11 +268,15 @@ public final class PendingRequests {
         }
 
         public void onAdmitted(Admitted admitted) {
-            outputBytesMax = admitted.outputBytesMax();
+            outputLimit = admitted.outputBytesMax();
             finishWork = admitted.onDone();
         }
 
         public long outputBytesMax() {
+            if (outputLimit != null) {
+                outputBytesMax = outputLimit.getAsLong();
+                outputLimit = null;
+            }
             return outputBytesMax;
         }
 

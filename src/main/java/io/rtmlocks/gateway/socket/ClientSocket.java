@@ -14,6 +14,7 @@ import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private final IdleTimeout idleTimeout;
     private final ReadLag readLag;
     private final PartialMessage message = new PartialMessage();
+    private final ReplyQueue replies;
 
     private Listener listener;
     private @Nullable Account user;
@@ -119,6 +121,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
         this.config = config;
         this.timers = timers;
         this.meters = meters;
+        this.replies = new ReplyQueue(
+                transport,
+                timers,
+                this::runOrClose,
+                () -> meters.limits().requestRefused(Limit.QUEUED_BYTES, userId()));
         this.violations = new ViolationLimits(
                 config.limits().badFramesPerMinute(), config.limits().refusalsInARow());
         this.idleTimeout = new IdleTimeout(timers, config.session(), () -> listener.onIdle(), this::disconnect);
@@ -305,7 +312,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
     /** Sends a text, or queues it while the client reads slowly; closes the connection when too much is queued. */
     public void send(String text) {
         if (shouldSend(1, text.length())) {
-            transport.write(text);
+            if (replies.isEmpty()) {
+                transport.write(text);
+            } else {
+                replies.add(text);
+            }
         }
     }
 
@@ -315,8 +326,22 @@ public final class ClientSocket implements FrameTransport.Receiver {
             listener.onExtraHeartbeatDue();
         }
         if (!frame.texts().isEmpty() && shouldSend(frame.texts().size(), frame.length())) {
-            transport.write(frame);
+            if (replies.isEmpty()) {
+                transport.write(frame);
+            } else {
+                replies.add(frame);
+            }
             readLag.onSent(frame.length());
+            scheduleExtraHeartbeat();
+        }
+    }
+
+    /** Sends a long reply, which other requests may get as well. See {@link ReplyQueue#add(SharedReply, long, BooleanSupplier)}. */
+    public void send(SharedReply reply, long id, BooleanSupplier hasLocks) {
+        if (shouldSend(1, 0)) {
+            meters.framesOut(0, reply.length());
+            replies.add(reply, id, hasLocks);
+            readLag.onSent(reply.length());
             scheduleExtraHeartbeat();
         }
     }
@@ -349,9 +374,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Counts the bytes that wait for a slow client, pongs included; closes the connection when they are too many. */
     private boolean canQueue(int bytes) {
-        if (isSlowConsumer()) {
-            queuedBytes += bytes + FRAME_OVERHEAD_BYTES;
-            if (queuedBytes > config.limits().queuedBytesPerConnection() - WRITE_QUEUE_BYTES_MAX) {
+        if (isSlowConsumer() || !replies.isEmpty()) {
+            queuedBytes += replies.isEmpty() ? bytes + FRAME_OVERHEAD_BYTES : 0;
+            if (queuedBytes + replies.weight() > config.limits().queuedBytesPerConnection() - WRITE_QUEUE_BYTES_MAX) {
                 closeAsSlow();
                 return false;
             }
@@ -379,6 +404,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     public void onWritable() {
         queuedBytes = 0;
         if (!isClosed) {
+            replies.proceed();
             listener.onWritable();
         }
     }
@@ -445,6 +471,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private void close(short code, String reason, Closure closure) {
         if (!isClosed) {
             meters.connectionClosed(code);
+            replies.close();
             transport.close(code, reason);
             timers.after(CLOSE_TIMEOUT_MILLIS, transport::disconnect);
             onClosed(closure);
@@ -461,6 +488,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     private void onClosed(Closure closure) {
         isClosed = true;
+        replies.close();
         heartbeatTimer.cancel();
         idleTimeout.cancel();
         listener.onClosed(closure);
