@@ -237,6 +237,15 @@ public final class Grant implements AutoCloseable {
         return locks.scheduler().submit(this::release);
     }
 
+    /** Like {@link #close}, but does not block. */
+    CompletableFuture<Void> closeAsync() {
+        return locks.scheduler().submit(() -> {
+            CompletableFuture<Void> closed = release().copy();
+            locks.scheduler().onTimeout(closed, RELEASE_TIMEOUT.toMillis(), () -> closed.complete(null));
+            return closed;
+        });
+    }
+
     /** Runs on the event loop. */
     CompletableFuture<Void> release() {
         return turns.release(this);

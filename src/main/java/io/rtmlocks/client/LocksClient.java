@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +157,29 @@ public final class LocksClient implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Like {@link #acquire}, but does not block. Cancel the future to stop waiting. */
+    /**
+     * Waits for a lock without blocking, calls {@code work} with its grant, and releases the lock when the stage that {@code work} returns
+     * has completed, or when {@code work} throws. The future then completes with the outcome of the work. Like {@link Grant#close}, it
+     * waits up to 5 seconds for the reply to the release.
+     *
+     * <p>If you cancel the future or let it time out, the wait ends and the work is not started. Work that has already started keeps the
+     * lock until it completes. Losing the lock neither stops the work nor fails the future; see {@link Grant#onLost}.
+     */
+    public <T> CompletableFuture<T> withLockAsync(
+            String channel,
+            String lockName,
+            @Nullable AcquireOptions options,
+            Function<? super Grant, ? extends CompletionStage<T>> work) {
+        Objects.requireNonNull(work, "work");
+        return ScopedCall.run(acquireAsync(channel, lockName, options), work);
+    }
+
+    /**
+     * Like {@link #acquire}, but does not block. Cancel the future to stop waiting.
+     *
+     * <p>Prefer {@link #withLockAsync}. If a dependent stage times out or is cancelled, as in {@code thenAccept(work).orTimeout(…)}, this
+     * call keeps waiting, and nobody closes its grant.
+     */
     public CompletableFuture<Grant> acquireAsync(String channel, String lockName, @Nullable AcquireOptions options) {
         return start(channel, lockName, options, true);
     }

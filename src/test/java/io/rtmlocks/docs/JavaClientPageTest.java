@@ -47,6 +47,26 @@ class JavaClientPageTest {
         }
     }
 
+    @Test
+    void asynchronousProgram_runsUnderTheLock() throws Exception {
+        String code = JavaExamples.code("src/docs/guides/java-client.md", "java", "class Shipping");
+        JavaExamples.compile(directory, "Shipping", code, System.getProperty("java.class.path"));
+        try (RunningNode node = RunningNode.with();
+                LocksClient client = LocksClient.connect("ws://127.0.0.1:" + node.port(), "alice", null);
+                URLClassLoader classes =
+                        new URLClassLoader(new URL[] {directory.toUri().toURL()})) {
+            Runnable work = () -> assertThat(client.tryAcquireUninterruptibly("orders", "7", AcquireOptions.CREATE))
+                    .isEmpty();
+
+            Object shipped = classes.loadClass("Shipping")
+                    .getMethod("ship", LocksClient.class, String.class, Runnable.class)
+                    .invoke(null, client, "7", work);
+
+            assertThat((CompletableFuture<?>) shipped).succeedsWithin(Duration.ofSeconds(60));
+            assertThat(client.tryAcquire("orders", "7", AcquireOptions.CREATE)).isPresent();
+        }
+    }
+
     /** Those that are not run. */
     @ParameterizedTest
     @ValueSource(strings = {"Orders", "Editor"})

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The stages of {@link LocksClient#withLockAsync}. The user gets a future of its own, so nothing that the user does with it can skip the
+ * stage that releases the lock.
+ */
+final class ScopedCall {
+    private ScopedCall() {}
+
+    static <T> CompletableFuture<T> run(
+            CompletableFuture<Grant> acquired, Function<? super Grant, ? extends CompletionStage<T>> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        var unusedCancellation = result.whenComplete((value, failure) -> acquired.cancel(false));
+        var unused = acquired.thenCompose(grant -> {
+                    CompletableFuture<T> outcome = result.isDone()
+                            ? result
+                            : CompletableFuture.completedFuture(grant).thenCompose(work);
+                    return whenDone(outcome)
+                            .thenCompose(done -> whenDone(grant.closeAsync()))
+                            .thenCompose(done -> outcome);
+                })
+                .whenComplete((value, failure) -> Scheduler.complete(result, value, failure));
+        return result;
+    }
+
+    /** Completes normally, whether the stage succeeds or fails. */
+    private static CompletableFuture<Boolean> whenDone(CompletableFuture<?> stage) {
+        return stage.handle((value, failure) -> true);
+    }
+}
