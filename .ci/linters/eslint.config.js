@@ -22,6 +22,7 @@ const LAYERS = [
   ["hooks/"],
   ["react.js", "vue.js"],
   ["elements/", "elements.js"],
+  ["bar/", "bar.js", "react-bar.js", "vue-bar.js"],
   ["testing/"],
 ];
 
@@ -41,7 +42,7 @@ function restrictImports(part, level) {
 }
 
 export default [
-  { ignores: ["target/", `${SDK}/dist/`, "src/examples/*/public/dist/"] },
+  { ignores: ["target/", `${SDK}/dist/`, "src/examples/*/public/dist/", "src/examples/*/.next/"] },
   js.configs.recommended,
   {
     languageOptions: { globals: globals.browser },
@@ -54,6 +55,6 @@ export default [
     },
   },
   { files: ["src/test/resources/site/**"], languageOptions: { globals: { NODE_URLS: "readonly" } } },
-  { files: ["src/test/**", "src/build/**", "src/examples/{node,*/server}/**"], languageOptions: { globals: globals.node } },
+  { files: ["src/test/**", "src/build/**", "src/examples/{node,next-js,*/server}/**"], languageOptions: { globals: globals.node } },
   ...LAYERS.flatMap((parts, level) => parts.map((part) => restrictImports(part, level))),
 ];

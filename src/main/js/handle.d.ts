@@ -18,14 +18,29 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * their saves has sent. Otherwise they become a draft, and `error` has the cause `CONFLICT` until the next save. Drafts belong to a user
  * and a lock, so give each separately edited value its own lock.
  *
+ * Values are compared without regard to the order of keys. If a save got no answer and the page has had the lock ever since, the backend
+ * may also have trimmed its strings. It may have set other fields too, such as a timestamp, if the version is a counter that has grown by
+ * exactly one and every field that the save changed is stored. Any other difference is a conflict.
+ *
  * **Saving.** The handle saves before `release`, `give`, an `update` to another lock, an idle release, `logout` and a `withLock` that joins
  * it, and waits for that save. It also saves two seconds before an announced end of its grant. If the app uses tickets, it saves five
- * seconds before, because the service issues none in the last three. It starts a save when the page is hidden, but a page that is being
- * left may not finish it. With `autosave: false`, the handle makes none of these saves, and never repeats a save.
+ * seconds before, because the service issues none in the last three. It also saves when the page is hidden or left. With
+ * `autosave: false`, the handle makes none of these saves, and never repeats a save.
  *
- * **Failures.** A save that fails is tried again. If the last save before a release fails three times or takes 30 seconds, the handle
- * releases the lock anyway, and its edits become a draft. If it was only releasing because of `idleMs`, it keeps the lock instead. Any
- * `load` or `save` fails after 30 seconds with the cause `TIMEOUT`. That limit doubles each time, so a slow one succeeds in the end.
+ * **Leaving the page.** A save of `documentAt` outlives the page if it has at most 60,000 bytes. In your own `save`, pass `keepalive: true`
+ * and no `signal` to `fetch`, and await nothing but `grant.ticket()` before it. If you have asked for a ticket before, as in `load`, the
+ * handle keeps a recent one for this moment, and for the last three seconds of a grant. Edits made during a save that is still running
+ * cannot be sent, because their version is not known yet. The status bar asks the user before the page is left with unsaved edits.
+ *
+ * **Failures.** A failed `load` or `save` sets `error`. So does a `"conflict"` after which `load` finds no change, with the cause
+ * `NOT_SAVED`. While the user can edit, the handle tries again with growing pauses.
+ *
+ * Others have to wait for the first load and for the last save before a release, so those are retried for at most 30 seconds, and only if
+ * the failure is *temporary*. That means an error with `retryable: true`, one with the `status` 408, 429 or 5xx, or a `TypeError` or
+ * `TimeoutError`, as `fetch` throws them. Otherwise the load is tried once and the save three times. The handle then releases the lock, and
+ * its edits become a draft. If it was only releasing because of `idleMs`, it keeps the lock instead.
+ *
+ * Any `load` or `save` fails after 30 seconds with the cause `TIMEOUT`. That limit doubles each time, so a slow one succeeds in the end.
  *
  * **Keeping the text yourself.** If your editor's content cannot be passed to `edit`, call `touch` for each of the user's changes. Your
  * `load` then shows the text itself, and your `save` reads it from the page; both can still use a version. The handle keeps no drafts, and
@@ -63,6 +78,14 @@ export interface DocumentOptions {
   credentials?: "omit" | "same-origin" | "include";
 }
 
+/** The `error` of a handle whose backend has refused a request of `documentAt`, or whose `load` or `save` returned a failed `Response`. */
+export interface ResponseError<Body = any> extends Error {
+  /** The HTTP status. */
+  status: number;
+  /** The whole body: parsed if its content type is JSON, and otherwise as text. */
+  body: Body;
+}
+
 /** The options of a handle that load and save a document. You can also call them yourself, with the grant of a `withLock`. */
 export interface DocumentAccess<Value> {
   /** Reads the document as its owner. */
@@ -82,12 +105,33 @@ export interface DocumentAccess<Value> {
  * | `preview` | `GET` without a ticket | the same |
  * | `save` | `PUT` of the value, with `Lock-Ticket` and `Document-Version` | the next `Document-Version`; 409 or 412 for a conflict |
  *
- * Any other response, including one without that header, is an error that has the `status` and the text of the response.
+ * Any other response, including one without that header, is an error that has the `status` and the `body` of the response. A
+ * redirect can turn a save into a `GET`, so if its response leaves doubt, the handle loads the document to see what is stored.
  * @example const lock = lockHandle(rtm, { channel: "documents", lockName: "7", ...documentAt("/documents/7"), saveAfterMs: 1000 });
  */
 export function documentAt(url: DocumentUrl, options?: DocumentOptions & { json?: false }): DocumentAccess<string>;
 /** The same for a value of another type, which travels as JSON. */
 export function documentAt<Value = any>(url: DocumentUrl, options: DocumentOptions): DocumentAccess<Value>;
+
+/** The changes to one document that the backend has not confirmed. */
+export interface UnsavedEdits {
+  /** The document's lock. */
+  lock: LockRef;
+  /** The edits that a handle has given up. If there are none, a handle still has the edits, and can save them. */
+  drafts: Draft[];
+  /** Why the edits are not saved, if something has failed or the lock was lost. */
+  error?: HandleState["error"];
+}
+
+/**
+ * Lists the documents for which a handle or hook of this page has unsaved edits or shows drafts, even if its component is gone. The edits
+ * of `<rtm-lock>` are not included. At sign-out, ask after `logout`, which waits for the last saves, and before `clearDrafts`.
+ * @example if (unsavedEdits().length) warn("Some changes are not saved.");
+ */
+export function unsavedEdits(): UnsavedEdits[];
+
+/** Calls the listener with `unsavedEdits()`, immediately and after each change, until you call the returned function. */
+export function watchUnsavedEdits(listener: (unsaved: UnsavedEdits[]) => void): () => void;
 
 /** Deletes the drafts of all users and locks in this tab, those of handles and those of `<rtm-lock>`. Call it at sign-out. */
 export function clearDrafts(): void;

@@ -7,15 +7,17 @@ import { OFF } from "./api/handle-port.js";
 import { BUSY } from "./base/errors.js";
 import { createStore } from "./base/events.js";
 import { identityOf } from "./base/values.js";
+import { warnOnce } from "./base/warnings.js";
 import { clearDrafts, clearingListeners, createDrafts } from "./handle/drafts.js";
 import { createEditing } from "./handle/editing.js";
 import { documentAt } from "./handle/http-document.js";
 import { readHandleOptions } from "./handle/options.js";
 import { portOf } from "./handle/port.js";
+import { unsavedEdits, watchUnsavedEdits } from "./handle/unsaved.js";
 /** @import { Editing } from "./handle/editing.js" */
 /** @import RTM, { HandleOptions, LockHandle, Loose } from "./rtm-locks.js" */
 
-export { clearDrafts, documentAt };
+export { clearDrafts, documentAt, unsavedEdits, watchUnsavedEdits };
 
 /** @param {RTM} rtm @param {Loose<HandleOptions> | null} [initial] @returns {LockHandle} */
 export function lockHandle(rtm, initial) {
@@ -82,8 +84,12 @@ export function lockHandle(rtm, initial) {
     acquire: async () => current?.editing.acquire() ?? null,
     release: async () => current?.editing.release("RELEASE") ?? true,
     save: async () => current?.editing.save() ?? true,
-    // A component may report its last edit while it unmounts.
-    edit: (value) => (current?.editing ?? [...closing.values()].at(-1))?.edit(value),
+    edit(value) {
+      // A component may report its last edit while it unmounts.
+      const editing = current?.editing ?? [...closing.values()].at(-1);
+      if (editing) editing.edit(value);
+      else warnOnce("an edit was ignored, because its handle is off or its component is gone. Pass each change to edit without a delay.");
+    },
     touch: () => current?.editing.touch(),
     takeOver: (how) => current?.editing.takeOver(how),
     cancelTakeOver: () => current?.editing.cancelTakeOver(),

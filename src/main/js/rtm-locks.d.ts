@@ -1237,6 +1237,8 @@ type LoadResult<Value> = Loaded<Value> | PromiseLike<Loaded<Value>> | (Value & {
 export interface Draft<Value = any> {
   /** What was passed to `edit`. */
   value: Value;
+  /** The stored value that the user began with, if it is known. Compare it with `value` to see what the user has changed. */
+  base?: Value;
   /** Whether it outlives a reload. It does not if `sessionStorage` is missing or full. */
   stored: boolean;
   /** Removes the draft for good. It works without `this`. */
@@ -1252,7 +1254,7 @@ export interface HandleOptions<Value = any>
   /**
    * Loads the protected data, and resolves to `{ value, version }`; either may be left out. It runs before the user may edit, and again
    * whenever anything else may have written: another owner, another handle, `withLock`, or another page of the tab. If it fails or takes 30
-   * seconds before the status is `held`, the handle releases the lock.
+   * seconds before the status is `held`, the handle releases the lock. It first retries a temporary failure; see `lockHandle`.
    *
    * Any other result, such as the text itself, gives the handle no value. An `edit` is saved all the same, with a warning in the console.
    * A failed `Response` counts as an error, as it does for `save`.
@@ -1264,13 +1266,16 @@ export interface HandleOptions<Value = any>
    * Stores the value if the stored data still has this version, and resolves to the next version. Otherwise it resolves to `"conflict"`.
    * There is no second argument if the handle knows neither a value nor a version. If it resolves to a `Response`, that must be `ok`, or
    * the save has failed; the next version is then in the header `Document-Version`. Any other result with `ok: false` and a numeric
-   * `status` is a failure too.
+   * `status` is a failure too. Everything else counts as stored, so throw an error instead of returning `{ errors }`.
    *
    * One save runs at a time. One that throws or takes 30 seconds is tried again. The handle saves before it releases or hands over the
    * lock, before a logout, before an announced end of its grant, before a `withLock` joins it, and when the page is hidden.
    */
   save?: (grant: Grant, data: Versioned<Value>) => unknown;
-  /** Defaults to true. With false, `save` runs only when you call the handle's `save()`, and other edits end as a draft. */
+  /**
+   * Defaults to true. With false, `save` runs only when you call the handle's `save()`, and other edits end as a draft. The user can then
+   * edit and save until `endsAt`.
+   */
   autosave?: boolean;
   /**
    * Like `load`, but without the lock, so that a waiting user can read the data. It runs when the handle begins to wait and whenever its
@@ -1349,14 +1354,17 @@ export interface HandleState<Value = any> {
   expiresAt?: number;
   /** A warning: the hold ends at this time, on the clock of `Date.now()`. A maximum hold time is announced 30 seconds ahead. */
   endsAt?: number;
-  /** Why the hold ends at `endsAt`. `touch` withdraws the warning for `IDLE`. */
+  /** Why the hold ends at `endsAt`. `touch`, `edit` and `acquire` withdraw the warning for `IDLE`. */
   endCause?: "IDLE" | "REVOKED" | "MAX_HOLD" | "DEADLINE";
   /**
    * Why the latest hold ended without `release`. It is cleared by the next grant. When the deadline of a lock with `renewable: false`
    * passes, the status becomes `idle`, and `lost.detail` has the cause `DEADLINE`.
    */
   lost?: LockLostError;
-  /** A refusal of the lock, of a take-over or of the login, or what `load` or `save` threw. `status` says whether the handle goes on. */
+  /**
+   * A refusal of the lock, of a take-over or of the login, or what `load` or `save` threw. While `getToken` fails, as it does after the
+   * user's sign-in has expired, the cause is `NO_TOKEN`. The handle's `status` says whether it keeps trying.
+   */
   error?: RtmError | Error;
 }
 
@@ -1385,8 +1393,8 @@ export interface LockHandle<Value = any> {
   /** Asks for the lock. Resolves to the grant when the status is `held`, or to null if it becomes `idle` first. */
   acquire(): Promise<Grant | null>;
   /**
-   * Saves and then releases the lock, or leaves the queue. Edits made while the status is `pending` wait for the answer. The handle lets go
-   * anyway after three failed saves or 30 seconds. Resolves to whether everything was saved, within 30 seconds even while offline.
+   * Saves and then releases the lock, or leaves the queue. Edits made while the status is `pending` wait for the answer. If saving keeps
+   * failing, the lock is released anyway. Resolves to whether everything was saved, within 30 seconds even while offline.
    */
   release(): Promise<boolean>;
   /**

@@ -6,6 +6,7 @@
  *
  * | layer      | what it holds                                                                                   |
  * |------------|-------------------------------------------------------------------------------------------------|
+ * | bar/       | the status bar of a handle; it shares its DOM and texts with `<rtm-lock>` in elements/          |
  * | hooks/     | stores behind the hooks for React and Vue; they use this module and handle.js as an app would   |
  * | handle/    | the handle of a page: when it wants its lock, loads, saves and gives way, and its drafts        |
  * | api/       | the calls of a client: `withLock`, `keepLock`, Web Locks, owners, and the forms of other SDKs   |

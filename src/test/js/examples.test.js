@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { documentAt, lockHandle } from "../../main/js/handle.js";
+import { documentAt, lockHandle, unsavedEdits } from "../../main/js/handle.js";
 import RTM, { LockLostError } from "../../main/js/rtm-locks.js";
 import { withLocks } from "../../main/js/several.js";
 import { LockService } from "../../main/js/testing/index.js";
@@ -46,7 +46,7 @@ const SCENES = {
 
 /** What the app has. */
 const APP = {
-  RTM, LockLostError, withLocks, lockHandle, documentAt,
+  RTM, LockLostError, withLocks, lockHandle, documentAt, unsavedEdits,
   token: "token", fetchToken: () => "token", fetch: async () => new Response("{}"),
   show: nothing, later: nothing, save: async () => {}, move: nothing, warn: nothing, badge: nothing, render: nothing,
 };

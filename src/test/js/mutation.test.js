@@ -7,16 +7,19 @@ import {
 } from "./simulation/planted-defects.js";
 import { FailoverSimulation } from "./simulation/simulated-failover.js";
 import { ReturnSimulation } from "./simulation/simulated-returns.js";
+import { SavingSimulation } from "./simulation/simulated-saving.js";
 import { sdkOfPage } from "./simulation/simulated-tab.js";
 import { Simulation } from "./simulation/simulation.js";
 import { TabStorage } from "./support/page.js";
-import { FAILOVER_SEEDS, RETURN_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds } from "./support/seeds.js";
+import { FAILOVER_SEEDS, RETURN_SEEDS, SAVING_SEEDS, SEEDS_REACH_RARE_CASES, SIMULATION_SEEDS, fixedSeeds } from "./support/seeds.js";
 
 /** With the seeds of the full run, the simulations detect an SDK that breaks a promise. These tests belong to that run. */
 
 const TRUST = "everyTrustedGrantIsOurs";
 const OVERWRITE = "noStoredTextIsOverwritten";
 const KEPT = "everyEditIsKept";
+const VISIBLE = "anEditIsStoredOrVisiblyUnsaved";
+const LAST_SAVE = "theLastSaveOutlivesThePage";
 const RETURN = "ownersThatReturnKeepTheirLocks";
 
 const isLockEvent = ({ event, eventType }) => event === "lock" && eventType !== "SNAPSHOT";
@@ -95,6 +98,22 @@ const tasksTakeNoTurns = inClient((RTM) => class extends RTM {
 
 const endOfAWatchUnsubscribes = sending((frame) => (frame.withLock === false ? { ...frame, op: "unsubscribe" } : frame));
 
+const inFetch = (wrap) =>
+  inBrowser(({ fetch }) => ({ fetch: (url, request) => wrap((changes) => fetch(url, { ...request, ...changes })) }));
+
+const leavingIsNotAnnounced = inClient((RTM) => class extends RTM {
+  constructor(options) {
+    super(options);
+    this.lock[HANDLE_PORT]().listeners.leaving.add = () => {};
+  }
+});
+
+const errorsAreHidden = inClient((RTM) => {
+  const { lockHandle } = RTM;
+  const hiding = (handle) => Object.create(handle, { state: { get: () => ({ ...handle.state, error: undefined }) } });
+  return Object.assign(RTM, { lockHandle: (...args) => hiding(lockHandle(...args)) });
+});
+
 /** For each simulation: a defect, the promise that it breaks, and for a rare one a seed to begin with, which only saves time. */
 const MUTATIONS = [
   [Simulation, SIMULATION_SEEDS, {
@@ -126,6 +145,13 @@ const MUTATIONS = [
     tasksTakeNoTurns: [tasksTakeNoTurns, "tasksExcludeEachOther", 7],
     theEndOfAWatchUnsubscribes: [endOfAWatchUnsubscribes, "watchingNeverAffectsHolding"],
     retriesDoNotWait: [scaledTimeouts(0.01), "nothingSpins"],
+  }],
+  [SavingSimulation, SAVING_SEEDS, {
+    aConflictCountsAsStored: [conflictsCountAsSaved, VISIBLE],
+    aRedirectCountsAsStored: [inFetch(async (send) => ({ ...(await send()), redirected: false })), VISIBLE],
+    aFailureIsNotShown: [errorsAreHidden, VISIBLE],
+    aSaveEndsWithItsPage: [inFetch((send) => send({ keepalive: false })), LAST_SAVE],
+    theLastSaveWaitsForATicket: [leavingIsNotAnnounced, LAST_SAVE],
   }],
   [ReturnSimulation, RETURN_SEEDS, {
     aPageDoesNotSayHowSlowItIs: [sending(without("reloadMs")), RETURN],

@@ -43,11 +43,17 @@ test("sizes_areReported_andAnAppShipsOnlyWhatItImports", (context) => {
     client: sizeOfApp(client),
     withHandle: sizeOfApp(`${client} export * from "./handle.js";`),
     withHooks: sizeOfApp(`${client} export * from "./react.js";`),
+    withBar: sizeOfApp(`${client} export * from "./react.js"; export * from "./react-bar.js";`),
     withElements: sizeOfApp('export * from "./elements.js";'),
     withFallbackInOneFile: sizeOfApp(client, []),
   };
   context.diagnostic(JSON.stringify(sizes));
   assert.ok(sizes.client < sizes.withHandle && sizes.withHandle < Math.min(sizes.withHooks, sizes.withElements));
+});
+
+test("statusBar_isOnlyInItsOwnBundles", () => {
+  const names = ["handle", "react", "vue", "bar", "react-bar", "vue-bar"];
+  assert.deepEqual(names.filter((name) => read(`dist/${name}.min.js`).includes("rtm-lock-bar")), names.slice(3));
 });
 
 test("handleBundle_worksWithTheClientOfAnother_andUsesItsErrors", async (context) => {

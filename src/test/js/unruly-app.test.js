@@ -251,3 +251,20 @@ test("url_thatTheBrowserRefuses_isSkipped", inMemory(async ({ service }) => {
   await service.login("carol", { WebSocket: Strict, url: ["ws://one/rtm", "wss://two/rtm"] });
   await assert.rejects(service.login("dave", { WebSocket: Strict, url: ["ws://one/rtm", "ws://two/rtm"] }), /insecure/);
 }));
+
+for (const isSameFunction of [true, false]) {
+  test(`listenerThatRegistersAgain_hearsEachEventOnce: same function ${isSameFunction}`, inMemory(async ({ advance, alice, bob }) => {
+    await bob.subscribe(DOC.channel);
+    await advance(500);
+    let [calls, listener] = [0, undefined];
+    const onEvent = () => ++calls < 100 && register();
+    function register() {
+      bob.removeEventListener("lock", listener);
+      bob.addEventListener("lock", (listener = isSameFunction ? onEvent : () => onEvent()));
+    }
+    register();
+    await alice.lock.setLock(DOC);
+    await advance(500);
+    assert.equal(calls, 1);
+  }));
+}

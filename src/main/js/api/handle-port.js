@@ -13,6 +13,7 @@
  * @property {Session["listeners"]} listeners
  * @property {Session["isEnded"]} isEnded
  * @property {Session["isOnline"]} isOnline
+ * @property {Session["tokenError"]} tokenError
  * @property {import("../locks/writers.js").Writers} writers
  * @property {() => number} now
  * @property {typeof import("../base/errors.js").LockLostError} LockLostError

@@ -33,12 +33,20 @@ export function safely(run) {
  */
 export const guarded = (callback) => inItsZone((/** @type {A} */ ...args) => void safely(() => callback(...args)));
 
+/**
+ * Visits listeners as the DOM does: one that is added meanwhile gets only later events, and one that is removed meanwhile is skipped.
+ * @template T @param {Set<T> | Map<T, unknown> | undefined} listeners @param {(listener: T) => void} visit
+ */
+export function forEachListener(listeners, visit) {
+  if (listeners) for (const listener of [...listeners.keys()]) if (listeners.has(listener)) visit(listener);
+}
+
 export const createEvents = () => {
   /** @type {Map<string, Map<unknown, (event: unknown) => void>>} */
   const listeners = new Map();
   return {
     /** @type {Emit} */
-    emit: (type, event) => listeners.get(type)?.forEach((listener) => listener(event)),
+    emit: (type, event) => forEachListener(listeners.get(type), (listener) => listeners.get(type)?.get(listener)?.(event)),
     add(/** @type {string} */ type, /** @type {(event: unknown) => void} */ listener) {
       requireFunction(listener);
       if (!listeners.has(type) && !TYPES.includes(type)) console.warn(`rtm-locks: unknown event "${type}"; expected one of ${TYPES}`);
@@ -69,7 +77,7 @@ export function createStore(read) {
 
   return {
     get,
-    notify: () => subscribers.forEach((tell) => tell()),
+    notify: () => forEachListener(subscribers, (tell) => tell()),
 
     /** @param {(state: State) => void} listener */
     subscribe(listener) {

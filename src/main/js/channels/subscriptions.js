@@ -13,6 +13,7 @@
  */
 import { startTimer } from "../base/clock.js";
 import { causeOf } from "../base/errors.js";
+import { forEachListener } from "../base/events.js";
 import { channelKeyOf, channelRefOf } from "../base/lock-ref.js";
 import { ignore } from "../base/promises.js";
 import { backoffMs } from "../transport/requests.js";
@@ -70,7 +71,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
   /** @param {Channel} channel @param {string} [lockName] */
   const tell = ({ watchers }, lockName) => {
     const groups = lockName === undefined ? [...watchers.values()] : [watchers.get(undefined), watchers.get(lockName)];
-    for (const group of groups) group?.forEach(({ onChange }) => onChange());
+    for (const group of groups) forEachListener(group, ({ onChange }) => onChange());
   };
 
   const open = (/** @type {ChannelRef} */ given) => {

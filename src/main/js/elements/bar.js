@@ -1,39 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The shadow tree of `<rtm-lock>`: a bar above the form, and the user's unsaved changes. It takes its font and colours from the page. A bar
- * that explains a read-only form, an error or a warning floats at the top of the window while its own place is out of sight.
+ * The DOM of a status bar and of the list of drafts, for `<rtm-lock>` and for handles. It takes its font and colours from the page. A bar
+ * that explains a read-only form, an error or a warning floats at the top of the window while its normal position is out of sight.
  */
 import { adoptStyles } from "./base-element.js";
 import { idOf } from "./ledger.js";
-import { format, kebabCase } from "./texts.js";
+import { kebabCase } from "./texts.js";
 import { ACTIONS } from "./view.js";
-/** @import { Offer } from "./form-edits.js" */
+/** @import { Edit } from "./ledger.js" */
 /** @import { Action, Line, View } from "./view.js" */
 
+/**
+ * A draft as the bar shows it.
+ * @typedef {Omit<import("./form-edits.js").Offer, "draft" | "canUse" | "isOfThisData">
+ *   & { draft: Pick<Edit, "key" | "kind" | "label" | "row" | "text"> }} Offer
+ */
+
 const CSS = `
-  :host { display: block; --accent: #6b7a90 }
+  :host { display: block; --rtm-state: #6b7a90 }
   :host([hidden]), [hidden] { display: none !important }
-  :host([state=editing]) { --accent: #1f9d55 }
-  :host([state=waiting]), :host([state=paused]) { --accent: #3b82f6 }
-  :host([state=unlocked]), [part~=urgent] { --accent: #d97706 }
-  :host([state=error]) [part~=bar] { --accent: #e5484d }
+  :host([state=editing]) { --rtm-state: #1f9d55 }
+  :host([state=waiting]), :host([state=paused]) { --rtm-state: #3b82f6 }
+  :host([state=unlocked]), [part~=urgent] { --rtm-state: #d97706 }
+  :host([state=error]) [part~=bar] { --rtm-state: #e5484d }
   [part~=bar], [part=drafts] {
     margin-block-end: 1em; padding: 0.6em 0.9em; border-radius: 0.4em; overflow-wrap: anywhere;
-    border-inline-start: 0.3em solid var(--rtm-lock-accent, var(--accent));
-    background: color-mix(in srgb, var(--rtm-lock-accent, var(--accent)) 14%, transparent);
+    border-inline-start: 0.3em solid var(--rtm-lock-accent, var(--rtm-state));
+    background: color-mix(in srgb, var(--rtm-lock-accent, var(--rtm-state)) 14%, transparent);
   }
   [part~=urgent], [part~=floating] {
-    color: CanvasText; background: color-mix(in srgb, var(--rtm-lock-accent, var(--accent)) 14%, Canvas);
+    color: CanvasText; background: color-mix(in srgb, var(--rtm-lock-accent, var(--rtm-state)) 14%, Canvas);
   }
   [part~=floating] {
     position: fixed; inset: 0.5em 0.5em auto; z-index: 2147483647; width: auto; max-width: 44em; margin: 0 auto;
     border-block: none; border-inline-end: none; box-shadow: 0 0.2em 1em rgb(0 0 0 / 40%);
   }
-  .place { display: flow-root }
-  [part~=bar], [part=draft], .heading { display: flex; flex-wrap: wrap; align-items: center; gap: 0.5em 1em }
-  [part=drafts] { --accent: #6b7a90; max-height: 50vh; overflow-y: auto }
+  .rtm-place { display: flow-root }
+  [part~=bar], [part=draft], .rtm-heading { display: flex; flex-wrap: wrap; align-items: center; gap: 0.5em 1em }
+  [part=drafts] { --rtm-state: #6b7a90; max-height: 50vh; overflow-y: auto }
   [part=draft] { margin-block-start: 0.6em }
-  .text { flex: 1 1 16em; min-width: 0 }
+  .rtm-text { flex: 1 1 16em; min-width: 0 }
   [part=actions] { display: flex; flex-wrap: wrap; gap: 0.5em }
   [part=warning], [part=drafts-title], [part=draft-label] { font-weight: 600 }
   [part=draft-text] { white-space: pre-wrap; max-height: 7.5em; overflow-y: auto }
@@ -45,6 +51,11 @@ const CSS = `
   }
   button:hover { background: color-mix(in srgb, currentColor 10%, transparent) }
   :focus-visible { outline: 2px solid; outline-offset: 2px }`;
+
+/** The same rules for a host without a shadow tree. @param {string} tag */
+const cssWithin = (tag) => `:where(${tag}) { ${CSS.replace(/:host(?:\((.*?)\))?/g, "&$1")} }`;
+
+let bars = 0;
 
 /** @param {string} tag @param {Record<string, string>} attributes @param {(Node | string)[]} children */
 function create(tag, attributes, ...children) {
@@ -63,17 +74,27 @@ function showLines(parent, lines) {
   while (parent.children.length > lines.length) parent.lastElementChild?.remove();
 }
 
+const rootOf = (/** @type {Element} */ element) => /** @type {Document | ShadowRoot} */ (element.getRootNode());
+
 /** Whether the form is visible while the bar's normal position is scrolled away, covered by a fixed header or clipped by a box. */
-function isOutOfSight(/** @type {Element} */ host, /** @type {Element} */ place) {
-  const [form, { left, top, width, height }] = [host.getBoundingClientRect(), place.getBoundingClientRect()];
+function isOutOfSight(/** @type {Element} */ region, /** @type {Element} */ place) {
+  const [form, { left, top, width, height }] = [region.getBoundingClientRect(), place.getBoundingClientRect()];
   if (!form.height || form.bottom <= 0 || top + height / 2 >= innerHeight) return false;
   const x = (Math.max(0, left) + Math.min(innerWidth, left + width)) / 2;
-  return host.shadowRoot?.elementsFromPoint(x, top + 2).find((each) => each === place || !place.contains(each)) !== place;
+  return rootOf(place).elementsFromPoint(x, top + 2).find((each) => each === place || !place.contains(each)) !== place;
 }
 
-/** @param {HTMLElement} host @param {(action: Action) => void} onAction @param {() => void} onDraftSettled */
-export function createBar(host, onAction, onDraftSettled) {
-  const say = (/** @type {Line} */ line) => format(host, line);
+/**
+ * @param {HTMLElement} host
+ * @param {object} options
+ * @param {(line: Line) => string} options.say
+ * @param {(action: Action) => void} options.onAction
+ * @param {() => void} options.onDraftSettled
+ * @param {() => Element} [options.region] for a host that stands beside its editor: the element around both. The bar then becomes the
+ * host's ordinary content. Otherwise the host contains a form, and the bar goes into its shadow tree.
+ */
+export function createBar(host, { say, onAction, onDraftSettled, region }) {
+  const id = `rtm-bar-${++bars}`;
   const button = (/** @type {string} */ name, /** @type {() => void} */ onclick) =>
     Object.assign(create("button", { type: "button", part: `button ${kebabCase(name)}` }), { onclick });
 
@@ -82,12 +103,15 @@ export function createBar(host, onAction, onDraftSettled) {
   const countdown = create("div", { role: "timer", part: "countdown" });
   const buttons = ACTIONS.map((action) => button(action, () => onAction(action)));
   const actions = create("div", { part: "actions" }, ...buttons);
-  const bar = create("div", { part: "bar", tabindex: "-1" }, create("div", { class: "text" }, status, alert, countdown), actions);
-  const place = create("div", { class: "place" }, bar);
-  const drafts = create("div", { part: "drafts", role: "group", "aria-labelledby": "title", hidden: "" });
-  const shadow = host.attachShadow({ mode: "open" });
-  adoptStyles(shadow, CSS);
-  shadow.append(place, drafts, create("slot", {}));
+  const bar = create("div", { part: "bar", tabindex: "-1" }, create("div", { class: "rtm-text" }, status, alert, countdown), actions);
+  const place = create("div", { class: "rtm-place" }, bar);
+  const drafts = create("div", { part: "drafts", role: "group", "aria-labelledby": id, hidden: "" });
+  if (region) host.append(place, drafts);
+  else {
+    const shadow = host.attachShadow({ mode: "open" });
+    adoptStyles(shadow, CSS);
+    shadow.append(place, drafts, create("slot", {}));
+  }
 
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
@@ -98,7 +122,7 @@ export function createBar(host, onAction, onDraftSettled) {
 
   /** A floating bar is a popover, because the top layer is above everything and ignores the page's transforms and clipping. */
   const position = () => {
-    const floats = mustBeSeen && isOutOfSight(host, place);
+    const floats = mustBeSeen && isOutOfSight(region?.() ?? host, place);
     if (floats !== bar.hasAttribute("popover")) place.style.height = floats ? `${place.offsetHeight}px` : "";
     if (floats) bar.setAttribute("popover", "manual");
     else bar.removeAttribute("popover");
@@ -131,13 +155,13 @@ export function createBar(host, onAction, onDraftSettled) {
     const { label: field, row, kind } = draft;
     const label = field || say({ text: "unlabelledDraft" });
     const name = row ? [say({ text: "rowDraft", label, position: row.position }), row.title].filter(Boolean).join(" – ") : label;
-    const title = create("div", { part: "draft-label", id: `label-${i}` }, mayBeSaved ? say({ text: "sentDraft", label: name }) : name);
+    const title = create("div", { part: "draft-label", id: `${id}-${i}` }, mayBeSaved ? say({ text: "sentDraft", label: name }) : name);
     const notes = hasChanged ? [create("div", { part: "draft-note" }, say({ text: "changedSince" }))] : [];
     const content = draft.text || say({ text: kind === "checkbox" ? "uncheckedDraft" : "emptyDraft" });
     // A long text scrolls, also with the keyboard.
     const text = create("div", { part: "draft-text", tabindex: "0" }, content);
     return create("div", { part: "draft", role: "group", "aria-labelledby": title.id },
-      create("div", { class: "text" }, title, ...notes, text), create("div", { part: "actions" }, ...choices.map(choose)));
+      create("div", { class: "rtm-text" }, title, ...notes, text), create("div", { part: "actions" }, ...choices.map(choose)));
   };
 
   /** Of several drafts of one field, the latest is used. */
@@ -149,12 +173,12 @@ export function createBar(host, onAction, onDraftSettled) {
   };
 
   const showDrafts = () => {
-    const key = JSON.stringify(offers.map((offer) => [offer, !offer.use]));
+    const key = JSON.stringify([say({ text: "drafts" }), offers.map((offer) => [offer, !offer.use])]);
     if (key === shownDrafts) return;
     shownDrafts = key;
     drafts.hidden = !offers.length;
     const title = say({ text: offers.every(({ isUnsaved }) => isUnsaved) ? "drafts" : "earlierDrafts" });
-    const heading = create("div", { class: "heading" }, create("div", { part: "drafts-title", id: "title", class: "text" }, title));
+    const heading = create("div", { class: "rtm-heading" }, create("div", { part: "drafts-title", id, class: "rtm-text" }, title));
     if (usable().length > 1) heading.append(Object.assign(button("useAllDrafts", useAll), { textContent: say({ text: "useAllDrafts" }) }));
     drafts.replaceChildren(heading, ...offers.map(createDraft));
   };
@@ -167,10 +191,15 @@ export function createBar(host, onAction, onDraftSettled) {
 
     /** @param {View} view @param {Offer[]} latestOffers */
     show(view, latestOffers) {
-      const focused = shadow.activeElement;
+      if (region) adoptStyles(rootOf(host), cssWithin(host.localName));
+      const { activeElement = null } = rootOf(bar);
+      const focused = (bar.contains(activeElement) || drafts.contains(activeElement)) && activeElement;
       showLines(status, [view.message, ...view.notes].map((line, i) => [i ? "note" : "message", say(line)]));
       logReasons([view.message, ...view.warnings]);
       showLines(alert, view.warnings.map((line) => ["warning", say(line)]));
+      // The page's styles for alerts would make even an empty one visible.
+      if (region && !view.warnings.length) alert.remove();
+      else if (!alert.parentNode) status.after(alert);
       ACTIONS.forEach((text, i) => {
         buttons[i].hidden = !view.actions.includes(text);
         if (buttons[i].textContent !== say({ text })) buttons[i].textContent = say({ text });

@@ -77,7 +77,11 @@ const inTime = (promise, ms, error) => new Promise((resolve, reject) => {
 });
 
 export class RtmLockElement extends BaseElement {
-  #bar = createBar(this, (action) => this.#act(action), () => this.render());
+  #bar = createBar(this, {
+    say: (line) => format(this, line),
+    onAction: (action) => this.#act(action),
+    onDraftSettled: () => this.render(),
+  });
   #observer = new MutationObserver((changes) => this.render(changes));
   /** @type {ReturnType<typeof createReadOnly> | undefined} */
   #readOnly;

@@ -3,6 +3,7 @@
  * The texts of the elements. `{name}` is a user's display name or ID, or the text `somebody` if it is unknown. `tokenFailed` and `refused`
  * can also use `{reason}`, the technical cause, which by default goes only to the console.
  */
+/** @import { Line } from "./view.js" */
 
 /** @type {typeof import("../elements.js").texts} */
 export const texts = {
@@ -73,10 +74,13 @@ export const kebabCase = (/** @type {string} */ name) => name.replace(/[A-Z]/g, 
 /** The attributes that replace the texts for one element. */
 export const TEXT_ATTRIBUTES = Object.keys(texts).map((name) => `text-${kebabCase(name)}`);
 
-/** @param {Pick<Element, "getAttribute">} element @param {import("./view.js").Line} line @returns {string} plain text, never HTML */
-export function format(element, { text, ...values }) {
-  const template = element.getAttribute(`text-${kebabCase(text)}`) ?? texts[text];
+/** @param {Pick<Element, "getAttribute">} element @param {Line} line */
+export const format = (element, line) =>
+  fillIn((name) => element.getAttribute(`text-${kebabCase(name)}`) ?? Reflect.get(texts, name), line);
+
+/** @param {(name: Line["text"]) => string} templateOf @param {Line} line @returns {string} plain text, never HTML */
+export function fillIn(templateOf, { text, ...values }) {
   const all = new Map(Object.entries(values));
-  if (all.has("name") && !values.name) all.set("name", format(element, { text: "somebody" }));
-  return template.replace(/\{(\w+)\}/g, (placeholder, key) => `${all.get(key) ?? placeholder}`);
+  if (all.has("name") && !values.name) all.set("name", templateOf("somebody"));
+  return templateOf(text).replace(/\{(\w+)\}/g, (placeholder, key) => `${all.get(key) ?? placeholder}`);
 }

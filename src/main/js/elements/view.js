@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /** What the elements say and offer in each situation. Pure: it names texts and buttons, and knows no DOM. */
 import { NO_TICKET_MS } from "../handle/timetable.js";
+/** @import { BarTextName } from "../bar.js" */
 /** @import { FormState, TextName } from "../elements.js" */
 /** @import { HandleState, OwnerState, Profile } from "../rtm-locks.js" */
 /** @import { Freshness } from "./freshness.js" */
 
 /**
- * @typedef {{ text: TextName, name?: string, position?: number, message?: string, reason?: string, seconds?: number,
+ * @typedef {{ text: TextName | BarTextName, name?: string, position?: number, message?: string, reason?: string, seconds?: number,
  *   label?: string }} Line
  * @typedef {typeof ACTIONS[number]} Action
  *
@@ -63,7 +64,8 @@ const STALE_TURN_MS = 20_000;
 /** @type {Record<NonNullable<HandleState["endCause"]>, TextName>} */
 const END_WARNINGS = { IDLE: "idleWarning", REVOKED: "takeOverWarning", MAX_HOLD: "limitWarning", DEADLINE: "limitWarning" };
 
-const nameOf = (/** @type {string | undefined} */ userId, /** @type {Profile | undefined} */ profile) => profile?.name || userId;
+/** @param {string | undefined} userId @param {Profile | undefined} profile */
+export const nameOf = (userId, profile) => profile?.name || userId;
 
 /** The waiter to whom the owner can hand over: the first that has asked, or else the first. @param {HandleState} handle */
 export function nextWaiter({ waiters }) {
@@ -72,7 +74,7 @@ export function nextWaiter({ waiters }) {
 }
 
 /** @param {FormState} state @param {Line} message @param {Partial<View>} [more] @returns {View} */
-const view = (state, message, more) =>
+export const view = (state, message, more) =>
   ({ state, message, acceptsInput: false, editable: false, notes: [], warnings: [], actions: [], ...more });
 
 /** @param {Situation} situation */
@@ -109,14 +111,9 @@ function whileOnlyWarning(situation) {
   return view("editing", { text: "editingOpenly" }, { acceptsInput: true, warnings });
 }
 
-/** @param {Situation} situation @param {HandleState} handle */
-function whileHeld(situation, handle) {
-  const { freshness, outage, wasReadOnly } = situation;
-  const { endCause, endsAt } = handle;
-  const shown = freshness.status === "current"
-    ? view("editing", { text: "editing" }, { acceptsInput: true })
-    : view("checking", { text: "checking" }, { acceptsInput: !wasReadOnly });
-
+/** Tells the owner who is waiting, and that the hold is about to end. @param {View} shown @param {HandleState} handle */
+export function addOwnersNews(shown, handle) {
+  const { endCause } = handle;
   const waiter = nextWaiter(handle);
   if (waiter && endCause !== "REVOKED") {
     const { userId, profile, message } = waiter;
@@ -125,13 +122,26 @@ function whileHeld(situation, handle) {
   }
   if (endCause) shown.warnings.push({ text: END_WARNINGS[endCause] });
   if (endCause === "IDLE") shown.actions.push("keepEditing");
+}
+
+/** @param {Situation} situation @param {HandleState} handle */
+function whileHeld(situation, handle) {
+  const { freshness, outage, wasReadOnly } = situation;
+  const { endCause, endsAt } = handle;
+  const shown = freshness.status === "current"
+    ? view("editing", { text: "editing" }, { acceptsInput: true })
+    : view("checking", { text: "checking" }, { acceptsInput: !wasReadOnly });
+  addOwnersNews(shown, handle);
   if (outage) shown.warnings.push(outage.text === "unreachable" ? { text: "offline" } : outage);
   // The countdown ends when the form can no longer be saved.
   return { ...shown, endsAt: endsAt && endCause !== "IDLE" ? endsAt - NO_TICKET_MS : endsAt };
 }
 
-/** @param {Situation} situation @param {HandleState} handle */
-function whileWaiting({ owner, offersTakeOver, hasAsked }, { position, takingOver, error }) {
+/**
+ * @param {Pick<Situation, "offersTakeOver" | "hasAsked"> & { owner?: Pick<OwnerState, "owner" | "profile" | "otherTab"> }} situation
+ * @param {HandleState} handle
+ */
+export function whileWaiting({ owner, offersTakeOver, hasAsked }, { position, takingOver, error }) {
   const text = owner?.otherTab ? "waitingForYourself" : "waiting";
   const shown = view("waiting", { text, name: nameOf(owner?.owner, owner?.profile), position: Math.max(1, position) });
   if (error) shown.warnings.push({ text: "refused", reason: error.message });

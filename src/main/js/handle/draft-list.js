@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The drafts of a handle as the app sees them: listed in the state, and passed to `onDraft` once each. */
+import { notifyOfClearing } from "./drafts.js";
 /** @import { Draft } from "../rtm-locks.js" */
 
 /** @type {Draft[]} */
 const NO_DRAFTS = [];
 
-/** @param {import("./drafts.js").Drafts} drafts @param {(draft: Draft) => void} onDraft @param {() => void} onChange */
-export function createDraftList(drafts, onDraft, onChange) {
+const parse = (/** @type {string | undefined} */ json) => json && JSON.parse(json);
+
+/** @param {import("./drafts.js").Drafts} drafts @param {(draft: Draft) => void} onDraft */
+export function createDraftList(drafts, onDraft) {
   /** The drafts by their JSON text. @type {Map<string, Draft>} */
   let known = new Map();
   let list = NO_DRAFTS;
@@ -17,10 +20,11 @@ export function createDraftList(drafts, onDraft, onChange) {
   /** @param {string} json @returns {Draft} */
   const draftOf = (json) => ({
     value: JSON.parse(json),
+    base: parse(drafts.baseOf(json)),
     stored: drafts.isStored(),
     discard() {
       drafts.remove(json);
-      onChange();
+      notifyOfClearing();
     },
   });
 

@@ -8,6 +8,7 @@
  * In `localStorage`, drafts would outlive the tab. But they would also stay on the disk of a shared computer, and a tab could not tell
  * whether another tab is still working on its edits or has abandoned them.
  */
+import { forEachListener } from "../base/events.js";
 import { keyOf } from "../base/lock-ref.js";
 import { keysIn, tryTo } from "../base/storage.js";
 
@@ -15,6 +16,7 @@ import { keysIn, tryTo } from "../base/storage.js";
  * A draft, or one value of an editor's backup.
  * @typedef {object} Entry
  * @property {string} json
+ * @property {string} [base] the stored value on which it was based, as JSON
  * @property {string} [editor] the editor that backed it up; the entry is a draft unless that editor belongs to this page
  * @property {number} [at] the time from which its lifetime counts
  */
@@ -29,8 +31,10 @@ let editors = 0;
 let unstoredByClient = new WeakMap();
 let clearings = 0;
 
-/** Called after each `clearDrafts`. @type {Set<() => void>} */
+/** Called when the app has deleted drafts, which any handle may be showing. @type {Set<() => void>} */
 export const clearingListeners = new Set();
+
+export const notifyOfClearing = () => forEachListener(clearingListeners, (listener) => listener());
 
 const isDraft = (/** @type {Entry} */ { editor }) => !editor?.startsWith(PAGE);
 const isAlive = (/** @type {Entry} */ entry) => !isDraft(entry) || Date.now() < (entry.at ?? Infinity) + LIFETIME_MS;
@@ -53,7 +57,7 @@ export function clearDrafts() {
   for (const key of storedKeys() ?? []) sessionStorage.removeItem(key);
   unstoredByClient = new WeakMap();
   clearings++;
-  for (const listener of [...clearingListeners]) listener();
+  notifyOfClearing();
 }
 
 /**
@@ -95,7 +99,9 @@ export function createDrafts(client, kind, lock) {
     const nextText = JSON.stringify(next);
     if (nextText === text) return;
     [text, entries] = [nextText, next];
-    const isStored = storage && tryTo(() => (next.length ? storage.setItem(key, text) : storage.removeItem(key), true));
+    const store = (/** @type {string} */ json) => tryTo(() => (next.length ? storage?.setItem(key, json) : storage?.removeItem(key), true));
+    // If space is short, the user's own text matters more than its base.
+    const isStored = storage && (store(text) || store(JSON.stringify(next.map(({ base, ...entry }) => entry))));
     if (isStored || !(storage || next.length)) unstored().delete(key);
     else unstored().set(key, text);
   };
@@ -103,6 +109,8 @@ export function createDrafts(client, kind, lock) {
   return {
     /** The drafts without duplicates, oldest first. */
     list: () => [...new Set(read().filter(isDraft).map(({ json }) => json))],
+
+    baseOf: (/** @type {string} */ json) => read().filter((entry) => isDraft(entry) && entry.json === json).at(-1)?.base,
 
     /** Whether the backup and the drafts would outlive the page. */
     isStored: () => !unstored().has(key),
@@ -112,16 +120,19 @@ export function createDrafts(client, kind, lock) {
 
     add: (/** @type {string} */ json) => write([...read(), { json, at: Date.now() }]),
 
-    /** Replaces this editor's backup. A value that `clearDrafts` has deleted is left out until it changes. @param {string[]} all */
-    backUp(all) {
+    /**
+     * Replaces this editor's backup. A value that `clearDrafts` has deleted is left out until it changes.
+     * @param {string[]} all @param {string} [base]
+     */
+    backUp(all, base) {
       const cleared = (backup.clearings === clearings ? backup.cleared : backup.all).filter((json) => all.includes(json));
       backup = { all, cleared, clearings };
-      const own = all.filter((json) => !cleared.includes(json)).map((json) => ({ json, editor, at: Date.now() }));
+      const own = all.filter((json) => !cleared.includes(json)).map((json) => ({ json, base, editor, at: Date.now() }));
       write([...read().filter((entry) => entry.editor !== editor), ...own]);
     },
 
     /** Turns this editor's backup into drafts. */
-    giveUp: () => write(read().map((entry) => (entry.editor === editor ? { json: entry.json, at: Date.now() } : entry))),
+    giveUp: () => write(read().map((entry) => (entry.editor === editor ? { json: entry.json, base: entry.base, at: Date.now() } : entry))),
 
     remove: (/** @type {string} */ json) => write(read().filter((entry) => entry.json !== json || !isDraft(entry))),
   };

@@ -9,7 +9,7 @@
  * | ASKING | the lock is granted | LOADING | `takeGrant` |
  * | ASKING | the request is refused permanently, or the lock is busy with `wait: false` | IDLE | `leaveClaim` |
  * | LOADING | the working copy is current, at once or after a refresh | HOLDING | `hold` |
- * | LOADING | the refresh fails | IDLE | `leaveClaim` |
+ * | LOADING | the refresh fails; a temporary failure is first retried for `RETRYING_MS_MAX` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | `isCurrent` says no, and there is no `load` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | the grant is lost or handed over | ASKING | `loseGrant` |
  * | LOADING, HOLDING | the same with `wait: false` or at a deadline, or a `manual` handle hands it over | IDLE | `leaveClaim` |
@@ -20,7 +20,8 @@
  * handle refreshes its copy when other code in the page has written, or when a save conflicts.
  *
  * A *departure* is the wait for the last save before the handle gives up the lock. It is separate from the state, because it can begin in
- * ASKING or LOADING too: edits made there still need the grant to be saved. The last save has failed after three tries or `LEAVE_MS_MAX`.
+ * ASKING or LOADING too: edits made there still need the grant to be saved. The handle gives up after `RETRYING_MS_MAX`, or after
+ * three failures that are not temporary.
  *
  * | reason | what begins it | once saved | if the save fails | what cancels it |
  * | --- | --- | --- | --- | --- |
@@ -38,7 +39,8 @@
  * | LOADING | pending |
  * | HOLDING | held; ending during a departure or `give`, or near the latest end; pending while `load` replaces the app's own text |
  *
- * working-copy.js owns the data and the edits. A handle that ends with unsaved edits tells the app once.
+ * working-copy.js owns the data and the edits. A handle that ends with unsaved edits tells the app once, and stays listed in
+ * unsaved.js until its drafts are gone.
  */
 import { startTimer } from "../base/clock.js";
 import { BUSY, FAILED, FORBIDDEN, TOKEN_REFUSED } from "../base/errors.js";
@@ -48,10 +50,12 @@ import { createDraftList } from "./draft-list.js";
 import { createLatestSettings } from "./options.js";
 import { createPreviews } from "./previews.js";
 import { createProblems } from "./problems.js";
+import { isTemporary } from "./results.js";
 import { createSaveRequests } from "./save-requests.js";
 import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
-import { createTicketGrace } from "./ticket-grace.js";
+import { createTickets } from "./tickets.js";
 import { createTimetable } from "./timetable.js";
+import { reportUnsaved } from "./unsaved.js";
 import { createWorkingCopy } from "./working-copy.js";
 /** @import { Timer } from "../base/internal.js" */
 /** @import { Deferred } from "../base/promises.js" */
@@ -64,7 +68,7 @@ import { createWorkingCopy } from "./working-copy.js";
  * @typedef {Idle | Asking | Loading | Holding} State
  * @typedef {{ name: "IDLE", claim?: undefined, grant?: undefined }} Idle the handle neither has nor wants the lock
  * @typedef {{ name: "ASKING", claim: SharedClaim, grant?: undefined }} Asking it has joined a claim, and waits for the grant
- * @typedef {{ name: "LOADING", claim: SharedClaim, grant: Grant }} Loading it has the grant, but its copy may be out of date
+ * @typedef {{ name: "LOADING", claim: SharedClaim, grant: Grant, until: number }} Loading it has the grant, but its copy may be outdated
  * @typedef {{ name: "HOLDING", claim: SharedClaim, grant: Grant, timetable: Timetable }} Holding the app has the grant, and may edit
  */
 
@@ -73,10 +77,11 @@ import { createWorkingCopy } from "./working-copy.js";
  * @property {"RELEASE" | "CLOSE" | "GIVE_WAY" | "SAVE"} reason
  * @property {number} until the moment at which the handle stops waiting for the last save
  * @property {Deferred<boolean>} done resolves to whether everything was saved
- * @property {boolean} [hasConflict] whether a conflict has cost edits since the departure began
+ * @property {boolean} [hasConflict] whether edits were given up in a conflict since the departure began
  */
 
-const LEAVE_MS_MAX = 30_000;
+/** How long a handle keeps others waiting while it retries its first load or its last save. */
+const RETRYING_MS_MAX = 30_000;
 
 /**
  * @param {import("../api/handle-port.js").HandlePort} port
@@ -91,6 +96,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   let state = { name: "IDLE" };
   /** There is none in IDLE. @type {Departure | undefined} */
   let departure;
+  /** Those of the latest grant. @type {import("./tickets.js").GrantTickets | undefined} */
+  let grantTickets;
+  let isClosed = false;
 
   // Calls of the app that are in progress. Each can span several states.
   /** The result of `acquire`. @type {Deferred<Grant | null> | undefined} */
@@ -107,12 +115,13 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   const settings = createLatestSettings(firstSettings);
   const { options, waits, nextRender } = settings;
-  const copy = createWorkingCopy(port, drafts, { lock, options, onConflict, onChange: advance });
+  const hasTimeLimit = () => !!departure || state.name === "LOADING";
+  const copy = createWorkingCopy(port, drafts, { lock, options, onConflict, hasTimeLimit, onChange: advance });
   const { edits } = copy;
   const problems = createProblems(options, copy.hasEditedValue);
-  const previews = createPreviews(copy.preview, { options, onError: problems.setError, onChange });
-  const draftList = createDraftList(drafts, (draft) => guarded(options().onDraft ?? ignore)(draft), onChange);
-  const ticketGrace = createTicketGrace(now, advance);
+  const previews = createPreviews(copy.preview, { options, problems, onChange });
+  const draftList = createDraftList(drafts, (draft) => guarded(options().onDraft ?? ignore)(draft));
+  const tickets = createTickets(port, { saves: () => !!options().save, onChange: advance });
   const saveRequests = createSaveRequests(now);
   const unregister = writers.register(lock);
 
@@ -152,6 +161,16 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     return granted && !granted.signal.reason ? "loading" : "connecting";
   };
 
+  /** A missing login token comes first, because it makes everything else fail. */
+  const shownError = () => (state.claim && port.tokenError()) ?? problems.error() ?? settings.error() ?? state.claim?.state.obstacle;
+
+  /** @type {import("./unsaved.js").Source} */
+  const describeUnsaved = () => {
+    const hasEdits = isSurelyUnsaved() && !(isClosed && state.name === "IDLE");
+    const shown = draftList.get();
+    return hasEdits || shown.length ? { lock, drafts: shown, error: shownError() ?? problems.lost() } : undefined;
+  };
+
   // Transitions
 
   /** IDLE → ASKING */
@@ -162,8 +181,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   /** ASKING → LOADING @param {Asking} from @param {Grant} given the claim's grant, which other handles may share */
   const takeGrant = ({ claim }, given) => {
-    const grant = { ...given, changedHands: !copy.follows(given), ticket: () => ticketGrace.ticketOf(given) };
-    state = { name: "LOADING", claim, grant };
+    grantTickets = tickets.of(given);
+    const grant = { ...given, changedHands: !copy.follows(given), ticket: grantTickets.get };
+    state = { name: "LOADING", claim, grant, until: now() + RETRYING_MS_MAX };
     problems.onGrant(grant);
     edits.forgetFailures();
   };
@@ -171,6 +191,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /** LOADING → HOLDING @param {Loading} from */
   const hold = ({ claim, grant }) => {
     copy.verify(grant);
+    if (isUnsaved()) grantTickets?.renewSpare();
     state = { name: "HOLDING", claim, grant, timetable: createTimetable(now) };
   };
 
@@ -184,7 +205,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /**
    * Any state → IDLE. This also ends a departure.
    * @param {boolean} staysReserved whether a grant with `keepSeconds` stays reserved for the user
-   * @returns {boolean} whether that costs edits of which the app has not been told
+   * @returns {boolean} whether edits are given up that the app has not been told about
    */
   const leaveClaim = (staysReserved) => {
     const { claim } = state;
@@ -244,7 +265,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /**
    * Gives up on saving the edits for now. An edited value becomes a draft. Text that the app keeps still counts as unsaved, unless the
    * handle has `wait: false`.
-   * @returns whether there are edits of which the app has not been told
+   * @returns whether there are edits that the app has not been told about
    */
   const abandonEdits = () => {
     if (!isSurelyUnsaved()) return false;
@@ -301,12 +322,15 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     advance();
   };
 
+  const onLeaving = () => state.grant && grantTickets?.onLeaving();
+
   /** The logout waits for the returned promise. */
   const onLogout = () => (state.name === "HOLDING" && (owesSave() || edits.isSaving()) ? depart("SAVE") : undefined);
 
   /** @param {"add" | "delete"} change */
   const listen = (change) => {
     listeners.hidden[change](onHidden);
+    listeners.leaving[change](onLeaving);
     listeners.logout[change](onLogout);
     listeners.online[change](advance);
     writers.watchersOf(lock)[change](watcher);
@@ -314,6 +338,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   const onActivity = () => {
     holding()?.timetable.touch();
+    if (state.name === "HOLDING") grantTickets?.renewSpare();
     // An error normally lasts until the next save. Without `save`, the next edit clears it.
     if (state.name === "HOLDING" && !options().save && !problems.isTellingConflict()) problems.clearError();
     reportEditDuringLoad();
@@ -345,17 +370,18 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const areProblemsUnchanged = problems.mark();
     try {
       await copy.refresh(grant, () => state.grant === grant);
-      // The refresh may have found that a failed save was stored after all.
-      if (holding()?.grant === grant && areProblemsUnchanged() && !isUnsaved()) problems.clearError();
+      // Either an earlier attempt at this refresh has failed, or the refresh may have found that a failed save was stored after all.
+      const isResolved = state.name === "LOADING" || !isUnsaved();
+      if (state.grant === grant && areProblemsUnchanged() && isResolved) problems.clearError();
     } catch (thrown) {
       const error = /** @type {RtmError} */ (thrown);
       if (state.grant !== grant) return;
-      // Two cases are retried instead of stopping the handle. If the signal has aborted, the grant either ends or proves to be valid.
-      // And a handle in HOLDING does not give up its lock because one `load` has failed.
-      if (!grant.signal.aborted && (state.name === "LOADING" || !options().load)) return stop(error);
-      if (state.name === "HOLDING") problems.setError(error);
+      const isRetried = state.name === "LOADING" ? isTemporary(error) && now() < state.until : !!options().load || isTemporary(error);
+      // If the signal has aborted, the grant either ends or proves to be valid, so that is no reason to stop.
+      if (!isRetried && !grant.signal.aborted) return stop(error);
+      if (state.name === "HOLDING" || !grant.signal.aborted) problems.setError(error);
       saveRequests.failAll();
-      edits.fail();
+      edits.fail(error);
     }
   };
 
@@ -411,7 +437,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       return Promise.resolve(isSaved);
     }
     if (!departure) edits.forgetFailures();
-    if (!departure || !isReleasing()) departure = { done: deferred(), ...departure, reason, until: now() + LEAVE_MS_MAX };
+    if (!departure || !isReleasing()) departure = { done: deferred(), ...departure, reason, until: now() + RETRYING_MS_MAX };
     const { done } = departure;
     advance();
     return done.promise;
@@ -423,7 +449,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     // A refresh may find that the app has saved the value by itself.
     const maySettle = owesSave() || (isSurelyUnsaved() && !!grant && copy.needsRefresh(grant));
     const canSave = maySettle && edits.hasTriesLeft() && !isWaiting() && (name === "HOLDING" || isReleasing());
-    const needsTicket = reason === "CLOSE" && name === "HOLDING" && !options().save && ticketGrace.isRunning();
+    const needsTicket = reason === "CLOSE" && name === "HOLDING" && !options().save && tickets.isInGrace();
     const needsText = hasConflict && !!copy.replacingUnder();
     return now() < until && (edits.isSaving() || canSave || needsTicket || needsText);
   };
@@ -471,9 +497,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const followTimetable = ({ claim, grant, timetable }) => {
     const end = port.grants.endOf(grant);
     const isWanted = claim.state.waiters.some(({ online }) => online);
-    const needsTicket = !!options().save && ticketGrace.wasAsked();
+    const needsTicket = !!options().save && tickets.areUsed();
     const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options(), end ?? {}, { isWanted, needsTicket });
     if (isNewEnd && end?.revokedBy) edits.hurry();
+    if (isNewEnd && isUnsaved()) grantTickets?.renewSpare();
     // The same user is taking the lock over in another tab, so hand it over without waiting for the notice period.
     if (isNewEnd && end?.revokedBy === grant.owner) queueMicrotask(() => give(grant.owner).catch(ignore));
     if (now() >= givesWayAt && !departure) {
@@ -499,6 +526,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     // The first load may find that a draft was saved after all, so the drafts stay hidden while it is expected.
     if (!options().load || !["connecting", "loading"].includes(phase())) draftList.show();
     if (draftList.isShown() && options().onDraft) queueMicrotask(draftList.report);
+    reportUnsaved(describeUnsaved);
     onChange();
   };
 
@@ -525,7 +553,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       finishDeparture(departure);
       return advance();
     }
-    if (departure) moments.push(departure.until, ticketGrace.endsAt());
+    if (departure) moments.push(departure.until, tickets.graceEndsAt());
     clearTimeout(advanceTimer);
     const nextMoment = Math.min(...moments.filter((moment) => moment > startedAt));
     if (state.name !== "IDLE" || saveRequests.exist()) advanceTimer = startTimer(advance, nextMoment - now());
@@ -559,7 +587,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
         endsAt: held?.timetable.shown.endsAt,
         endCause: held?.timetable.shown.endCause,
         lost: problems.lost(),
-        error: problems.error() ?? settings.error() ?? claim?.state.obstacle,
+        error: shownError(),
       };
     },
 
@@ -574,6 +602,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
     acquire() {
       const { promise } = (acquiring ??= deferred());
+      if (holding()?.timetable.shown.endCause === "IDLE") holding()?.timetable.touch();
       want();
       return promise;
     },
@@ -583,6 +612,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       listeners.authorized.delete(want);
       clearTimeout(refusalTimer);
       refusalTimer = undefined;
+      isClosed = reason === "CLOSE";
       const departed = depart(reason);
       if (reason === "CLOSE") departed.then(unregister);
       return departed;

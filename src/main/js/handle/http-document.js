@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The `load`, `preview` and `save` of a document that the app's backend keeps. handle.d.ts describes the requests. */
-import { VERSION_HEADER } from "./results.js";
+import { VERSION_HEADER, bodyOf, saveResponses } from "./results.js";
 /** @import { DocumentOptions, DocumentUrl } from "../handle.js" */
 /** @import { Grant, LockRef, Versioned } from "../rtm-locks.js" */
 
@@ -8,6 +8,36 @@ const TICKET_HEADER = "Lock-Ticket";
 /** Conflict and Precondition Failed. */
 const CONFLICTS = [409, 412];
 const EXPLANATION_LENGTH_MAX = 300;
+/** Browsers allow a page 64 KiB for all unfinished requests that may outlive it. Some of that is left for beacons. */
+const KEEPALIVE_BYTES_MAX = 60_000;
+
+let keepaliveBytes = 0;
+
+/** @param {string | URL} url @param {RequestInit} request */
+async function exchange(url, request) {
+  const response = await fetch(url, request);
+  return { response, text: await response.text() };
+}
+
+/**
+ * Sends a save so that it outlives the page, if its size permits. Losing the lock aborts it, but leaving the page does not.
+ * @param {string | URL} url @param {RequestInit & { body?: string }} request
+ */
+async function exchangeBeyondPage(url, { signal, ...request }) {
+  const controller = new AbortController();
+  const onLoss = () => signal?.reason?.detail?.cause === "PAGE_HIDDEN" || controller.abort(signal?.reason);
+  if (signal?.reason) onLoss();
+  signal?.addEventListener("abort", onLoss);
+  const bytes = new Blob([request.body ?? ""]).size;
+  const keepalive = keepaliveBytes + bytes <= KEEPALIVE_BYTES_MAX;
+  if (keepalive) keepaliveBytes += bytes;
+  try {
+    return await exchange(url, { ...request, keepalive, signal: controller.signal });
+  } finally {
+    if (keepalive) keepaliveBytes -= bytes;
+    signal?.removeEventListener("abort", onLoss);
+  }
+}
 
 /** @param {DocumentUrl} url @param {DocumentOptions} [options] */
 export function documentAt(url, { json = false, headers: appHeaders, credentials } = {}) {
@@ -23,16 +53,19 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     if (lock.ticket) headers.set(TICKET_HEADER, await lock.ticket());
     if (version !== undefined && version !== null) headers.set(VERSION_HEADER, `${version}`);
     if (json && body !== undefined && !headers.has("Content-Type")) headers.set("Content-Type", "application/json");
-    const response = await fetch(target, { method, headers, body, credentials, signal: lock.signal, cache: "no-store" });
-    const { ok, status } = response;
-    const [text, storedVersion] = [await response.text(), response.headers.get(VERSION_HEADER)];
+    const transport = method === "PUT" ? exchangeBeyondPage : exchange;
+    const { response, text } = await transport(target, { method, headers, body, credentials, signal: lock.signal, cache: "no-store" });
+    const { ok, status, redirected } = response;
+    const details = () => ({ status, body: bodyOf(response, text), redirected });
+    if (method === "PUT") saveResponses.set(lock, details());
+    const storedVersion = response.headers.get(VERSION_HEADER);
     if (ok && storedVersion !== null) return { text, version: storedVersion };
 
     // The status 200 is not enough: a sign-in page has it too, as does a development server's fallback page for unknown paths.
     const problem = ok
       ? `returned no ${VERSION_HEADER} header: check the URL, and that a backend on another origin exposes the header`
       : `failed with status ${status}${explanationIn(response, text)}`;
-    throw Object.assign(new Error(`${method} ${target} ${problem}`), { status });
+    throw Object.assign(new Error(`${method} ${target} ${problem}`), details());
   }
 
   /** @param {LockRef} lock @returns {Promise<Versioned>} */

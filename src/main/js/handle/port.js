@@ -21,5 +21,9 @@ export function portOf(rtm) {
   port.readDuration ??= (_name, given) => (typeof given === "number" ? given : undefined);
   port.readPageClaim ??= /** @type {HandlePort["readPageClaim"]} */ (withoutUnset);
   port.blockerOf ??= () => undefined;
+
+  // After 1.1.0
+  port.listeners.leaving ??= new Set();
+  port.tokenError ??= () => undefined;
   return port;
 }

@@ -60,3 +60,5 @@ export function createProblems(options, hasEditedValue) {
     },
   };
 }
+
+/** @typedef {ReturnType<typeof createProblems>} Problems */

@@ -1,11 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads what the app's `load`, `preview` and `save` return. */
+/** Reads what the app's `load`, `preview` and `save` return or throw. */
+import { ignore } from "../base/promises.js";
+import { tryTo } from "../base/storage.js";
 
 /** The header in which a backend and a page exchange the version of a document. */
 export const VERSION_HEADER = "Document-Version";
 
 const NOT_MODIFIED = 304;
 const ERROR_STATUS = /^[45]\d\d$/;
+/** Request Timeout, Too Many Requests, and the server errors. */
+const TEMPORARY_STATUS = /^(408|429|5\d\d)$/;
+
+/**
+ * By grant, the details of the latest response to a `save` of `documentAt`, which itself returns only a version or "conflict".
+ * @type {WeakMap<object, { status: number, body: unknown, redirected: boolean }>}
+ */
+export const saveResponses = new WeakMap();
+
+/** Whether a failure may end by itself. `fetch` reports network failures and timeouts under these two names. @param {unknown} error */
+export function isTemporary(error) {
+  const { retryable, status, name } = Object(error);
+  return !!(retryable ?? (TEMPORARY_STATUS.test(`${status}`) || name === "TypeError" || name === "TimeoutError"));
+}
+
+/** Whether the backend has refused a request, and so has certainly not stored it. @param {unknown} error */
+export const isClientError = (error) => /^4\d\d$/.test(`${Object(error).status}`);
+
+/** The body of a response: parsed if it is JSON, and otherwise its text. @param {Response} response @param {string} text */
+export const bodyOf = ({ headers }, text) =>
+  /** @type {unknown} */ (tryTo(() => (headers.get("Content-Type")?.includes("json") ? JSON.parse(text) : text)) ?? text);
 
 /** Unlike `instanceof`, this accepts a response from an iframe or a library. @param {unknown} result @returns {result is Response} */
 const isResponse = (result) => typeof Object(result).ok === "boolean" && typeof Object(result).status === "number"
@@ -27,10 +50,12 @@ function isFailure(name, result) {
  * Throws if a callback has returned a response with an error status. `fetch` does not throw when the backend refuses a request.
  * @param {"load" | "preview" | "save"} name of the callback @param {unknown} result
  */
-export function requireSuccess(name, result) {
+export async function requireSuccess(name, result) {
   if (!isFailure(name, result)) return result;
-  const { status } = Object(result);
-  throw Object.assign(new Error(`${name} failed with status ${status}`), { status });
+  const { status, body: given } = Object(result);
+  const read = async (/** @type {Response} */ response) => bodyOf(response, await response.clone().text());
+  const body = isResponse(result) && "clone" in result ? await read(result).catch(ignore) : given;
+  throw Object.assign(new Error(`${name} failed with status ${status}`), { status, body });
 }
 
 /** @param {unknown} result of `load` or `preview` @param {"value" | "version"} name */
@@ -44,6 +69,16 @@ export function isMisshapen(result) {
   if (result === undefined || result === null) return false;
   if ("value" in Object(result)) return !("value" in (Object.getOwnPropertyDescriptor(result, "value") ?? {}));
   return Object.prototype.toString.call(result) !== "[object Object]" || Object.keys(result).some((key) => key !== "version");
+}
+
+/**
+ * Whether the result of `save` looks like a failure, such as `{ errors }`, or like no version. This is a guess, so it may only warn.
+ * @param {unknown} result @param {unknown} version the one that `save` was given
+ */
+export function looksLikeFailure(result, version) {
+  if (!result || typeof result !== "object" || isResponse(result)) return result === false;
+  const { error, errors, ok, success } = Object(result);
+  return !!(error || errors) || ok === false || success === false || result instanceof Error || /string|number/.test(typeof version);
 }
 
 /** The version that a successful `save` has returned, if any. @param {unknown} result */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The handles of a client that want the same lock in the same mode share one claim, with one grant and one place in the queue. */
+import { startTimer } from "../base/clock.js";
 import { identityOf } from "../base/values.js";
 /** @import { HandlePort } from "../api/handle-port.js" */
 /** @import { ClaimOptions } from "../base/internal.js" */
@@ -18,6 +19,9 @@ import { identityOf } from "../base/values.js";
 
 /** @type {QueueEntry[]} */
 export const NO_WAITERS = [];
+
+/** A claim that has waited this long behind a call of its own client says so, because the app may never release that call's grant. */
+const OWN_CALL_MS = 5000;
 
 /** @param {HandlePort} port @param {Member} first @param {() => void} onOver */
 function createSharedClaim(port, first, onOver) {
@@ -60,7 +64,7 @@ function createSharedClaim(port, first, onOver) {
     },
     onRefusal: (error) => tell((member) => member.onRefusal(error)),
     onEnd(error) {
-      onOver();
+      end();
       tell((member) => members.delete(member) && member.onEnd(error));
     },
   });
@@ -73,8 +77,16 @@ function createSharedClaim(port, first, onOver) {
     waiters: NO_WAITERS,
     /** Whether the claim is queued behind another claim of the same client. */
     isQueued: !!blocker,
-    /** The error to show if that other claim belongs to a handle or to `keepLock`, because it may then never end. */
+    /** The error that explains such a wait. It is set at once if the other claim belongs to a handle or to `keepLock`. */
     obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
+  };
+
+  const explainWait = () => state.isQueued && set({ obstacle: port.waitsForItself(options()) });
+  const obstacleTimer = blocker && !state.obstacle ? startTimer(explainWait, OWN_CALL_MS) : undefined;
+
+  const end = () => {
+    clearTimeout(obstacleTimer);
+    onOver();
   };
 
   const update = () => keeper.update(options());
@@ -94,7 +106,7 @@ function createSharedClaim(port, first, onOver) {
       queueMicrotask(() => queueMicrotask(() => arriving.delete(member) && set({})));
     },
 
-    /** Whether this member must wait with taking the grant, because another member may still make its last save. */
+    /** Whether this member must wait before it takes the grant, because another member may still make its last save. */
     isAwaitingLastSave: (/** @type {Member} */ member) =>
       arriving.has(member) || [...members].some((other) => other !== member && other.isLeaving()),
 
@@ -102,7 +114,7 @@ function createSharedClaim(port, first, onOver) {
     async leave(member, staysReserved) {
       if (!members.delete(member)) return;
       if (!members.size) {
-        onOver();
+        end();
         return keeper.end(staysReserved);
       }
       if (![...members].some((other) => other.isTakingOver())) keeper.cancelTakeOver();

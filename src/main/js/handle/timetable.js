@@ -34,7 +34,7 @@ export function createTimetable(now) {
      * @param {{ at?: number, cause?: string, revokedBy?: string }} end the latest end of the grant
      * @param {{ isWanted: boolean, needsTicket: boolean }} situation whether a waiter is online, and whether a save needs a ticket
      */
-    update({ idleMs = Infinity, idleWarningMs = Math.min(WARNING_MS, idleMs / 2) }, end, { isWanted, needsTicket }) {
+    update({ idleMs = Infinity, idleWarningMs = Math.min(WARNING_MS, idleMs / 2), autosave }, end, { isWanted, needsTicket }) {
       const { at: endsAt = Infinity, cause = "", revokedBy } = end;
       const isNewEnd = cause !== knownCause;
       if (isNewEnd) [knownCause, lastSaveMs] = [cause, Math.min(LAST_SAVE_MS, (endsAt - now()) / 2)];
@@ -46,7 +46,8 @@ export function createTimetable(now) {
       if (warning !== shownWarning) shown.endsAt = onWall((shownWarning = warning));
       const warningCause = /** @type {HandleState["endCause"]} */ (warning === givesWayAt ? "IDLE" : cause);
       shown.endCause = warning < Infinity ? warningCause : undefined;
-      const lastSaveAt = endsAt - (needsTicket ? NO_TICKET_MS + LAST_SAVE_MS : lastSaveMs);
+      // Without autosave there is no last save to make time for, so the user can press Save until the end.
+      const lastSaveAt = autosave === false ? Infinity : endsAt - (needsTicket ? NO_TICKET_MS + LAST_SAVE_MS : lastSaveMs);
       isLastSaveDue = now() >= lastSaveAt;
       return { isNewEnd, givesWayAt, lastSaveAt, warningsAt: [idleWarningAt, endWarningAt] };
     },

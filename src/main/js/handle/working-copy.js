@@ -8,12 +8,13 @@
  * | clean | `edit`, `touch` | dirty |
  * | dirty | a save begins | saving |
  * | saving | it succeeds | clean; dirty if there are newer edits |
- * | saving | it fails, takes too long, or answers "conflict" | dirty |
+ * | saving | it fails, takes too long, answers "conflict", or is redirected without proof that it was stored | dirty |
  * | dirty | a refresh finds the data that the edits are based on, or what one of their saves has sent | dirty, on that version |
  * | dirty | a refresh finds the edited value | clean |
  * | dirty | a refresh finds anything else, or the handle ends | clean: the edits are a draft |
  *
- * A copy needs a refresh when anything else may have written: another owner, another page of the tab, another handle or a task.
+ * A copy needs a refresh when anything else may have written: another owner, another page of the tab, another handle or a task. It also
+ * needs one after a conflict or such a redirect. If that refresh finds no change, the backend has refused the save, which is a failure.
  *
  * With `touch`, the app keeps the text, and its `load` replaces it. The copy then has no value to compare or to keep as a draft. If
  * there are unsaved edits, a refresh therefore reports a conflict before it loads, unless `isCurrent` says that the data is unchanged.
@@ -24,8 +25,9 @@ import { startTimer } from "../base/clock.js";
 import { FAILED } from "../base/errors.js";
 import { ignore } from "../base/promises.js";
 import { warnOnce } from "../base/warnings.js";
+import { isResultOf, isSameJson, lacksChanges } from "./comparison.js";
 import { createEdits } from "./edits.js";
-import { fieldOf, isMisshapen, requireSuccess, versionOf } from "./results.js";
+import { fieldOf, isClientError, isMisshapen, looksLikeFailure, requireSuccess, saveResponses, versionOf } from "./results.js";
 /** @import { Grant, HandleOptions, LockRef, RtmError } from "../rtm-locks.js" */
 
 /** @typedef {{ value?: unknown, json?: string }} Content the JSON is a snapshot, because the app may change the value in place */
@@ -42,11 +44,12 @@ const contentOf = (value) => ({ value, json: JSON.stringify(value) });
  * @param {object} handle
  * @param {LockRef} handle.lock
  * @param {() => HandleOptions} handle.options
- * @param {(under: Grant, error: RtmError) => void} handle.onConflict called after a conflict has cost the edits
+ * @param {(under: Grant, error: RtmError) => void} handle.onConflict called after the edits have been given up in a conflict
+ * @param {() => boolean} handle.hasTimeLimit whether the handle will soon give up on a failing `load` or `save`
  * @param {() => void} handle.onChange
  */
-export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, options, onConflict, onChange }) {
-  const edits = createEdits(now);
+export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, options, onConflict, hasTimeLimit, onChange }) {
+  const edits = createEdits(now, hasTimeLimit);
   /** What the edits are based on. @type {Content} */
   let base = {};
   /** @type {unknown} */
@@ -55,12 +58,16 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   let edited;
   /** The values of the unsaved edits that a save may have stored. @type {Set<string | undefined>} */
   const sent = new Set();
+  /** Those of them whose save was neither confirmed nor refused. @type {Set<string | undefined>} */
+  const unanswered = new Set();
   /** The latest grant under which the copy was current. @type {{ token: number, otherPages: number } | undefined} */
   let verified;
   /** The lock's stamp in writers.js when the copy was last current. @type {number | undefined} */
   let seenStamp;
-  /** A save has answered "conflict". */
-  let isRefused = false;
+  /** The latest save, if only a refresh can tell why it was not confirmed. @type {{ under: Grant, response?: object } | undefined} */
+  let refused;
+  /** Whether a refused save has been repeated at once, because only the version had changed. */
+  let hasRepeated = false;
   /** The latest `load` has returned something of an unexpected shape. */
   let isLoadMisshapen = false;
   /** The running `load`. After a timeout, it counts until it ends or a later refresh succeeds. @type {{ under: Grant } | undefined} */
@@ -72,6 +79,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   const { isUnsaved } = edits;
   const changed = () =>
     refusal("save", FAILED, "the latest edits were not saved, because somebody else may have changed the data", "CONFLICT");
+  const notAccepted = () => refusal("save", FAILED, "the backend did not accept the latest edits", "NOT_SAVED");
   /** An app that uses `touch` shows the data itself, so its `load` may return anything. */
   const warnOfMisshapenLoad = () => {
     if (!isLoadMisshapen || !edited) return;
@@ -98,26 +106,31 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     result.then(resolve, reject).then(() => clearTimeout(timer));
   });
 
+  const forgetSaves = () => {
+    sent.clear();
+    unanswered.clear();
+    hasRepeated = false;
+  };
+
   /** @param {Content} stored */
   const rebase = (stored) => {
     base = stored;
     offered.isNew = false;
-    sent.clear();
-    if (stored.json) drafts.remove(stored.json);
+    for (const json of drafts.list()) if (isSameJson(json, stored.json)) drafts.remove(json);
   };
 
-  const backUp = () => drafts.backUp(isUnsaved() && edited?.json ? [edited.json] : []);
+  const backUp = () => drafts.backUp(isUnsaved() && edited?.json ? [edited.json] : [], base.json);
 
   /** Drops the unsaved edits. If they were made with `edit`, their value becomes a draft. */
   const giveUp = () => {
     if (edited && isUnsaved()) {
-      if (edited.json === base.json && !sent.size) edits.drop();
+      if (isSameJson(edited.json, base.json) && !sent.size) edits.drop();
       backUp();
       drafts.giveUp();
       base = contentOf(base.json && JSON.parse(base.json));
       seenStamp = undefined;
     }
-    sent.clear();
+    forgetSaves();
     edits.drop();
   };
 
@@ -132,23 +145,37 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
 
   const verify = (/** @type {Grant} */ { fencingToken }) => void (verified = { token: fencingToken, otherPages: writers.otherPages() });
 
-  /** @param {unknown} result of `load` @param {Grant} under */
+  /** The values of this copy's saves that explain the stored data. @param {Content & { version: unknown }} stored @param {Grant} under */
+  const landedSaves = (stored, under) => {
+    const wasOnlyWriter = follows(under) && seenStamp === writers.stampOf(lock);
+    const isNormalized = (/** @type {string | undefined} */ json) => unanswered.has(json) && isResultOf(json, { ...base, version }, stored);
+    return [...sent].filter((json) => isSameJson(json, stored.json) || (wasOnlyWriter && isNormalized(json)));
+  };
+
+  /**
+   * Bases the copy on the stored data, and decides what becomes of the unsaved edits.
+   * @param {unknown} result of `load` @param {Grant} under @returns {Error | undefined} the failure, if nothing explains a refused save
+   */
   const compare = (result, under) => {
-    const [stored, storedVersion] = [contentOf(fieldOf(result, "value")), fieldOf(result, "version")];
-    const isSameVersion = JSON.stringify(storedVersion) === JSON.stringify(version);
-    const isUnchanged = (version !== undefined && isSameVersion) || (!!stored.json && stored.json === base.json);
-    // As long as the version is unchanged, the backend may still apply a save that was sent earlier.
-    const unlanded = isSameVersion ? [...sent] : [];
+    const stored = { ...contentOf(fieldOf(result, "value")), version: fieldOf(result, "version") };
+    const isSameVersion = JSON.stringify(stored.version) === JSON.stringify(version);
+    const isUnchanged = (version !== undefined && isSameVersion) || (!!stored.json && isSameJson(stored.json, base.json));
+    const landed = landedSaves(stored, under);
     if (isUnsaved() && edited) {
-      if (stored.json === edited.json && !unlanded.length) edits.drop();
-      else if (!isUnchanged && stored.json !== edited.json && !sent.has(stored.json)) conflict(under);
-      else if (isRefused && isSameVersion) edits.fail();
-      else if (!isSameVersion) edits.forgetFailures();
+      const isStored = isSameJson(stored.json, edited.json) || (landed.length === 1 && landed[0] === edited.json);
+      // As long as the version is unchanged, the backend may still apply a save that was sent earlier.
+      if (isStored && !(isSameVersion && sent.size)) edits.drop();
+      else if (!isUnchanged && !isStored && !landed.length) conflict(under);
     }
+    const isUnexplained = isUnsaved() && !!edited && refused?.under === under && (isSameVersion || !landed.length);
+    const hasFailed = isUnexplained && (isSameVersion || hasRepeated);
+    if (!isSameVersion && !hasFailed) edits.forgetFailures();
+    if (!isSameVersion || !isUnsaved()) forgetSaves();
+    hasRepeated = isUnexplained;
     rebase(stored);
-    version = storedVersion;
-    if (isUnsaved()) for (const json of unlanded) sent.add(json);
+    version = stored.version;
     backUp();
+    return hasFailed ? Object.assign(notAccepted(), refused?.response) : undefined;
   };
 
   /** A `load` that was no longer awaited has replaced the app's text, so the copy needs another refresh. */
@@ -166,20 +193,48 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     onChange();
   };
 
-  /** @param {Grant} under @returns {Promise<boolean>} false for a conflict */
+  /**
+   * Whether a refresh must check a redirected save. The response may be that of a sign-in page, or of a GET of the document. It confirms
+   * the save only if it has a new version that no earlier save can have caused, and does not show the document without the edits.
+   * @param {Content} saved @param {unknown} nextVersion @param {unknown} body
+   */
+  const mustCheckRedirect = (saved, nextVersion, body) => {
+    const isOldVersion = `${nextVersion ?? version}` === `${version}` && !isSameJson(saved.json, base.json);
+    if (edited && base.json && version !== undefined && options().load)
+      return isOldVersion || unanswered.size > 0 || lacksChanges(body, base.json, saved.json);
+    warnOnce("save was redirected, and counts as stored. If a redirect can lead to a sign-in page, pass redirect: \"error\" to fetch.");
+    return false;
+  };
+
+  /** @param {Grant} under @returns {Promise<boolean>} whether the backend has confirmed the save */
   const store = async (under) => {
     under.signal.throwIfAborted();
     const saved = content();
     const data = hasValue() || version !== undefined ? { value: saved.value, version } : undefined;
     const save = () => (data ? options().save?.(under, data) : /** @type {(grant: Grant) => unknown} */ (options().save)(under));
     sent.add(saved.json);
-    const next = await call("save", async () => requireSuccess("save", await save()), () => onLateSave(under));
-    if (data && next === "conflict") return !(isRefused = true);
+    saveResponses.delete(under);
+    const noteUnanswered = () => sent.has(saved.json) && unanswered.add(saved.json);
+    const next = await call("save", async () => requireSuccess("save", await save()), () => onLateSave(under)).catch((error) => {
+      if (!isClientError(error)) noteUnanswered();
+      throw error;
+    });
+    const response = saveResponses.get(under);
+    const isRedirected = next !== "conflict" && Object(response ?? next).redirected === true;
+    const isDoubtful = isRedirected && mustCheckRedirect(saved, versionOf(next), response?.body);
+    if (isDoubtful) noteUnanswered();
+    if (isDoubtful || (data && next === "conflict")) {
+      refused = { under, response };
+      return false;
+    }
+    if (looksLikeFailure(next, version))
+      warnOnce("save returned something that does not look like a version, but the edits count as stored. To report a failure, throw.");
     // The edits were given up during the save. Newer edits are not based on them, so the saved value must not become the base.
     if (edited && !sent.has(saved.json)) {
       if (saved.json) drafts.remove(saved.json);
       return true;
     }
+    forgetSaves();
     rebase(saved);
     if (version !== undefined) version = versionOf(next) ?? version;
     return true;
@@ -235,7 +290,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
 
     /** Shows the stored value to a user who waits. The next grant loads it again. @param {() => boolean} isWanted */
     async preview(isWanted) {
-      const stored = contentOf(fieldOf(requireSuccess("preview", await options().preview?.(lock)), "value"));
+      const stored = contentOf(fieldOf(await requireSuccess("preview", await options().preview?.(lock)), "value"));
       if (!isWanted() || isUnsaved() || !stored.json || stored.json === base.json) return;
       [version, seenStamp] = [undefined, undefined];
       rebase(stored);
@@ -244,21 +299,22 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     /** @param {Grant} under */
     needsRefresh(under) {
       const { isCurrent, load } = options();
-      if (isRefused || !follows(under) || (loading && !edited)) return !!(isCurrent || load || verified || isRefused);
+      if (refused || !follows(under) || (loading && !edited)) return !!(isCurrent || load || verified || refused);
       return seenStamp !== writers.stampOf(lock) && !!(load || (isCurrent && isUnsaved()));
     },
 
     /** Makes the copy current, or throws. @param {Grant} under @param {() => boolean} isWanted whether the handle still has that grant */
     async refresh(under, isWanted) {
       const stamp = writers.stampOf(lock);
-      const isVouched = !isRefused && !!options().isCurrent && (await call("isCurrent", () => options().isCurrent?.(under)));
+      const isVouched = !refused && !!options().isCurrent && (await call("isCurrent", () => options().isCurrent?.(under)));
       if (!isWanted()) return;
       const { isCurrent, load } = options();
       if (!isVouched && isCurrent && !load) {
-        isRefused = false;
+        refused = undefined;
         throw changed();
       }
       if (!isVouched && isUnsaved() && !(edited && load)) conflict(under);
+      let failure;
       if (!isVouched && load && isWanted()) {
         const mine = (loading = { under });
         onChange();
@@ -267,17 +323,19 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
         if (!isWanted()) return onLateLoad();
         isLoadMisshapen = isMisshapen(result);
         warnOfMisshapenLoad();
-        compare(result, under);
+        failure = compare(result, under);
       }
       if (!isWanted()) return;
       verify(under);
-      [seenStamp, isRefused, loading] = [stamp, false, undefined];
+      [seenStamp, refused, loading] = [stamp, undefined, undefined];
+      if (failure) throw failure;
     },
 
-    /** @param {Grant} under @param {(error?: Error) => void} onOutcome is not called for a conflict */
+    /** @param {Grant} under @param {(error?: Error) => void} onOutcome is not called if a refresh has to decide the outcome */
     async save(under, onOutcome) {
       const stamp = writers.stampOf(lock);
-      await edits.save(() => store(under)).then(() => isRefused || onOutcome(), onOutcome);
+      // A promise can be rejected without a reason, which must not look like a success.
+      await edits.save(() => store(under)).then(() => refused || onOutcome(), (error) => onOutcome(error || notAccepted()));
       backUp();
       const isUpToDate = seenStamp === stamp && writers.stampOf(lock) === stamp;
       writers.noteWrite(lock);

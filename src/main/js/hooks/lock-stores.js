@@ -7,6 +7,7 @@
  * another. Without a client or without options, a store does nothing.
  */
 import { NEXT_RENDER, OFF } from "../api/handle-port.js";
+import { forEachListener } from "../base/events.js";
 import { deferred } from "../base/promises.js";
 import { asRef, identityOf } from "../base/values.js";
 import { lockHandle } from "../handle.js";
@@ -66,7 +67,7 @@ export function sharedStore(scope, key, initial, start) {
     const running = { state: initial, listeners: new Set(), end: () => {} };
     running.end = start((state) => {
       running.state = state;
-      for (const listener of running.listeners) listener();
+      forEachListener(running.listeners, (listener) => listener());
     });
     byKey.set(key, running);
     return running;
@@ -216,10 +217,15 @@ export function lockStore(rtm, firstOptions, rerender) {
   let subscribers = 0;
   let wasSubscribed = false;
 
-  /** Starts the handle early if needed: `autoFocus` and the effects of children can call an action before the component subscribes. */
-  const started = () => {
+  /**
+   * Runs an action, which `autoFocus` and the effects of children can call before the component subscribes. The first time, that starts the
+   * handle early. A component that has unsubscribed may be gone for good, so the action is repeated only if it subscribes again right away.
+   * @template T @param {() => T} action
+   */
+  const run = (action) => {
     if (!wasSubscribed) handle.update(options);
-    return handle;
+    const result = action();
+    return wasSubscribed && !subscribers ? Promise.resolve().then(() => (subscribers ? action() : result)) : result;
   };
 
   /** The callbacks of the current render do not see the edit yet, so the handle has to wait for the next render before it calls them. */
@@ -228,7 +234,7 @@ export function lockStore(rtm, firstOptions, rerender) {
       rendered ??= deferred();
       rerender((awaitedMark = {}));
     }
-    started().touch();
+    run(handle.touch);
   };
 
   const endRender = () => {
@@ -239,10 +245,10 @@ export function lockStore(rtm, firstOptions, rerender) {
   const { release, save, cancelTakeOver, ask, give } = handle;
   /** @type {Actions} */
   const actions = {
-    acquire: () => started().acquire(),
-    edit: (value) => started().edit(value),
+    acquire: async () => run(handle.acquire),
+    edit: (value) => void run(() => handle.edit(value)),
     touch,
-    takeOver: (how) => started().takeOver(how),
+    takeOver: (how) => void run(() => handle.takeOver(how)),
     release,
     save,
     cancelTakeOver,

@@ -30,6 +30,7 @@
  */
 import { VALID_PART, latestJump, now, since, startTimer } from "../base/clock.js";
 import { LockLostError } from "../base/errors.js";
+import { forEachListener } from "../base/events.js";
 import { channelKeyIn, channelKeyOf, keyOf, keysOf, lockRefOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
 import { boundOf, createGrantEnds } from "./grant-ends.js";
@@ -365,7 +366,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
 
     onWanted(/** @type {Api.LockWantedEvent} */ event) {
       wanted.set(keyOf(event), event);
-      get(event)?.listeners.forEach((onWanted) => onWanted(event));
+      forEachListener(get(event)?.listeners, (onWanted) => onWanted(event));
     },
 
     /** The service has received something that was sent at this moment, and counts the session as online. */

@@ -77,10 +77,11 @@ export const reloadMs = (isFirst) => {
  * @param {import("../transport/connection.js").Connection} options.connection
  * @param {() => void} options.checkGrants
  * @param {() => void} options.onHiding the user no longer sees the page
+ * @param {() => void} options.onLeaving the page is being closed or left, and will get no more replies
  * @param {() => void} options.onHidden closes the connection, and ends the grants
  * @param {() => void} options.onBack
  */
-export function createLifecycle({ storedSession, connection, checkGrants, onHiding, onHidden, onBack }) {
+export function createLifecycle({ storedSession, connection, checkGrants, onHiding, onLeaving, onHidden, onBack }) {
   let state = "OUT";
 
   const onWake = () => {
@@ -111,6 +112,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
   };
 
   const onPageHide = ({ persisted = false }) => {
+    onLeaving();
     onHiding();
     state = "HIDDEN";
     storedSession.passOn();

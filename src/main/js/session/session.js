@@ -48,6 +48,8 @@ export function createSession(options, emit) {
   let isEnded = false;
   /** False from the loss or failure of a connection until the next login, or a logout. */
   let isOnline = true;
+  /** The connection's `tokenError` at its latest change of state. @type {RtmError | undefined} */
+  let tokenError;
   /** Why there is no connection: a text, or the refusal of a login. @type {string | RtmError} */
   let lastFailure = "no answer";
   /** Locks that ended when the page was hidden: the app gets their `lockLost` when the page is back. @type {GrantRef[]} */
@@ -64,7 +66,9 @@ export function createSession(options, emit) {
     authorized: new Set(),
     /** The user no longer sees the page, which may never run again. @type {Set<() => void>} */
     hidden: new Set(),
-    /** `isOnline` has changed. @type {Set<() => void>} */
+    /** The page is being closed or left, and will get no more replies. @type {Set<() => void>} */
+    leaving: new Set(),
+    /** `isOnline` or `tokenError` has changed. @type {Set<() => void>} */
     online: new Set(),
     /** Called at a logout, which waits for the promises that they return. @type {Set<() => Promise<unknown> | undefined>} */
     logout: new Set(),
@@ -131,6 +135,7 @@ export function createSession(options, emit) {
     connection,
     checkGrants: grants.check,
     onHiding: () => tellAll(listeners.hidden),
+    onLeaving: () => tellAll(listeners.leaving),
     onHidden() {
       // Close the connection first, so that no releases are sent: the next page may want these locks.
       if (!connection.isOff()) connection.leave(grants.isAnyStated());
@@ -264,8 +269,10 @@ export function createSession(options, emit) {
       endLoginWait()?.reject(error ?? refusal("login", currentState === "FAILED" ? FAILED : UNAVAILABLE, reason));
     }
     if (previousState === "CONNECTED" && !isEnded) subscriptions.onDisconnect();
-    if (currentState !== "CONNECTING" && isOnline !== (currentState === "CONNECTED" || currentState === "IDLE")) {
-      isOnline = !isOnline;
+    const isNowOnline = currentState === "CONNECTING" ? isOnline : currentState === "CONNECTED" || currentState === "IDLE";
+    const nextTokenError = isNowOnline ? undefined : connection.tokenError();
+    if (isOnline !== isNowOnline || tokenError !== nextTokenError) {
+      [isOnline, tokenError] = [isNowOnline, nextTokenError];
       queueMicrotask(() => tellAll(listeners.online));
     }
     emit("linkState", { currentState, previousState, reason, ...(error && { errorCode: error.errorCode }), timestamp: Date.now() });
@@ -431,7 +438,7 @@ export function createSession(options, emit) {
   }
 
   const parts = { connection, grants, requests, claims, subscriptions, ownTokens, writers, listeners };
-  const state = { isEnded: () => isEnded, isOnline: () => isOnline, token: token.current };
+  const state = { isEnded: () => isEnded, isOnline: () => isOnline, tokenError: () => tokenError, token: token.current };
   return { ...parts, ...state, start, login, revive, logout, renewToken: token.renew };
 }
 

@@ -26,7 +26,7 @@ import { latestJump, now, since, startTimer } from "../base/clock.js";
 import {
   BAD_FRAMES, BROKEN, COMES_BACK, GOING_AWAY, NORMAL, ORIGIN_REFUSED, OVERLOADED, PAGE_LEFT, RATE_IGNORED, TAKEN_OVER, TOKEN_EXPIRED,
 } from "./close-codes.js";
-import { FAILED, RtmError, TOKEN_REFUSED, refusal } from "../base/errors.js";
+import { FAILED, RtmError, TOKEN_REFUSED, UNAVAILABLE, refusal } from "../base/errors.js";
 import { safely } from "../base/events.js";
 import { toHttp } from "../base/urls.js";
 import { warnOnce } from "../base/warnings.js";
@@ -121,6 +121,8 @@ export function createConnection(options, hooks) {
   /** Why no WebSocket gets through, as far as it is known. */
   let knownCause = "";
   let lastRefusal = "";
+  /** Set if the latest attempt to connect failed because `getToken` threw. @type {RtmError | undefined} */
+  let tokenError;
   /** The first refusal of a fresh token since the latest login. @type {RtmError | undefined} */
   let tokenRefusal;
   /**
@@ -336,12 +338,17 @@ export function createConnection(options, hooks) {
     const ifCurrent = (run) => (/** @type {Event} */ event) => {
       if (mine === socket || mine === spare?.socket) run(event);
     };
-    const onToken = ifCurrent(() => (mine === socket ? sendLogin() : failover.onSpareReady(sendSpareLogin)));
+    const onToken = ifCurrent(() => {
+      tokenError = undefined;
+      if (mine === socket) sendLogin();
+      else failover.onSpareReady(sendSpareLogin);
+    });
     const onTokenError = ifCurrent((error) => {
       const reason = `could not get a login token: ${error}`;
       warnOnce(reason);
-      if (mine === socket) lose(COMES_BACK, reason);
-      else loseSpare();
+      if (mine !== socket) return loseSpare();
+      if (tokenError?.reason !== reason) tokenError = Object.assign(refusal("login", UNAVAILABLE, reason, "NO_TOKEN"), { cause: error });
+      lose(COMES_BACK, reason);
     });
     mine.onopen = ifCurrent(() => {
       isOpen = true;
@@ -352,6 +359,7 @@ export function createConnection(options, hooks) {
     const onClose = ifCurrent((/** @type {{ code?: number, reason?: string }} */ { code = BROKEN, reason = "" }) => {
       if (mine !== socket) return loseSpare();
       if (!isOpen) {
+        tokenError = undefined;
         reason = `cannot connect to ${url}${knownCause}`;
         if (attempts % ATTEMPTS_PER_CAUSE === 0) explore(url);
       }
@@ -435,6 +443,7 @@ export function createConnection(options, hooks) {
 
   return {
     refusalListeners,
+    tokenError: () => tokenError,
     state: () => state,
     isLoggedIn: () => isLoggedIn,
     isOff: () => state === "IDLE" || state === "FAILED",

@@ -140,6 +140,18 @@ export async function hiddenActivity_wantsNothing(scene) {
   assertEqual(owners, ["", "alice", "", "alice"]);
 }
 
+export async function childOfAnActivity_acquiresEachTimeItIsShown_butNotWhileHidden(scene) {
+  let lock;
+  const Child = ({ acquire }) => useEffect(() => void acquire(), [acquire]);
+  const Parent = () => h(Child, (lock = useLock(scene.alice, { ...PAPER, manual: true })));
+  const owners = [];
+  for (const mode of ["visible", "hidden", "visible", "hidden"]) {
+    await render(scene, h(Activity, { mode }, h(Parent)));
+    owners.push(await scene.ownerOf(PAPER));
+  }
+  assertEqual([owners, await lock.acquire()], [["alice", "", "alice", ""], null]);
+}
+
 export async function serverRendering_asksForNothing_andHydrates(scene) {
   const { alice } = scene;
   const Page = () => [

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The status bar of a handle, without a framework. It renders the state that it is given, and calls the handle for its buttons. */
+import { ignore } from "../base/promises.js";
+import { identityOf } from "../base/values.js";
+import { createBar } from "../elements/bar.js";
+import { fillIn } from "../elements/texts.js";
+import { nextWaiter, view } from "../elements/view.js";
+import { guardPage } from "./page-guard.js";
+import { TEXTS } from "./texts.js";
+import { draftView, handleView } from "./view.js";
+/** @import { BarOptions } from "../bar.js" */
+/** @import { Action, Line } from "../elements/view.js" */
+/** @import { Draft, LockHandle } from "../rtm-locks.js" */
+
+/** @typedef {import("./view.js").State & Omit<LockHandle, "state" | "status" | "subscribe" | "update">} Lock */
+
+const NOTICE_SECONDS = 10;
+
+/** Adds a bar to the container. @param {Element} container */
+export function createLockBar(container) {
+  const host = container.appendChild(document.createElement("rtm-lock-bar"));
+  const removal = new AbortController();
+  /** @type {Lock} */
+  let lock;
+  /** @type {BarOptions} */
+  let options = {};
+  /** What the user has done in the bar since the handle's status last changed. @type {import("./view.js").Context} */
+  let context = {};
+  let [key, endGuard] = ["", ignore];
+
+  const say = (/** @type {Line} */ line) => fillIn((name) => Reflect.get(options.texts ?? {}, name) ?? TEXTS[name], line).trim();
+
+  const takeOver = (/** @type {boolean} */ own) => {
+    const noticeSeconds = typeof options.takeOver === "number" && !own ? options.takeOver : NOTICE_SECONDS;
+    context.takeOverAt = own ? undefined : Date.now() + 1000 * noticeSeconds;
+    lock.takeOver({ noticeSeconds, own });
+  };
+
+  /** @type {Partial<Record<Action, () => unknown>>} */
+  const actions = {
+    resume: () => lock.acquire(),
+    retry: () => (lock.grant ? lock.save() : lock.acquire()),
+    // Unlike `touch`, this never counts as an edit.
+    keepEditing: () => lock.acquire(),
+    ask: () => lock.ask(say({ text: "askMessage" })).then(() => (context.hasAsked = true)),
+    moveHere: () => takeOver(true),
+    takeOver: () => takeOver(false),
+    cancelTakeOver: () => lock.cancelTakeOver(),
+    handOver: () => lock.give(nextWaiter(lock).userId),
+  };
+
+  /** @param {Action} action */
+  const onAction = async (action) => {
+    const clickedIn = Object.assign(context, { failure: undefined });
+    try {
+      await actions[action]?.();
+    } catch (error) {
+      // The handle shows a failed save itself, and clears that error after the next successful one.
+      if (Object(error).operation && Object(error).operation !== "save") Object.assign(clickedIn, { failure: error });
+    }
+    render();
+  };
+
+  /** @param {Draft} draft @returns {import("../elements/bar.js").Offer} */
+  const offerOf = (draft) => {
+    const { text, restored } = draftView(draft, lock.value);
+    const use = () => {
+      lock.edit(restored);
+      draft.discard();
+    };
+    return {
+      // All drafts are of the same value, so they have the same key.
+      draft: { key: "", kind: "", label: "", text },
+      use: lock.editable && restored !== undefined ? use : undefined,
+      discard: draft.discard,
+      hasChanged: lock.editable && restored === undefined,
+      mayBeSaved: false,
+      isUnsaved: true,
+    };
+  };
+
+  const bar = createBar(host, { say, onAction, onDraftSettled: ignore, region: () => container.parentElement ?? container });
+  bar.follow(removal.signal);
+
+  function render() {
+    if (removal.signal.aborted) return;
+    const shown = handleView(lock, { ...context, offersTakeOver: !!options.takeOver || options.takeOver === 0 });
+    host.hidden = !lock.lock;
+    host.setAttribute("state", shown.state);
+    bar.show(shown, lock.drafts.map(offerOf));
+  }
+
+  return {
+    /** @param {Lock} next @param {BarOptions} nextOptions */
+    show(next, nextOptions) {
+      const nextKey = next.lock ? identityOf(next.lock) : "";
+      if (nextKey !== key || next.status !== lock?.status) context = {};
+      if (nextKey !== key) {
+        endGuard();
+        [key, endGuard] = [nextKey, nextKey ? guardPage(nextKey, () => ({ say, label: options.label })) : ignore];
+      }
+      [lock, options] = [next, nextOptions];
+      render();
+    },
+
+    remove() {
+      if (removal.signal.aborted) return;
+      removal.abort();
+      host.remove();
+      // This stops a running countdown.
+      bar.show(view("connecting", { text: "connecting" }), []);
+      endGuard();
+    },
+  };
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * What the status bars do for the whole page, from the moment that the first one is shown. While anything is unsaved, the browser asks
+ * before the page is left. If the changes of an editor are not saved after its bar is gone, a notice in a corner of the window says so.
+ */
+import { identityOf } from "../base/values.js";
+import { adoptStyles } from "../elements/base-element.js";
+import { unsavedEdits, watchUnsavedEdits } from "../handle.js";
+/** @import { Line } from "../elements/view.js" */
+/** @import { UnsavedEdits } from "../handle.js" */
+
+/** @typedef {{ say: (line: Line) => string, label?: string }} Wording */
+
+const CSS = `
+  :where(rtm-lock-notice) {
+    position: fixed; inset: auto 1em 1em; z-index: 2147483647; display: grid; gap: 0.6em; max-width: 34em; max-height: 40vh;
+    margin-inline-start: auto; padding: 0.7em 0.9em; overflow-y: auto; overflow-wrap: anywhere;
+    border-inline-start: 0.3em solid #d97706; border-radius: 0.4em; box-shadow: 0 0.2em 1em rgb(0 0 0 / 40%);
+    color: CanvasText; background: color-mix(in srgb, #d97706 14%, Canvas);
+    & > div { display: flex; gap: 1em; align-items: center; justify-content: space-between }
+    & button { flex: none; font: inherit }
+  }`;
+
+/** By lock: how many bars show it, and the wording of the latest one. @type {Map<string, { bars: number, wording: () => Wording }>} */
+const locks = new Map();
+/** @type {HTMLElement | undefined} */
+let notice;
+let isWatching = false;
+
+const askBeforeLeaving = (/** @type {Event} */ event) => event.preventDefault();
+
+/** @param {UnsavedEdits} edits @param {Wording} wording */
+function createLine({ lock, drafts }, { say, label = `${lock.lockName}` }) {
+  const line = document.createElement("div");
+  line.append(say({ text: drafts.length ? "closedUnsaved" : "closedSaving", label }));
+  if (!drafts.length) return line;
+  const onclick = () => {
+    for (const draft of unsavedEdits().find((each) => identityOf(each.lock) === identityOf(lock))?.drafts ?? []) draft.discard();
+  };
+  line.append(Object.assign(document.createElement("button"), { type: "button", textContent: say({ text: "discardDraft" }), onclick }));
+  return line;
+}
+
+/** @param {HTMLElement[]} lines */
+function showNotice(lines) {
+  if (!lines.length) return notice?.remove();
+  adoptStyles(document, CSS);
+  notice ??= document.createElement("rtm-lock-notice");
+  notice.setAttribute("role", "alert");
+  // A screen reader would repeat an alert whose content is replaced.
+  if (!notice.isConnected || notice.textContent !== lines.map((line) => line.textContent).join("")) notice.replaceChildren(...lines);
+  if (!notice.isConnected) document.body.append(notice);
+}
+
+function update() {
+  const unsaved = new Map(unsavedEdits().map((edits) => [identityOf(edits.lock), edits]));
+  // The listener exists only while it is needed, because it can keep a page out of the back/forward cache.
+  if (unsaved.size) addEventListener("beforeunload", askBeforeLeaving);
+  else removeEventListener("beforeunload", askBeforeLeaving);
+
+  const lines = [];
+  for (const [key, { bars, wording }] of locks) {
+    if (bars) continue;
+    const edits = unsaved.get(key);
+    if (!edits) locks.delete(key);
+    else if (edits.error || edits.drafts.length) lines.push(createLine(edits, wording()));
+  }
+  showNotice(lines);
+}
+
+/**
+ * Notes that a bar shows this lock.
+ * @param {string} key the lock's `identityOf` @param {() => Wording} wording @returns {() => void} call it when the bar no longer does
+ */
+export function guardPage(key, wording) {
+  const entry = Object.assign(locks.get(key) ?? { bars: 0 }, { wording });
+  entry.bars++;
+  locks.set(key, entry);
+  if (isWatching) update();
+  else watchUnsavedEdits(update);
+  isWatching = true;
+  return () => {
+    const last = wording();
+    // Wait a moment, because a component may report its last edit while it unmounts.
+    queueMicrotask(() => {
+      if (!--entry.bars) entry.wording = () => last;
+      update();
+    });
+  };
+}

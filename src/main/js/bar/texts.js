@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The default texts of a handle's status bar: those of `<rtm-lock>`, with these additions and changes. */
+import { texts as formTexts } from "../elements/texts.js";
+
+export const TEXTS = {
+  ...formTexts,
+  loading: "Loading…",
+  notEditing: "You are not editing.",
+  ending: "Your turn is ending.",
+  saved: "All changes are saved.",
+  unsaved: "Changes are not saved yet.",
+  saveFailed: "Your changes could not be saved. {message}",
+  loadFailed: "The latest version could not be loaded. {message}",
+  conflict: "Your changes were not saved, because the data has changed in the meantime.",
+  waitingForThisPage: "Another part of this page is using the lock.",
+  unreachable: "You are offline.",
+  offline: "You are offline. You can save when the connection is back.",
+  takeOverWarning: "Somebody is taking over.",
+  limitWarning: "Your time is almost up.",
+  resume: "Edit",
+  unlabelledDraft: "What you entered",
+  changedSince: "The content has changed since. Copy what you still need.",
+  closedSaving: "Your changes to “{label}” are not saved yet. Keep this page open.",
+  closedUnsaved: "Your changes to “{label}” were not saved. Open it again to get them back.",
+};

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+/** What the status bar of a handle says and offers in each state. It only names texts and buttons, and does not use the DOM. */
+import { TOKEN_REFUSED } from "../base/errors.js";
+import { addOwnersNews, nameOf, view, whileWaiting } from "../elements/view.js";
+import { changedFields, isRecord, isSameValue } from "../handle/comparison.js";
+/** @import { Line, View } from "../elements/view.js" */
+/** @import { LockState } from "../react.js" */
+/** @import { Draft, HandleState } from "../rtm-locks.js" */
+
+/**
+ * @typedef {HandleState & Pick<LockState, "owner" | "profile" | "otherTab">} State
+ *
+ * @typedef {object} Context
+ * @property {boolean} [offersTakeOver]
+ * @property {boolean} [hasAsked]
+ * @property {number} [takeOverAt] when the notice period of this user's take-over ends
+ * @property {Error} [failure] why the latest click on one of the bar's buttons failed
+ */
+
+const UNAUTHORIZED = 401;
+/** A response is shown to the user only if it is one short line without markup. */
+const READABLE = /^[^<{\n]{1,200}$/;
+const LOCK_OPERATIONS = ["login", "acquireLock", "changeWait", "askForLock", "releaseLock"];
+
+/** @param {unknown} error @param {State} state @returns {Line} */
+function explain(error, { unsaved }) {
+  const { message: reason = `${error}`, detail, errorCode, operation, status, body, redirected } = Object(error);
+  const isSignedOut = detail?.cause === "NO_TOKEN" || TOKEN_REFUSED.includes(errorCode) || status === UNAUTHORIZED;
+  if (isSignedOut || (redirected && status === 200)) return { text: "tokenFailed", reason };
+  if (detail?.cause === "CONFLICT") return { text: "conflict" };
+  if (detail?.cause === "WAITS_FOR_ITSELF") return { text: "waitingForThisPage", reason };
+  if (LOCK_OPERATIONS.includes(operation)) return { text: "refused", reason };
+  const message = status < 500 && typeof body === "string" && READABLE.test(body.trim()) ? body.trim() : "";
+  return { text: unsaved || operation === "save" ? "saveFailed" : "loadFailed", message, reason };
+}
+
+/** @param {State} state */
+function whileHeld(state) {
+  const shown = view("editing", { text: state.editable ? "editing" : "ending" }, { endsAt: state.endsAt });
+  addOwnersNews(shown, state);
+  if (!state.editable) shown.actions = [];
+  return shown;
+}
+
+/** @param {State} state @param {Context} context */
+function whileIdle({ lock, error, lost, owner, profile, otherTab }, { offersTakeOver }) {
+  if (!lock) return view("connecting", { text: "connecting" });
+  if (otherTab) return view("reading", { text: "waitingForYourself" }, { actions: ["moveHere"] });
+  if (lost?.detail.cause === "IDLE") return view("paused", { text: "paused" }, { actions: ["resume"] });
+  if (!owner) return view("reading", { text: "notEditing" }, { actions: [error ? "retry" : "resume"] });
+  const shown = view("reading", { text: "readingWhileTaken", name: nameOf(owner, profile) }, { actions: ["resume"] });
+  if (offersTakeOver) shown.actions.push("takeOver");
+  return shown;
+}
+
+/** @param {State} state @param {Context} context */
+function mainView(state, context) {
+  const { grant, phase, takingOver } = state;
+  if (grant) return whileHeld(state);
+  if (phase === "idle") return whileIdle(state, context);
+  if (phase !== "waiting") return view("connecting", { text: phase === "loading" ? "loading" : "connecting" });
+  const shown = whileWaiting({ ...context, owner: state }, { ...state, error: undefined });
+  return { ...shown, endsAt: takingOver ? context.takeOverAt : undefined };
+}
+
+/** The warning about an error or an outage, if there is one. @param {State} state @param {Context} context @returns {Line | undefined} */
+function problemOf(state, { failure }) {
+  const error = state.error ?? failure;
+  const { detail, retryable, operation } = Object(error);
+  const line = error && detail?.cause !== "BUSY" ? explain(error, state) : undefined;
+  const isOnlyOutage = !line || (line.text !== "tokenFailed" && retryable && operation);
+  if (state.phase === "offline" && isOnlyOutage) return { text: state.grant ? "offline" : "unreachable" };
+  // The error of a conflict lasts until the next save, but there is nothing to say once the user has dealt with the draft.
+  if (line?.text === "conflict" && state.value !== undefined && !state.drafts.length) return undefined;
+  // The edits of a failed last save have become a draft.
+  return line?.text === "loadFailed" && state.phase === "idle" && state.drafts.length ? { ...line, text: "saveFailed" } : line;
+}
+
+/** @param {State} state @param {Context} context @returns {View} */
+export function handleView(state, context) {
+  const { grant, unsaved, drafts, phase, value } = state;
+  const shown = mainView(state, context);
+  const problem = problemOf(state, context);
+  if (problem) shown.warnings.push(problem);
+  if (problem && state.error) shown.state = "error";
+  if (unsaved && state.editable && state.error && phase !== "offline") shown.actions.push("retry");
+
+  const isStuck = !grant && phase !== "connecting" && phase !== "loading";
+  if (unsaved && problem?.text !== "saveFailed") (isStuck ? shown.warnings : shown.notes).unshift({ text: "unsaved" });
+  // Without a value, the handle may not know about the app's edits.
+  else if (!unsaved && grant && value !== undefined && !drafts.length && !problem) shown.notes.unshift({ text: "saved" });
+  // A page can have many bars, so only one with a warning floats.
+  return { ...shown, acceptsInput: true };
+}
+
+const textOf = (/** @type {unknown} */ value) => (typeof value === "string" ? value : (JSON.stringify(value) ?? ""));
+
+/**
+ * How to show a draft, and the value that restores it. There is no such value if it would undo a later change. Of a record, only the fields
+ * that the user has changed count.
+ * @param {Pick<Draft, "value" | "base">} draft @param {unknown} current @returns {{ text: string, restored?: unknown }}
+ */
+export function draftView({ value, base }, current) {
+  if (!isRecord(value) || !isRecord(base)) return { text: textOf(value), restored: isSameValue(base, current) ? value : undefined };
+  const fields = changedFields(base, value);
+  const text = fields.map((name) => `${name}: ${textOf(value[name])}`).join("\n");
+  if (!isRecord(current) || fields.some((name) => ![base, value].some((each) => isSameValue(each[name], current[name])))) return { text };
+  return { text, restored: { ...current, ...Object.fromEntries(fields.map((name) => [name, value[name]])) } };
+}

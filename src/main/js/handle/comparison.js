@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Compares JSON values. The order of an object's keys never matters, because databases change it. */
+/** @import { Json } from "../base/internal.js" */
+
+/** @param {unknown} value @returns {value is Record<string, unknown>} */
+export const isRecord = (value) => !!value && typeof value === "object" && !Array.isArray(value);
+
+/** @param {string} _key @param {unknown} value */
+const sortKeys = (_key, value) => (isRecord(value) ? Object.fromEntries(Object.keys(value).sort().map((key) => [key, value[key]])) : value);
+
+/** @param {unknown} a @param {unknown} b */
+export const isSameValue = (a, b) => JSON.stringify(a, sortKeys) === JSON.stringify(b, sortKeys);
+
+/** @param {string | undefined} a @param {string | undefined} b */
+export const isSameJson = (a, b) => a === b || (!!a && a.length === b?.length && isSameValue(JSON.parse(a), JSON.parse(b)));
+
+/** @param {Record<string, unknown>} before @param {Record<string, unknown>} after */
+export const changedFields = (before, after) => Object.keys({ ...before, ...after }).filter((key) => !isSameValue(before[key], after[key]));
+
+/** Parses JSON, and normalizes the line ends and the surrounding space of each string. @returns {Json} */
+const parseTrimmed = (json = "null") =>
+  JSON.parse(json, (_key, value) => (typeof value === "string" ? value.replaceAll("\r\n", "\n").trim() : value));
+
+/**
+ * Whether the stored data is the result of a save that got no answer. Its strings may be trimmed. Fields that the save did not change,
+ * such as a timestamp, may differ only if a version counter shows that there was no other write.
+ * @param {string | undefined} sentJson
+ * @param {{ json?: string, version: unknown }} base what the save was based on
+ * @param {{ json?: string, version: unknown }} stored
+ */
+export function isResultOf(sentJson, base, stored) {
+  const [before, sent, after] = [base.json, sentJson, stored.json].map(parseTrimmed);
+  if (isSameValue(sent, after)) return true;
+  const isOnlyWrite = Number(stored.version) - Number(base.version) === 1;
+  if (!isOnlyWrite || ![before, sent, after].every(isRecord)) return false;
+  const written = changedFields(before, sent).filter((key) => key in sent);
+  return written.length > 0 && written.every((key) => isSameValue(sent[key], after[key]));
+}
+
+/**
+ * Whether a response shows the document without the changes of a save.
+ * @param {unknown} body @param {string | undefined} baseJson @param {string | undefined} sentJson
+ */
+export function lacksChanges(body, baseJson, sentJson) {
+  const [before, sent, shown] = [baseJson, sentJson, JSON.stringify(body)].map(parseTrimmed);
+  if (![before, sent, shown].every(isRecord)) return !!shown && typeof shown === typeof sent && !isSameValue(sent, shown);
+  return changedFields(before, sent).some((key) => key in shown && !isSameValue(sent[key], shown[key]));
+}

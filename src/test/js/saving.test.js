@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: Apache-2.0
+/** An edit is stored, or the app is told that it is not: a handle with `documentAt`, and a backend that fails in different ways. */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
+import { draftView, handleView } from "../../main/js/bar/view.js";
+import { DOC, inMemory } from "./support/in-memory.js";
+import { TabStorage } from "./support/page.js";
+import { sdkModules } from "./support/sdk-modules.js";
+
+const newModules = sdkModules(["fetch", "console", "sessionStorage"]);
+const FIRST = { title: "Minutes", body: "" };
+
+const answer = (status, body = "", { version, redirected } = {}) => {
+  const isText = typeof body === "string";
+  const headers = new Headers({ "Content-Type": isText ? "text/plain" : "application/json" });
+  if (version) headers.set("Document-Version", version);
+  return { status, ok: status === 200, headers, redirected, text: async () => (isText ? body : JSON.stringify(body)) };
+};
+
+/** A page with its own modules. `backend.GET` and `backend.PUT` replace a route, and get the function that would have served it. */
+const withBackend = (story) => inMemory(async (scene) => {
+  const backend = { value: FIRST, version: 1, requests: [], normalize: (value) => value };
+  backend.write = (value) => Object.assign(backend, { value: backend.normalize(value), version: backend.version + 1 });
+  const serve = ({ method, headers, body }) => {
+    if (method === "PUT" && Number(headers.get("Document-Version")) !== backend.version) return answer(409);
+    if (method === "PUT") backend.write(JSON.parse(body));
+    return answer(200, backend.value, backend);
+  };
+  const fetch = async (_url, request) => {
+    backend.requests.push(request);
+    return backend[request.method]?.(() => serve(request)) ?? serve(request);
+  };
+  const [warnings, sessionStorage] = [[], new TabStorage()];
+  const sdk = newModules({ fetch, sessionStorage, console: { warn: (text) => warnings.push(text), error: assert.fail } })("handle.js");
+  const open = async (options, rtm = scene.alice) => {
+    const handle = sdk.lockHandle(rtm, { ...DOC, ...sdk.documentAt("/7", { json: true }), saveAfterMs: 1000, ...options });
+    await scene.advance(500);
+    return Object.assign(handle, { type: (body) => handle.edit({ ...FIRST, body }) });
+  };
+  await story({ ...scene, backend, sdk, open, warnings, sessionStorage });
+});
+
+const warningsOf = ({ state }) => handleView(state, {}).warnings.map(({ text }) => text);
+
+for (const [name, PUT, status, body] of [
+  ["aConflictWithoutAChange", () => answer(409, "closed"), 409, "closed"],
+  ["aConflictWithEverNewVersions", (backend) => (backend.version++, answer(412)), 412, ""],
+  ["fieldErrors", () => answer(422, { errors: { body: "x".repeat(500) } }), 422, { errors: { body: "x".repeat(500) } }],
+  ["aRedirectToTheDocument", ({ value, version }) => answer(200, value, { version, redirected: true }), 200, FIRST],
+]) {
+  for (const autosave of [true, false]) {
+    test(`refusedSave_isAnErrorWithItsResponse: ${name}, autosave ${autosave}`, withBackend(async ({ advance, backend, open }) => {
+      const handle = await open({ autosave });
+      backend.PUT = () => PUT(backend);
+      handle.type("mine");
+      const saved = handle.save();
+      await advance(10_000);
+      const { error, unsaved, editable } = handle.state;
+      assert.deepEqual([await saved, unsaved, editable, error.status, error.body], [false, true, true, status, body]);
+      assert.ok(backend.requests.length < 15);
+      backend.PUT = undefined;
+      if (!autosave) handle.save();
+      await advance(30_000);
+      assert.deepEqual([backend.value.body, handle.state.error], ["mine", undefined]);
+    }));
+  }
+}
+
+test("redirectedSave_withANewVersion_isConfirmed", withBackend(async ({ backend, open }) => {
+  const handle = await open();
+  backend.PUT = (serve) => ({ ...serve(), redirected: true });
+  handle.type("mine");
+  assert.deepEqual([await handle.save(), backend.requests.length], [true, 2]);
+}));
+
+test("redirectedSave_thatShowsAnotherWrite_leavesADraft", withBackend(async ({ backend, open }) => {
+  const handle = await open();
+  backend.write({ ...FIRST, title: "New" });
+  backend.PUT = () => answer(200, backend.value, { ...backend, redirected: true });
+  handle.type("mine");
+  assert.deepEqual([await handle.save(), handle.state.drafts[0].value.body], [false, "mine"]);
+}));
+
+test("ownSave_thatEndsOnASignInPage_isNotConfirmed", withBackend(async ({ open }) => {
+  const handle = await open({ save: () => answer(200, "<h1>Sign in</h1>", { redirected: true }) });
+  handle.type("mine");
+  assert.equal(await handle.save(), false);
+}));
+
+for (const [name, normalize, write, isOwn] of [
+  ["reordered", ({ title, body }) => ({ body, title }), (serve) => serve(), true],
+  ["trimmed", (value) => ({ ...value, body: value.body.trim() }), (serve) => serve(), true],
+  ["stamped", (value) => ({ ...value, at: Date.now() }), (serve) => serve(), true],
+  ["followedByAnotherWrite", (value) => value, (serve, backend) => (serve(), backend.write({ ...backend.value, title: "New" })), false],
+  ["lostBesideAnotherWrite", (value) => value, (_, backend) => backend.write({ ...FIRST, title: "New" }), false],
+]) {
+  test(`unansweredSave_isToldFromAnotherWrite: ${name}`, withBackend(async ({ advance, backend, open }) => {
+    const handle = await open();
+    Object.assign(backend, { normalize, PUT: (serve) => (write(serve, backend), answer(504)) });
+    handle.type("one ");
+    await advance(1100);
+    backend.PUT = undefined;
+    handle.type("one two");
+    await advance(5000);
+    const bases = handle.state.drafts.map(({ base }) => base);
+    assert.deepEqual([backend.value.body === "one two", bases], [isOwn, isOwn ? [] : [FIRST]]);
+  }));
+}
+
+for (const [name, fail] of Object.entries({ 502: () => answer(502), network: () => Promise.reject(new TypeError("Failed to fetch")) })) {
+  for (const [outageMs, isBridged] of [[25_000, true], [40_000, false]]) {
+    test(`lastSave_isRetriedFor30Seconds: ${name}, ${outageMs} ms`, withBackend(async ({ advance, backend, open, sdk, ownerNow }) => {
+      const handle = await open();
+      const told = [];
+      sdk.watchUnsavedEdits(([edits]) => told.push(edits && (edits.drafts.length ? "draft" : edits.error ? "failing" : "due")));
+      backend.PUT = fail;
+      handle.type("mine");
+      handle.update(null);
+      await advance(outageMs);
+      backend.PUT = undefined;
+      await advance(5000);
+      assert.deepEqual([backend.value.body, await ownerNow()], [isBridged ? "mine" : "", ""]);
+      sdk.unsavedEdits()[0]?.drafts[0].discard();
+      assert.deepEqual(told, [undefined, "due", "failing", ...(isBridged ? [] : ["draft"]), undefined]);
+    }));
+
+    test(`firstLoad_isRetriedFor30Seconds: ${name}, ${outageMs} ms`, withBackend(async ({ advance, backend, open, bob }) => {
+      backend.GET = fail;
+      const [first, second] = [await open(), await open({}, bob)];
+      assert.deepEqual([first.state.phase, warningsOf(first), warningsOf(second)], ["loading", ["loadFailed"], ["loadFailed"]]);
+      await advance(outageMs);
+      backend.GET = undefined;
+      await advance(10_000);
+      assert.deepEqual([first.status, second.status], isBridged ? ["held", "waiting"] : ["idle", "held"]);
+      assert.deepEqual([!first.state.error, second.state.error, second.state.value], [isBridged, undefined, FIRST]);
+    }));
+  }
+}
+
+test("leaving_savesWithARecentTicket_withoutTheService", withBackend(async ({ service, advance, alice, backend, open }) => {
+  const handle = await open();
+  await advance(600_000);
+  handle.type("last words");
+  await advance(100);
+  await service.disconnect("alice");
+  const { leaving, hidden } = alice.lock[HANDLE_PORT]().listeners;
+  for (const listener of [...hidden, ...leaving]) listener();
+  await advance(0);
+  const { headers, keepalive } = backend.requests.at(-1);
+  const { exp } = JSON.parse(Buffer.from(headers.get("Lock-Ticket").split(".")[1], "base64url"));
+  assert.deepEqual([backend.value.body, keepalive, 1000 * exp > Date.now()], ["last words", true, true]);
+}));
+
+test("keepalive_isOnlyForWhatABrowserAllows", withBackend(async ({ backend, open }) => {
+  const handle = await open();
+  for (const length of [20_000, 40_000, 20_000]) {
+    handle.type("ä".repeat(length));
+    await handle.save();
+  }
+  assert.deepEqual(backend.requests.slice(1).map(({ keepalive }) => keepalive), [true, false, true]);
+}));
+
+test("saveButton_worksUntilItsCountdownEnds", withBackend(async ({ advance, backend, open, bob }) => {
+  const handle = await open({ autosave: false });
+  handle.type("mine");
+  (await open({}, bob)).takeOver({ noticeSeconds: 10 });
+  await advance(100);
+  await advance(handle.state.endsAt - Date.now() - 200);
+  assert.deepEqual([handle.state.editable, await handle.save(), backend.value.body], [true, true, "mine"]);
+}));
+
+test("failingGetToken_isAnError_untilItWorks", withBackend(async ({ service, advance, open, context }) => {
+  context.mock.method(console, "warn", () => {});
+  let isSignedIn = false;
+  const handle = await open({}, service.client("carol", { getToken: async () => (isSignedIn ? "token" : assert.fail("401")) }));
+  for (const ms of [0, 60_000]) {
+    await advance(ms);
+    assert.deepEqual([handle.state.error.detail.cause, warningsOf(handle)], ["NO_TOKEN", ["tokenFailed"]]);
+  }
+  isSignedIn = true;
+  await advance(30_000);
+  assert.deepEqual([handle.state.editable, handle.state.error], [true, undefined]);
+}));
+
+for (const [result, isWarned] of [[{ errors: {} }, true], [{ version: 2 }, true], [false, true], [2, false], [undefined, false]]) {
+  test(`oddResultOfSave_onlyWarns: ${JSON.stringify(result)}`, withBackend(async ({ open, warnings }) => {
+    const handle = await open({ save: () => result });
+    handle.type("mine");
+    assert.deepEqual([await handle.save(), warnings.length > 0], [true, isWarned]);
+  }));
+}
+
+test("handleBehindItsOwnAcquire_saysWhy", withBackend(async ({ advance, alice, open }) => {
+  const grant = await alice.lock.acquireLock({ ...DOC, create: true });
+  const handle = await open();
+  assert.equal(handle.state.error, undefined);
+  await advance(5000);
+  assert.deepEqual(warningsOf(handle), ["waitingForThisPage"]);
+  await alice.lock.releaseLock(grant);
+  await advance(500);
+  assert.deepEqual([handle.state.editable, handle.state.error], [true, undefined]);
+}));
+
+test("draft_isStoredWithoutItsBase_ifSpaceIsShort", withBackend(async ({ backend, open, sessionStorage }) => {
+  backend.value = { ...FIRST, body: "x".repeat(1000) };
+  sessionStorage.setItem = (key, text) => (text.length > 1000 ? assert.fail("full") : sessionStorage.entries.set(key, text));
+  const handle = await open({ autosave: false });
+  handle.type("mine");
+  await handle.release();
+  assert.deepEqual(handle.state.drafts.map(({ value, stored, base }) => [value.body, stored, base]), [["mine", true, undefined]]);
+}));
+
+test("draft_isRestoredOnlyIfThatUndoesNoLaterChange", () => {
+  const record = { base: { a: 1, b: 1 }, value: { a: 2, b: 1 } };
+  assert.deepEqual(draftView(record, { a: 1, b: 3 }), { text: "a: 2", restored: { a: 2, b: 3 } });
+  assert.deepEqual(draftView(record, { a: 3, b: 1 }), { text: "a: 2" });
+  assert.deepEqual(["old", "newer"].map((now) => draftView({ base: "old", value: "mine" }, now).restored), ["mine", undefined]);
+});
