@@ -9,7 +9,7 @@ export default function Editor({ id }) {
   });
   const takeOver = () => lock.takeOver({ noticeSeconds: 5 });
   return <>
-    <textarea value={lock.value ?? ""} readOnly={!lock.editable}
+    <textarea key={id} value={lock.value ?? ""} readOnly={!lock.editable}
       onChange={(e) => lock.edit(e.target.value)} />
     {lock.phase === "waiting" && <p>
       {lock.owner} is editing. You are number {lock.position}.

@@ -10,7 +10,7 @@ export function Field({ form, name, value }) {
   const { owner, mine } = useOwner(rtm, field);
   const isTaken = owner !== "" && !mine;
   return (
-    <label>
+    <label key={`${form} ${name}`}>
       {name} {isTaken && <em>{owner} is editing</em>}
       <input value={lock.value} readOnly={isTaken} onFocus={lock.acquire} onBlur={lock.release}
         onChange={(event) => lock.edit(event.target.value)} />

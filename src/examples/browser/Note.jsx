@@ -2,13 +2,12 @@
 // Note.jsx
 import { documentAt } from "rtm-locks/handle";
 import { useLock } from "rtm-locks/react";
+import { LockBar } from "rtm-locks/react-bar";
 
 export function Note({ rtm, id }) {
   const lock = useLock(rtm, { channel: "documents", lockName: id, ...documentAt(`/documents/${id}`), saveAfterMs: 1000 });
-  return (
-    <label>
-      {lock.error?.message ?? (lock.phase === "waiting" && `${lock.owner} is editing.`)}
-      <textarea value={lock.value ?? ""} readOnly={!lock.editable} onChange={(event) => lock.edit(event.target.value)} />
-    </label>
-  );
+  return <>
+    <LockBar lock={lock} />
+    <textarea key={id} value={lock.value ?? ""} readOnly={!lock.editable} onChange={(event) => lock.edit(event.target.value)} />
+  </>;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A form with a Save button. The user can keep typing during a save. Edits that were never saved become a draft.
 import { useLock } from "rtm-locks/react";
+import { LockBar } from "rtm-locks/react-bar";
 import { rtm } from "./locks.js";
 import { load, save } from "./texts.js";
 
@@ -11,12 +12,10 @@ export function Profile({ id }) {
     lock.save();
   };
   return (
-    <form onSubmit={submit}>
+    <form key={id} onSubmit={submit}>
+      <LockBar lock={lock} />
       <textarea value={lock.value ?? ""} readOnly={!lock.editable} onChange={(event) => lock.edit(event.target.value)} />
       <button disabled={!lock.editable || !lock.unsaved || lock.saving}>Save</button>
-      <p role="status">{lock.phase === "waiting" ? `${lock.owner} is editing.` : lock.error?.message}</p>
-      {lock.drafts.map(({ value, discard }) =>
-        <aside key={value}>Not saved: <pre>{value}</pre> <button type="button" onClick={discard}>Discard</button></aside>)}
     </form>
   );
 }

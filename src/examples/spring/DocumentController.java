@@ -41,7 +41,13 @@ public class DocumentController {
                 ticket == null ? database.sql(READ) : database.sql(OPEN).param("token", tokenOf(ticket, user, id));
         return statement
                 .param("id", id)
-                .query((row, n) -> ResponseEntity.ok().header(VERSION, row.getString("version")).body(row.getString("body")))
+                .query((row, n) -> ResponseEntity.ok()
+                        // Without a type, Spring gives a browser the HTML that it asks for, and one user's text runs as another's page.
+                        .header("Content-Type", "text/plain;charset=UTF-8")
+                        .header("X-Content-Type-Options", "nosniff")
+                        .header("Cache-Control", "no-store")
+                        .header(VERSION, row.getString("version"))
+                        .body(row.getString("body")))
                 .optional()
                 .orElseThrow(DocumentController::conflict);
     }
@@ -50,7 +56,7 @@ public class DocumentController {
     public ResponseEntity<Void> save(
             @PathVariable("id") String id,
             @RequestBody(required = false) String body,
-            @RequestHeader("Lock-Ticket") String ticket,
+            @RequestHeader(name = "Lock-Ticket", defaultValue = "") String ticket,
             @RequestHeader(name = VERSION, required = false) Integer version,
             Principal user)
             throws JOSEException {

@@ -7,5 +7,5 @@ export function Row({ id }) {
   const { status, stale, owner, profile } = useOwner(rtm, { channel: "documents", lockName: id });
   const known = owner ? `${profile?.name ?? owner} is editing` : "free";
   const text = status === "loading" ? "…" : status === "ready" && !stale ? known : "unknown";
-  return <li><a href={`#${id}`}>{id}</a>: {text}</li>;
+  return <li className={owner ? "taken" : ""}><a href={`#${id}`}>{id}</a>: {text}</li>;
 }

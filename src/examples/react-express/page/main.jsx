@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import { StrictMode, useSyncExternalStore } from "react";
 import { createRoot } from "react-dom/client";
-import { clearDrafts } from "rtm-locks/handle";
+import { clearDrafts, unsavedEdits } from "rtm-locks/handle";
 import { Editor } from "./Editor.jsx";
 import { Row } from "./Row.jsx";
 import { rtm } from "./locks.js";
@@ -16,6 +16,7 @@ function onHashChange(listener) {
 async function signOut() {
   // The logout saves what the user has typed, which needs the session.
   await rtm.logout();
+  if (unsavedEdits().length && !confirm("Some of your changes are not saved. Sign out and lose them?")) return rtm.login();
   clearDrafts();
   await fetch("/sign-out", { method: "POST" });
   location.replace("/");
@@ -27,9 +28,11 @@ function App() {
   const openId = documents.find(({ id }) => `#${id}` === hash)?.id;
   return (
     <>
-      <p>Signed in as {rtm.userId}. <button onClick={signOut}>Sign out</button></p>
-      <ul>{documents.map(({ id }) => <Row key={id} id={id} />)}</ul>
-      {openId && <><h2>{openId}</h2><Editor id={openId} /><a href="#">Close</a></>}
+      <header><h1>Documents</h1><p>Signed in as <b>{rtm.userId}</b>. <button onClick={signOut}>Sign out</button></p></header>
+      <nav><ul>{documents.map(({ id }) => <Row key={id} id={id} />)}</ul></nav>
+      {openId
+        ? <article><header><h2>{openId}</h2><a href="#">Close</a></header><Editor id={openId} /></article>
+        : <article className="empty">Choose a document. To see the lock at work, open it as another user in a private window.</article>}
     </>
   );
 }

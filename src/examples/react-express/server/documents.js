@@ -14,8 +14,9 @@ const fencingTokenOf = (request) =>
   locks.verifyTicket(request.get("Lock-Ticket"), { userId: request.session.userId, channel: "documents", lockName: request.params.id });
 
 function send(response, { rows: [row] }) {
-  if (!row) return response.status(409).type("text").send("the document does not exist, or somebody else has opened it");
-  response.set("Document-Version", row.version).type("text").send(row.body);
+  response.set({ "Cache-Control": "no-store", "X-Content-Type-Options": "nosniff" }).type("text");
+  if (!row) return response.status(409).send("the document does not exist, or somebody else has opened it");
+  response.set("Document-Version", row.version).send(row.body);
 }
 
 export const documentRoutes = express.Router()

@@ -78,6 +78,9 @@ class SpringExamplesTest {
 
     private static String contentOf(Object response) {
         ResponseEntity<?> entity = (ResponseEntity<?>) response;
+        if (entity.hasBody()) {
+            assertThat(entity.getHeaders().getFirst("Content-Type")).startsWith("text/plain");
+        }
         return entity.getHeaders().getFirst("Document-Version") + ": " + entity.getBody();
     }
 

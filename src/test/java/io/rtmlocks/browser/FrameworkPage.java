@@ -19,6 +19,7 @@ final class FrameworkPage {
                 "react": "/npm/react.js", "react/jsx-runtime": "/npm/react.js", "vue": "/npm/vue.js",
                 "react-dom": "/npm/react.js", "react-dom/client": "/npm/react.js", "react-dom/server": "/npm/react.js",
                 "rtm-locks": "/sdk/rtm-locks.js", "rtm-locks/testing": "/sdk/testing/index.js",
+                "rtm-locks/bar": "/sdk/bar.js", "rtm-locks/react-bar": "/sdk/react-bar.js", "rtm-locks/vue-bar": "/sdk/vue-bar.js",
                 "rtm-locks/handle": "/sdk/handle.js", "rtm-locks/react": "/sdk/react.js", "rtm-locks/vue": "/sdk/vue.js"
               }}
             </script>

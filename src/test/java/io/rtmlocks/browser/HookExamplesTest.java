@@ -113,25 +113,25 @@ class HookExamplesTest {
         Page alice = open("alice", port, "profile", Map.of("id", "alice"));
         for (String text : List.of("First", "Second")) {
             alice.locator("textarea").fill(text);
-            alice.getByText("Save").click();
-            assertThat(alice.getByText("Save")).isDisabled();
+            alice.locator("form > button").click();
+            assertThat(alice.locator("form > button")).isDisabled();
             assertEditing(alice, text);
         }
         alice.locator("textarea").press("x");
         alice.locator("textarea").press("Backspace");
         alice.locator("textarea").fill("Never saved");
         Page bob = open("bob", port, "profile", Map.of("id", "alice"));
-        assertThat(bob.getByRole(AriaRole.STATUS)).hasText("alice is editing.");
+        assertThat(bob.getByRole(AriaRole.STATUS)).containsText("alice is editing.");
         assertThat(bob.locator("textarea")).hasValue("Second");
 
         revoke(alice, "profiles", "alice");
         assertEditing(bob, "Second");
         bob.locator("textarea").fill("By Bob");
-        bob.getByText("Save").click();
-        assertThat(bob.getByText("Save")).isDisabled();
+        bob.locator("form > button").click();
+        assertThat(bob.locator("form > button")).isDisabled();
         revoke(bob, "profiles", "alice");
 
-        assertThat(alice.locator("aside pre")).hasText("Never saved");
+        assertThat(alice.locator("[part=draft-text]")).hasText("Never saved");
         assertEditing(alice, "By Bob");
     }
 
@@ -171,10 +171,10 @@ class HookExamplesTest {
         assertThat(alice.locator("section")).containsText("bob is editing.");
 
         Page phone = open("bob", port, "editor", Map.of("id", "minutes"));
-        assertThat(phone.locator("section")).containsText("Your other tab is editing.");
+        assertThat(phone.locator("section")).containsText("You are editing this in another tab");
         assertThat(phone.locator("textarea")).hasValue("Last words.");
         bob.locator("textarea").fill("To be continued.");
-        phone.getByText("Take over").click();
+        phone.getByText("Edit here").click();
         assertEditing(phone, "To be continued.");
     }
 
@@ -187,7 +187,7 @@ class HookExamplesTest {
                 "async () => (await (await import('/app/texts.js')).load({ channel: 'documents', lockName: 'note' })).value";
         alice.waitForCondition(() -> "Hello.".equals(alice.evaluate(storedText)));
         Page bob = open("bob", port, "note", Map.of("id", "note"));
-        assertThat(bob.locator("label")).containsText("alice is editing.");
+        assertThat(bob.locator("rtm-lock-bar")).containsText("alice is editing.");
         assertThat(bob.locator("textarea")).hasValue("Hello.");
 
         alice.close();
@@ -211,7 +211,7 @@ class HookExamplesTest {
         bob.locator("textarea").fill("In time.");
 
         alice.getByText("Take over").click();
-        assertThat(alice.locator("aside")).containsText("Too late.");
+        assertThat(alice.locator("[part=draft-text]")).containsText("Too late.");
 
         assertEditing(alice, "In time.");
     }
@@ -233,7 +233,7 @@ class HookExamplesTest {
 
         assertEditing(open("bob", port, "editor", Map.of("id", "budget")), "Draft");
 
-        Assertions.assertThat(alice.evaluate("window.warning")).asString().startsWith("Somebody is waiting.");
+        Assertions.assertThat(alice.evaluate("window.warning")).asString().startsWith("You have been inactive");
         assertThat(alice.getByRole(AriaRole.BUTTON)).hasText("Edit");
     }
 

@@ -32,7 +32,7 @@ class HooksTest {
     }
 
     Stream<Arguments> stories() {
-        return Stream.of("react", "vue").flatMap(framework -> {
+        return Stream.of("react", "vue", "bar").flatMap(framework -> {
             var names =
                     (List<?>) page.evaluate("name => import(`/app/${name}-stories.js`).then(Object.keys)", framework);
             assertThat(names).isNotEmpty();

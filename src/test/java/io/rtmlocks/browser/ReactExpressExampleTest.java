@@ -5,6 +5,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 import org.awaitility.Awaitility;
@@ -103,9 +105,44 @@ class ReactExpressExampleTest {
 
                 editor.awaitCondition(
                         "!%s.readOnly && %1$s.value === 'By Bob, after the restart.'".formatted(TEXTAREA));
-                editor.awaitCondition("document.querySelector('aside pre')?.textContent === 'Too late.'");
+                editor.awaitCondition("document.querySelector('[part=draft-text]')?.textContent === 'Too late.'");
+                keepsEachTextInItsDocument(signIn(window, "carol"));
             }
         }
+    }
+
+    /** Undo does not reach into the previous document, and a sign-out asks before it loses a refused save. */
+    private static void keepsEachTextInItsDocument(Page page) {
+        for (String id : List.of("budget", "roadmap")) {
+            page.getByText(id).click();
+            assertThat(page.locator("h2")).hasText(id);
+            assertThat(page.locator("textarea")).isEditable();
+            page.locator("textarea").press("Control+z");
+            assertThat(page.locator("textarea")).hasValue("");
+            page.locator("textarea").pressSequentially("Salary");
+            page.keyboard().press("Control+a");
+            page.keyboard().press("Delete");
+        }
+        assertThat(page.getByText("All changes are saved.")).isVisible();
+        AtomicBoolean hasAsked = new AtomicBoolean();
+        page.route("**/documents/roadmap", route -> {
+            if (hasAsked.get()) {
+                route.resume();
+            } else {
+                route.fulfill(new Route.FulfillOptions().setStatus(403).setBody("It is closed."));
+            }
+        });
+        page.locator("textarea").fill("Refused.");
+        assertThat(page.getByText("Your changes could not be saved. It is closed."))
+                .isVisible();
+        page.onceDialog(dialog -> {
+            hasAsked.set(true);
+            dialog.dismiss();
+        });
+        page.getByText("Sign out").click();
+        page.locator("[part~=use-draft]").click();
+        assertThat(page.getByText("All changes are saved.")).isVisible();
+        assertThat(page.locator("textarea")).hasValue("Refused.");
     }
 
     /** Bob has only opened the document when Alice's save arrives, so nothing but the fencing token refuses it. */

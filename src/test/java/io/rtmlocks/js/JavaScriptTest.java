@@ -32,12 +32,13 @@ class JavaScriptTest {
               export const SignJWT: any, createRemoteJWKSet: any, jwtVerify: any;
             }
             declare module "react" {
-              export const useEffect: any, useMemo: any, useState: any, useSyncExternalStore: any;
+              export const createElement: any, useEffect: any, useRef: any, useMemo: any, useState: any, useSyncExternalStore: any;
             }
             declare module "vue" {
               export interface Ref<T> { value: T }
               export const computed: any, getCurrentInstance: any, getCurrentScope: any, nextTick: any, onActivated: any,
-                onDeactivated: any, onMounted: any, onScopeDispose: any, shallowRef: any, toRaw: any, unref: any, watch: any;
+                onDeactivated: any, onMounted: any, onScopeDispose: any, shallowRef: any, toRaw: any, unref: any, watch: any,
+                defineComponent: any, h: any, onBeforeUnmount: any;
             }
             """;
 

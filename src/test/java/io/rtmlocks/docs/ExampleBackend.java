@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.docs;
+
+import io.rtmlocks.Programs;
+import io.rtmlocks.js.NodeRuntime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The examples that implement the routes of {@code documentAt}, and how each is installed in its framework. */
+enum ExampleBackend {
+    EXPRESS("documents", "budget", "text/plain"),
+    SPRING_BOOT("documents", "minutes", "text/plain"),
+    NEXT_JS("requests", "3", "application/json");
+
+    /** Like the example for Next.js, this takes the user's name from a cookie. */
+    private static final String SPRING_APP = """
+            import jakarta.servlet.http.*;
+
+            @org.springframework.boot.autoconfigure.SpringBootApplication
+            public class App {
+                public static void main(String[] args) {
+                    org.springframework.boot.SpringApplication.run(App.class, args);
+                }
+
+                @org.springframework.context.annotation.Bean
+                jakarta.servlet.Filter signIn() {
+                    return (request, response, chain) -> chain.doFilter(new HttpServletRequestWrapper((HttpServletRequest) request) {
+                        public java.security.Principal getUserPrincipal() {
+                            return getCookies() == null ? null : getCookies()[0]::getValue;
+                        }
+                    }, response);
+                }
+            }
+            """;
+
+    final String channel;
+
+    /** Each backend has its own document, because they share the database. */
+    final String documentId;
+
+    final String contentType;
+
+    ExampleBackend(String channel, String documentId, String contentType) {
+        this.channel = channel;
+        this.documentId = documentId;
+        this.contentType = contentType;
+    }
+
+    /** The body of a document with this text. */
+    String bodyOf(String text) {
+        return this == NEXT_JS ? "{\"reply\":\"" + text + "\",\"status\":\"open\"}" : text;
+    }
+
+    /** Installs the backend in an empty folder, and returns the command that runs it. */
+    ProcessBuilder install(Path folder, String nodeUrl, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        if (this == SPRING_BOOT) {
+            Files.writeString(folder.resolve("App.java"), "package app;" + SPRING_APP);
+            for (Path file : List.of(Path.of("java/Tickets.java"), Path.of("spring/DocumentController.java"))) {
+                String code = Files.readString(Path.of("src/examples").resolve(file))
+                        .replace("http://localhost:8080", nodeUrl);
+                Files.writeString(folder.resolve(file.getFileName()), "package app;" + code);
+            }
+        }
+        Programs.run(shell(
+                folder,
+                variables,
+                switch (this) {
+                    case EXPRESS -> """
+                    cp -r "$SRC"/examples/react-express/{*.json,public,server} .
+                    cp "$SRC"/examples/node/postgres.js server/db.js
+                    npm pkg set dependencies.pg=8.23.1
+                    npm run setup""";
+                    case SPRING_BOOT -> """
+                    cp "$SRC"/test/resources/spring-boot/pom.xml .
+                    mvn -B -q dependency:copy-dependencies -DoutputDirectory=lib
+                    javac -cp 'lib/*' -d . *.java""";
+                    case NEXT_JS -> """
+                    cp -r "$SRC"/examples/next-js/{package.json,app} .
+                    npm run setup""";
+                }));
+        return shell(
+                folder,
+                variables,
+                switch (this) {
+                    case EXPRESS -> "node server/main.js";
+                    case SPRING_BOOT ->
+                        "java -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=. -cp '.:lib/*' app.App --server.port=$PORT";
+                    case NEXT_JS -> "npm start";
+                });
+    }
+
+    private static ProcessBuilder shell(Path folder, Map<String, String> variables, String script) {
+        ProcessBuilder shell = new ProcessBuilder("bash", "-ec", script).directory(folder.toFile());
+        shell.environment().putAll(variables);
+        shell.environment()
+                .putAll(Map.of(
+                        "SRC", Path.of("src").toAbsolutePath().toString(),
+                        "PATH", NodeRuntime.executable().getParent() + ":" + System.getenv("PATH"),
+                        "SERVER_ADDRESS", "127.0.0.1",
+                        "NEXT_TELEMETRY_DISABLED", "1",
+                        "npm_config_audit", "false",
+                        "npm_config_prefer_offline", "true"));
+        return shell;
+    }
+}
