@@ -199,7 +199,7 @@ export function createBar(host, { say, onAction, onDraftSettled, region }) {
       showLines(alert, view.warnings.map((line) => ["warning", say(line)]));
       // The page's styles for alerts would make even an empty one visible.
       if (region && !view.warnings.length) alert.remove();
-      else if (!alert.parentNode) status.after(alert);
+      else if (region && !alert.parentNode) status.after(alert);
       ACTIONS.forEach((text, i) => {
         buttons[i].hidden = !view.actions.includes(text);
         if (buttons[i].textContent !== say({ text })) buttons[i].textContent = say({ text });
