@@ -5,7 +5,7 @@ import type { LockHandle } from "./rtm-locks.js";
 /** The name of a text of the status bar. `bar/texts.js` and `elements/texts.js` have the defaults with their placeholders. */
 export type BarTextName =
   | "connecting" | "loading" | "editing" | "ending" | "notEditing" | "paused" | "readingWhileTaken" | "waiting" | "waitingForYourself"
-  | "saved" | "unsaved" | "closedSaving" | "closedUnsaved"
+  | "saved" | "unsaved" | "unsavedKept" | "saveNow" | "retrying" | "closedSaving" | "closedUnsaved" | "closedLost"
   | "saveFailed" | "loadFailed" | "conflict" | "tokenFailed" | "refused" | "unreachable" | "offline" | "waitingForThisPage"
   | "wanted" | "wantedWithMessage" | "asked" | "takingOver" | "idleWarning" | "takeOverWarning" | "limitWarning" | "countdown" | "somebody"
   | "ask" | "askMessage" | "takeOver" | "cancelTakeOver" | "moveHere" | "handOver" | "keepEditing" | "resume" | "retry"
@@ -33,7 +33,7 @@ export interface BarOptions {
  * **Drafts.** The bar lists the handle's drafts. The user can restore one unless that would undo a later change, and can always copy from
  * it. If the value is an object, only the fields that the user has changed are listed and restored.
  *
- * **Unsaved changes.** Once a page has shown a bar, the browser asks before the page is left while `unsavedEdits` lists anything. If a bar
+ * **Unsaved changes.** Once a page has shown a bar, the browser asks before the page is left while it has any `unsavedEdits`. If a bar
  * is removed and its changes cannot be saved, an element `<rtm-lock-notice>` in a corner of the window says so.
  *
  * **Styles.** The bar is an element `<rtm-lock-bar>` with the same `state`, parts and `--rtm-lock-accent` as `<rtm-lock>`. It has no shadow

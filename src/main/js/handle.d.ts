@@ -20,7 +20,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  *
  * Values are compared without regard to the order of keys. If a save got no answer and the page has had the lock ever since, the backend
  * may also have trimmed its strings. It may have set other fields too, such as a timestamp, if the version is a counter that has grown by
- * exactly one and every field that the save changed is stored. Any other difference is a conflict.
+ * exactly one and every field that the save changed is stored. Newer edits then take those fields over. Any other difference
+ * is a conflict.
  *
  * **Saving.** The handle saves before `release`, `give`, an `update` to another lock, an idle release, `logout` and a `withLock` that joins
  * it, and waits for that save. It also saves two seconds before an announced end of its grant. If the app uses tickets, it saves five
@@ -117,18 +118,34 @@ export function documentAt<Value = any>(url: DocumentUrl, options: DocumentOptio
 export interface UnsavedEdits {
   /** The document's lock. */
   lock: LockRef;
-  /** The edits that a handle has given up. If there are none, a handle still has the edits, and can save them. */
+  /** The user who has made the changes. */
+  userId: string;
+  /**
+   * - `pending`: a handle still has edits, and can save them.
+   * - `givenUp`: no handle will save them. If they were made with `edit`, they are among the `drafts`.
+   * - `earlierPage`: an earlier page of the tab has left drafts, which no handle has looked at yet. Its last save may have stored them.
+   */
+  stage: "pending" | "givenUp" | "earlierPage";
+  /** The user's drafts of this document. */
   drafts: Draft[];
   /** Why the edits are not saved, if something has failed or the lock was lost. */
   error?: HandleState["error"];
+  /** Drops the edits and deletes the drafts. It works without `this`. */
+  discard(): void;
 }
 
 /**
- * Lists the documents for which a handle or hook of this page has unsaved edits or shows drafts, even if its component is gone. The edits
- * of `<rtm-lock>` are not included. At sign-out, ask after `logout`, which waits for the last saves, and before `clearDrafts`.
+ * Lists the documents for which handles or hooks have unsaved edits or drafts in this tab, even if their components are gone. The edits of
+ * `<rtm-lock>` are not included.
  * @example if (unsavedEdits().length) warn("Some changes are not saved.");
  */
 export function unsavedEdits(): UnsavedEdits[];
+
+/**
+ * Lets all handles with autosave save now, and resolves to what is still unsaved after one attempt, within 30 seconds. It releases no lock,
+ * so call it before a sign-out that the user may want to cancel.
+ */
+export function saveEdits(): Promise<UnsavedEdits[]>;
 
 /** Calls the listener with `unsavedEdits()`, immediately and after each change, until you call the returned function. */
 export function watchUnsavedEdits(listener: (unsaved: UnsavedEdits[]) => void): () => void;

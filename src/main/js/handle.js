@@ -13,11 +13,11 @@ import { createEditing } from "./handle/editing.js";
 import { documentAt } from "./handle/http-document.js";
 import { readHandleOptions } from "./handle/options.js";
 import { portOf } from "./handle/port.js";
-import { unsavedEdits, watchUnsavedEdits } from "./handle/unsaved.js";
+import { saveEdits, unsavedEdits, watchUnsavedEdits } from "./handle/unsaved.js";
 /** @import { Editing } from "./handle/editing.js" */
 /** @import RTM, { HandleOptions, LockHandle, Loose } from "./rtm-locks.js" */
 
-export { clearDrafts, documentAt, unsavedEdits, watchUnsavedEdits };
+export { clearDrafts, documentAt, saveEdits, unsavedEdits, watchUnsavedEdits };
 
 /** @param {RTM} rtm @param {Loose<HandleOptions> | null} [initial] @returns {LockHandle} */
 export function lockHandle(rtm, initial) {

@@ -1323,8 +1323,10 @@ export interface HandleOptions<Value = any>
 export interface HandleState<Value = any> {
   /** What to tell the user. */
   phase: LockPhase;
-  /** Whether the user may edit: the status is `held`. */
+  /** Whether the user may edit: the status is `held`. With `autosave: false`, it also stays true in the last seconds before `endsAt`. */
   editable: boolean;
+  /** Whether the handle saves by itself, and repeats a save that has failed. */
+  autosave?: boolean;
   /** The value to show: that of the unsaved edits, or else the stored one. Undefined until the handle knows one. */
   value: Value | undefined;
   /** This user's values for this lock that could not be saved, also those of earlier pages in this tab. The oldest is first. */
@@ -1354,6 +1356,8 @@ export interface HandleState<Value = any> {
   expiresAt?: number;
   /** A warning: the hold ends at this time, on the clock of `Date.now()`. A maximum hold time is announced 30 seconds ahead. */
   endsAt?: number;
+  /** When `editable` becomes false. With autosave, that is up to five seconds before `endsAt`, to leave time for the last save. */
+  editableUntil?: number;
   /** Why the hold ends at `endsAt`. `touch`, `edit` and `acquire` withdraw the warning for `IDLE`. */
   endCause?: "IDLE" | "REVOKED" | "MAX_HOLD" | "DEADLINE";
   /**

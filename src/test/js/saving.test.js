@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
 import { draftView, handleView } from "../../main/js/bar/view.js";
+import { lockStore } from "../../main/js/hooks/lock-stores.js";
 import { DOC, inMemory } from "./support/in-memory.js";
 import { TabStorage } from "./support/page.js";
 import { sdkModules } from "./support/sdk-modules.js";
@@ -161,13 +162,24 @@ test("keepalive_isOnlyForWhatABrowserAllows", withBackend(async ({ backend, open
   assert.deepEqual(backend.requests.slice(1).map(({ keepalive }) => keepalive), [true, false, true]);
 }));
 
-test("saveButton_worksUntilItsCountdownEnds", withBackend(async ({ advance, backend, open, bob }) => {
-  const handle = await open({ autosave: false });
+test("saveButton_worksUntilItsCountdownEnds_evenIfLoadNeedsNoTicket", withBackend(async ({ advance, backend, open, bob }) => {
+  const handle = await open({ autosave: false, load: () => ({ value: FIRST, version: 1 }) });
   handle.type("mine");
   (await open({}, bob)).takeOver({ noticeSeconds: 10 });
   await advance(100);
   await advance(handle.state.endsAt - Date.now() - 200);
+  assert.deepEqual([handle.status, warningsOf(handle)], ["ending", ["takeOverWarning", "saveNow"]]);
   assert.deepEqual([handle.state.editable, await handle.save(), backend.value.body], [true, true, "mine"]);
+}));
+
+test("countdownOfTheBar_endsWhenTypingDoes", withBackend(async ({ advance, open, bob }) => {
+  const handle = await open();
+  (await open({}, bob)).takeOver({ noticeSeconds: 10 });
+  await advance(100);
+  await advance(handleView(handle.state, {}).endsAt - Date.now() - 50);
+  assert.equal(handle.state.editable, true);
+  await advance(100);
+  assert.equal(handle.state.editable, false);
 }));
 
 test("failingGetToken_isAnError_untilItWorks", withBackend(async ({ service, advance, open, context }) => {
@@ -202,13 +214,17 @@ test("handleBehindItsOwnAcquire_saysWhy", withBackend(async ({ advance, alice, o
   assert.deepEqual([handle.state.editable, handle.state.error], [true, undefined]);
 }));
 
-test("draft_isStoredWithoutItsBase_ifSpaceIsShort", withBackend(async ({ backend, open, sessionStorage }) => {
+test("drafts_loseTheirBases_ifSpaceIsShort", withBackend(async ({ backend, open, sdk, sessionStorage }) => {
+  const { entries } = sessionStorage;
+  const sizeWith = (key, text) => [...new Map(entries).set(key, text).values()].join().length;
+  sessionStorage.setItem = (key, text) => (sizeWith(key, text) > 2800 ? assert.fail("full") : entries.set(key, text));
   backend.value = { ...FIRST, body: "x".repeat(1000) };
-  sessionStorage.setItem = (key, text) => (text.length > 1000 ? assert.fail("full") : sessionStorage.entries.set(key, text));
-  const handle = await open({ autosave: false });
-  handle.type("mine");
-  await handle.release();
-  assert.deepEqual(handle.state.drafts.map(({ value, stored, base }) => [value.body, stored, base]), [["mine", true, undefined]]);
+  for (const lockName of ["1", "2"]) {
+    const handle = await open({ lockName, autosave: false });
+    handle.type("y".repeat(1000));
+    await handle.release();
+  }
+  assert.deepEqual(sdk.unsavedEdits().map(({ drafts }) => drafts[0].stored), [true, true]);
 }));
 
 test("draft_isRestoredOnlyIfThatUndoesNoLaterChange", () => {
@@ -217,3 +233,80 @@ test("draft_isRestoredOnlyIfThatUndoesNoLaterChange", () => {
   assert.deepEqual(draftView(record, { a: 3, b: 1 }), { text: "a: 2" });
   assert.deepEqual(["old", "newer"].map((now) => draftView({ base: "old", value: "mine" }, now).restored), ["mine", undefined]);
 });
+
+for (const [field, drafts] of [["body", 0], ["title", 1]]) {
+  test(`writeThatLooksLikeALostSave_isNotOverwritten: ${field}`, withBackend(async ({ advance, backend, open }) => {
+    const handle = await open();
+    backend.PUT = () => (backend.write({ title: "Theirs", body: "same" }), answer(503));
+    handle.type("same");
+    await advance(1100);
+    backend.PUT = undefined;
+    handle.edit({ ...handle.state.value, [field]: "newer" });
+    await advance(5000);
+    assert.deepEqual([backend.value, handle.state.drafts.length], [{ title: "Theirs", body: drafts ? "same" : "newer" }, drafts]);
+  }));
+}
+
+for (const [typed, stored, version, path] of [["A  b", "a b", 2, "/7"], [" ", "", 1, "/7"], ["<i>a", "a", 2, "/7/"]]) {
+  test(`redirectedSave_thatIsNormalized_isConfirmed: "${typed}"`, withBackend(async ({ backend, open }) => {
+    const handle = await open();
+    backend.PUT = () => ({ ...answer(200, { ...FIRST, body: stored }, { version, redirected: true }), url: `http://app${path}` });
+    handle.type(typed);
+    assert.equal(await handle.save(), true);
+  }));
+}
+
+test("conflictWithoutADraft_isShown_evenAfterARetriedLoad", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open({ manual: true, onConflict() {} });
+  backend.GET = () => answer(502);
+  handle.touch();
+  await advance(1500);
+  backend.GET = undefined;
+  await advance(5000);
+  assert.deepEqual([handle.status, warningsOf(handle)], ["held", ["conflict"]]);
+}));
+
+test("closedEditorThatKeepsItsOwnText_staysListedUntilDiscarded", withBackend(async ({ advance, open, sdk }) => {
+  const handle = await open({ load() {}, save: () => answer(503) });
+  handle.touch();
+  handle.update(null);
+  await advance(40_000);
+  const [{ stage, error, discard }] = sdk.unsavedEdits();
+  discard();
+  assert.deepEqual([stage, error.status, sdk.unsavedEdits()], ["givenUp", 503, []]);
+}));
+
+test("draftOfAnEarlierPage_isListedWithoutAHandle", withBackend(async ({ open, sessionStorage }) => {
+  (await open({ lockName: "a/b c", autosave: false })).type("mine");
+  const [{ lock, userId, stage, discard }] = newModules({ sessionStorage })("handle.js").unsavedEdits();
+  discard();
+  assert.deepEqual([lock.channel, lock.lockName, userId, stage, sessionStorage.length], [DOC.channel, "a/b c", "alice", "earlierPage", 0]);
+}));
+
+test("saveEdits_keepsLocksAndEdits_andALogoutAfterDiscardDoesNotWait", withBackend(async ({ alice, backend, open, sdk }) => {
+  const [note, form] = [await open(), await open({ lockName: "form", autosave: false })];
+  note.type("note");
+  form.type("form");
+  assert.deepEqual([(await sdk.saveEdits()).map(({ lock }) => lock.lockName), backend.value.body], [["form"], "note"]);
+  backend.PUT = () => answer(502);
+  note.type("more");
+  const unsaved = await sdk.saveEdits();
+  assert.deepEqual([note, form].map(({ state }) => state.editable && state.value.body), ["more", "form"]);
+  for (const { discard } of unsaved) discard();
+  await alice.logout();
+  assert.deepEqual(sdk.unsavedEdits(), []);
+}));
+
+test("hookThatSubscribesAgain_keepsTheOrderOfItsActions", inMemory(async ({ advance, alice, ownerNow }) => {
+  const saved = [];
+  const store = lockStore(alice, { ...DOC, manual: true, save: (_, { value }) => void saved.push(value) });
+  const { acquire, edit, release } = store.get();
+  store.subscribe(() => {})();
+  acquire();
+  edit("older");
+  store.subscribe(() => {});
+  edit("newer");
+  release();
+  await advance(1000);
+  assert.deepEqual([saved, await ownerNow()], [["newer"], ""]);
+}));

@@ -79,7 +79,12 @@ export function createLockBar(container) {
     };
   };
 
-  const bar = createBar(host, { say, onAction, onDraftSettled: ignore, region: () => container.parentElement ?? container });
+  const onDraftSettled = () => {
+    context.settledError = lock.error;
+    render();
+  };
+
+  const bar = createBar(host, { say, onAction, onDraftSettled, region: () => container.parentElement ?? container });
   bar.follow(removal.signal);
 
   function render() {

@@ -27,16 +27,18 @@ const locks = new Map();
 let notice;
 let isWatching = false;
 
+/** The drafts of an earlier page are left out, because the user was asked about them when that page was left. */
+const unsavedByLock = () =>
+  new Map(unsavedEdits().filter(({ stage }) => stage !== "earlierPage").map((edits) => [identityOf(edits.lock), edits]));
+
 const askBeforeLeaving = (/** @type {Event} */ event) => event.preventDefault();
 
 /** @param {UnsavedEdits} edits @param {Wording} wording */
-function createLine({ lock, drafts }, { say, label = `${lock.lockName}` }) {
+function createLine({ lock, stage, drafts }, { say, label = `${lock.lockName}` }) {
   const line = document.createElement("div");
-  line.append(say({ text: drafts.length ? "closedUnsaved" : "closedSaving", label }));
-  if (!drafts.length) return line;
-  const onclick = () => {
-    for (const draft of unsavedEdits().find((each) => identityOf(each.lock) === identityOf(lock))?.drafts ?? []) draft.discard();
-  };
+  line.append(say({ text: stage === "pending" ? "closedSaving" : drafts.length ? "closedUnsaved" : "closedLost", label }));
+  if (stage === "pending") return line;
+  const onclick = () => unsavedByLock().get(identityOf(lock))?.discard();
   line.append(Object.assign(document.createElement("button"), { type: "button", textContent: say({ text: "discardDraft" }), onclick }));
   return line;
 }
@@ -53,7 +55,7 @@ function showNotice(lines) {
 }
 
 function update() {
-  const unsaved = new Map(unsavedEdits().map((edits) => [identityOf(edits.lock), edits]));
+  const unsaved = unsavedByLock();
   // The listener exists only while it is needed, because it can keep a page out of the back/forward cache.
   if (unsaved.size) addEventListener("beforeunload", askBeforeLeaving);
   else removeEventListener("beforeunload", askBeforeLeaving);
@@ -63,7 +65,7 @@ function update() {
     if (bars) continue;
     const edits = unsaved.get(key);
     if (!edits) locks.delete(key);
-    else if (edits.error || edits.drafts.length) lines.push(createLine(edits, wording()));
+    else if (edits.error || edits.stage === "givenUp") lines.push(createLine(edits, wording()));
   }
   showNotice(lines);
 }

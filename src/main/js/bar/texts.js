@@ -9,6 +9,9 @@ export const TEXTS = {
   ending: "Your turn is ending.",
   saved: "All changes are saved.",
   unsaved: "Changes are not saved yet.",
+  unsavedKept: "Your changes are not saved. They are kept until you can edit again.",
+  saveNow: "Save your changes now.",
+  retrying: "Saving will be tried again automatically.",
   saveFailed: "Your changes could not be saved. {message}",
   loadFailed: "The latest version could not be loaded. {message}",
   conflict: "Your changes were not saved, because the data has changed in the meantime.",
@@ -20,6 +23,8 @@ export const TEXTS = {
   resume: "Edit",
   unlabelledDraft: "What you entered",
   changedSince: "The content has changed since. Copy what you still need.",
+  useDraft: "Restore",
+  closedLost: "Your changes to “{label}” were not saved.",
   closedSaving: "Your changes to “{label}” are not saved yet. Keep this page open.",
   closedUnsaved: "Your changes to “{label}” were not saved. Open it again to get them back.",
 };

@@ -14,6 +14,7 @@ import { changedFields, isRecord, isSameValue } from "../handle/comparison.js";
  * @property {boolean} [offersTakeOver]
  * @property {boolean} [hasAsked]
  * @property {number} [takeOverAt] when the notice period of this user's take-over ends
+ * @property {unknown} [settledError] the handle's error at the time that the user last restored or discarded a draft
  * @property {Error} [failure] why the latest click on one of the bar's buttons failed
  */
 
@@ -36,10 +37,10 @@ function explain(error, { unsaved }) {
 
 /** @param {State} state */
 function whileHeld(state) {
-  const shown = view("editing", { text: state.editable ? "editing" : "ending" }, { endsAt: state.endsAt });
+  const shown = view("editing", { text: state.editable ? "editing" : "ending" }, { endsAt: state.editableUntil });
   addOwnersNews(shown, state);
-  if (!state.editable) shown.actions = [];
-  return shown;
+  if (state.endCause && state.unsaved && state.editable && !state.autosave) shown.warnings.push({ text: "saveNow" });
+  return state.editable ? shown : { ...shown, actions: [], endsAt: undefined };
 }
 
 /** @param {State} state @param {Context} context */
@@ -64,14 +65,14 @@ function mainView(state, context) {
 }
 
 /** The warning about an error or an outage, if there is one. @param {State} state @param {Context} context @returns {Line | undefined} */
-function problemOf(state, { failure }) {
+function problemOf(state, { failure, settledError }) {
   const error = state.error ?? failure;
   const { detail, retryable, operation } = Object(error);
   const line = error && detail?.cause !== "BUSY" ? explain(error, state) : undefined;
   const isOnlyOutage = !line || (line.text !== "tokenFailed" && retryable && operation);
   if (state.phase === "offline" && isOnlyOutage) return { text: state.grant ? "offline" : "unreachable" };
   // The error of a conflict lasts until the next save, but there is nothing to say once the user has dealt with the draft.
-  if (line?.text === "conflict" && state.value !== undefined && !state.drafts.length) return undefined;
+  if (line?.text === "conflict" && error === settledError && !state.drafts.length) return undefined;
   // The edits of a failed last save have become a draft.
   return line?.text === "loadFailed" && state.phase === "idle" && state.drafts.length ? { ...line, text: "saveFailed" } : line;
 }
@@ -83,10 +84,15 @@ export function handleView(state, context) {
   const problem = problemOf(state, context);
   if (problem) shown.warnings.push(problem);
   if (problem && state.error) shown.state = "error";
-  if (unsaved && state.editable && state.error && phase !== "offline") shown.actions.push("retry");
+  // Without autosave, only the app's own button may save, because it may validate the form first.
+  if (unsaved && state.editable && state.autosave && state.error && problem && problem.text !== "conflict" && phase !== "offline") {
+    shown.notes.push({ text: "retrying" });
+    shown.actions.push("retry");
+  }
 
   const isStuck = !grant && phase !== "connecting" && phase !== "loading";
-  if (unsaved && problem?.text !== "saveFailed") (isStuck ? shown.warnings : shown.notes).unshift({ text: "unsaved" });
+  if (unsaved && isStuck) shown.warnings.unshift({ text: "unsavedKept" });
+  else if (unsaved && problem?.text !== "saveFailed") shown.notes.unshift({ text: "unsaved" });
   // Without a value, the handle may not know about the app's edits.
   else if (!unsaved && grant && value !== undefined && !drafts.length && !problem) shown.notes.unshift({ text: "saved" });
   // A page can have many bars, so only one with a warning floats.

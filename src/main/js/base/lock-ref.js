@@ -35,6 +35,12 @@ const namesIn = ({ lockName, lockNames }) => (Array.isArray(lockNames) ? lockNam
 /** A key that identifies a lock. @param {Partial<Ref>} ref */
 export const keyOf = (ref) => `${channelKeyOf(ref)}\n${ref.lockName ?? ref.lockNames?.[0]}`;
 
+/** The reverse of `keyOf`. @param {string} key @returns {LockRef} */
+export function lockOfKey(key) {
+  const [isStream, channel, lockName] = key.split("\n");
+  return { channel, channelType: isStream === "true" ? "STREAM" : undefined, lockName };
+}
+
 /** Extracts the key of the channel from the key of a lock. @param {string} key */
 export const channelKeyIn = (key) => key.slice(0, key.lastIndexOf("\n"));
 

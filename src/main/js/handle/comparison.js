@@ -37,12 +37,32 @@ export function isResultOf(sentJson, base, stored) {
   return written.length > 0 && written.every((key) => isSameValue(sent[key], after[key]));
 }
 
+/** @param {string | undefined} a @param {string | undefined} b */
+export const isSameWhenTrimmed = (a, b) => isSameValue(parseTrimmed(a), parseTrimmed(b));
+
+/**
+ * Adds to the newer edits the fields that are stored differently than a save has sent them, so that the next save does not undo those.
+ * @param {string | undefined} sentJson @param {string | undefined} storedJson
+ * @param {unknown} edited @returns {unknown} nothing if the user has changed one of those fields too
+ */
+export function carryOver(sentJson, storedJson, edited) {
+  const [sent, stored, mine] = [sentJson, storedJson, JSON.stringify(edited)].map(parseTrimmed);
+  if (isSameValue(sent, stored)) return edited;
+  const fields = changedFields(sent, stored);
+  if (!isRecord(edited) || fields.some((key) => !isSameValue(sent[key], mine[key]))) return undefined;
+  const exact = JSON.parse(storedJson ?? "{}");
+  return { ...edited, ...Object.fromEntries(fields.map((key) => [key, exact[key]])) };
+}
+
+/** The letters and digits of a value, which a backend keeps when it normalizes space, case or punctuation. @param {unknown} value */
+const lettersOf = (value) => `${JSON.stringify(value, sortKeys)}`.toLowerCase().replace(/\\[nrt]|[^\p{L}\p{N}]/gu, "");
+
 /**
  * Whether a response shows the document without the changes of a save.
  * @param {unknown} body @param {string | undefined} baseJson @param {string | undefined} sentJson
  */
 export function lacksChanges(body, baseJson, sentJson) {
   const [before, sent, shown] = [baseJson, sentJson, JSON.stringify(body)].map(parseTrimmed);
-  if (![before, sent, shown].every(isRecord)) return !!shown && typeof shown === typeof sent && !isSameValue(sent, shown);
-  return changedFields(before, sent).some((key) => key in shown && !isSameValue(sent[key], shown[key]));
+  if (![before, sent, shown].every(isRecord)) return !!shown && typeof shown === typeof sent && lettersOf(sent) !== lettersOf(shown);
+  return changedFields(before, sent).some((key) => key in shown && lettersOf(sent[key]) !== lettersOf(shown[key]));
 }

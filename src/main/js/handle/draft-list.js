@@ -43,6 +43,11 @@ export function createDraftList(drafts, onDraft) {
     /** The list is empty until this is called. */
     show: () => void (isShown = true),
 
+    discardAll() {
+      for (const json of drafts.list()) drafts.remove(json);
+      notifyOfClearing();
+    },
+
     report() {
       for (const draft of get()) {
         if (reported.has(draft)) continue;

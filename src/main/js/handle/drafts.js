@@ -9,7 +9,7 @@
  * whether another tab is still working on its edits or has abandoned them.
  */
 import { forEachListener } from "../base/events.js";
-import { keyOf } from "../base/lock-ref.js";
+import { keyOf, lockOfKey } from "../base/lock-ref.js";
 import { keysIn, tryTo } from "../base/storage.js";
 
 /**
@@ -51,6 +51,20 @@ function sweep() {
     else sessionStorage.removeItem(key);
   });
 }
+
+const withoutBases = (/** @type {Entry[]} */ entries) => JSON.stringify(entries.map(({ base, ...entry }) => entry));
+
+/** Makes room in a full storage. The user's own text matters more than the values on which it was based. */
+function dropBases() {
+  for (const key of storedKeys() ?? [])
+    tryTo(() => sessionStorage.setItem(key, withoutBases(JSON.parse(sessionStorage.getItem(key) ?? ""))));
+}
+
+/** The users and locks for which the tab has stored the values of handles. */
+export const storedDocuments = () => (storedKeys() ?? []).flatMap((key) => {
+  const [kind, userId, lockKey] = tryTo(() => JSON.parse(key.slice(PREFIX.length))) ?? [];
+  return kind === "value" ? [{ userId: `${userId}`, lock: lockOfKey(lockKey) }] : [];
+});
 
 /** @type {typeof import("../handle.js").clearDrafts} */
 export function clearDrafts() {
@@ -100,13 +114,14 @@ export function createDrafts(client, kind, lock) {
     if (nextText === text) return;
     [text, entries] = [nextText, next];
     const store = (/** @type {string} */ json) => tryTo(() => (next.length ? storage?.setItem(key, json) : storage?.removeItem(key), true));
-    // If space is short, the user's own text matters more than its base.
-    const isStored = storage && (store(text) || store(JSON.stringify(next.map(({ base, ...entry }) => entry))));
+    const isStored = storage && (store(text) || (dropBases(), store(withoutBases(next))));
     if (isStored || !(storage || next.length)) unstored().delete(key);
     else unstored().set(key, text);
   };
 
   return {
+    userId: client.userId,
+
     /** The drafts without duplicates, oldest first. */
     list: () => [...new Set(read().filter(isDraft).map(({ json }) => json))],
 

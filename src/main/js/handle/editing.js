@@ -40,7 +40,7 @@
  * | HOLDING | held; ending during a departure or `give`, or near the latest end; pending while `load` replaces the app's own text |
  *
  * working-copy.js owns the data and the edits. A handle that ends with unsaved edits tells the app once, and stays listed in
- * unsaved.js until its drafts are gone.
+ * unsaved.js until they are discarded.
  */
 import { startTimer } from "../base/clock.js";
 import { BUSY, FAILED, FORBIDDEN, TOKEN_REFUSED } from "../base/errors.js";
@@ -152,6 +152,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     return isWaiting() ? "waiting" : "pending";
   };
 
+  /** Without autosave there is no last save to make time for, so the user can press Save until the grant ends. */
+  const isEditable = () => status() === "held" || (status() === "ending" && options().autosave === false && !departure && !isGiving);
+
   /** @returns {LockPhase} */
   const phase = () => {
     const current = status();
@@ -163,13 +166,6 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   /** A missing login token comes first, because it makes everything else fail. */
   const shownError = () => (state.claim && port.tokenError()) ?? problems.error() ?? settings.error() ?? state.claim?.state.obstacle;
-
-  /** @type {import("./unsaved.js").Source} */
-  const describeUnsaved = () => {
-    const hasEdits = isSurelyUnsaved() && !(isClosed && state.name === "IDLE");
-    const shown = draftList.get();
-    return hasEdits || shown.length ? { lock, drafts: shown, error: shownError() ?? problems.lost() } : undefined;
-  };
 
   // Transitions
 
@@ -365,13 +361,16 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   // Loading and saving
 
+  /** Retries of the first load must not hide that it has replaced the user's text. */
+  const showsConflict = () => state.name === "LOADING" && Object(problems.error()).detail?.cause === "CONFLICT";
+
   /** @param {Grant} grant */
   const refresh = async (grant) => {
     const areProblemsUnchanged = problems.mark();
     try {
       await copy.refresh(grant, () => state.grant === grant);
       // Either an earlier attempt at this refresh has failed, or the refresh may have found that a failed save was stored after all.
-      const isResolved = state.name === "LOADING" || !isUnsaved();
+      const isResolved = !showsConflict() && (state.name === "LOADING" || !isUnsaved());
       if (state.grant === grant && areProblemsUnchanged() && isResolved) problems.clearError();
     } catch (thrown) {
       const error = /** @type {RtmError} */ (thrown);
@@ -379,7 +378,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       const isRetried = state.name === "LOADING" ? isTemporary(error) && now() < state.until : !!options().load || isTemporary(error);
       // If the signal has aborted, the grant either ends or proves to be valid, so that is no reason to stop.
       if (!isRetried && !grant.signal.aborted) return stop(error);
-      if (state.name === "HOLDING" || !grant.signal.aborted) problems.setError(error);
+      if (state.name === "HOLDING" || !(grant.signal.aborted || showsConflict())) problems.setError(error);
       saveRequests.failAll();
       edits.fail(error);
     }
@@ -421,6 +420,34 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (!saveRequests.exist() || (canSave && now() < saveRequests.deadline())) return;
     problems.setError(problems.error() ?? notSaved());
     saveRequests.failAll();
+  };
+
+  const requestSave = () => {
+    const result = saveRequests.add(edits.mark());
+    edits.forgetFailures();
+    advance();
+    return result;
+  };
+
+  const discard = () => {
+    if (isSurelyUnsaved()) {
+      saveRequests.failAll();
+      copy.giveUp();
+      problems.clearError();
+    }
+    draftList.discardAll();
+    advance();
+  };
+
+  /** @type {import("./unsaved.js").Source} */
+  const unsaved = {
+    save: async () => owesSave() && requestSave(),
+    describe() {
+      const shown = draftList.get();
+      if (!isSurelyUnsaved() && !shown.length) return undefined;
+      const stage = isSurelyUnsaved() && !(isClosed && state.name === "IDLE") ? "pending" : "givenUp";
+      return { lock, userId: drafts.userId, stage, drafts: shown, error: shownError() ?? problems.lost(), discard };
+    },
   };
 
   // Departures
@@ -500,7 +527,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const needsTicket = !!options().save && tickets.areUsed();
     const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options(), end ?? {}, { isWanted, needsTicket });
     if (isNewEnd && end?.revokedBy) edits.hurry();
-    if (isNewEnd && isUnsaved()) grantTickets?.renewSpare();
+    if (end && timetable.shown.endsAt && options().autosave === false) grantTickets?.renewSpare(true);
     // The same user is taking the lock over in another tab, so hand it over without waiting for the notice period.
     if (isNewEnd && end?.revokedBy === grant.owner) queueMicrotask(() => give(grant.owner).catch(ignore));
     if (now() >= givesWayAt && !departure) {
@@ -526,7 +553,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     // The first load may find that a draft was saved after all, so the drafts stay hidden while it is expected.
     if (!options().load || !["connecting", "loading"].includes(phase())) draftList.show();
     if (draftList.isShown() && options().onDraft) queueMicrotask(draftList.report);
-    reportUnsaved(describeUnsaved);
+    reportUnsaved(unsaved);
     onChange();
   };
 
@@ -563,6 +590,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   return {
     lock,
     give,
+    save: requestSave,
     start: () => (options().manual ? advance() : want()),
 
     /** @returns {HandleState} */
@@ -573,7 +601,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
         lock,
         status: status(),
         phase: phase(),
-        editable: status() === "held",
+        editable: isEditable(),
+        autosave: !!options().save && options().autosave !== false,
         value: copy.value(),
         version: copy.version(),
         drafts: draftList.get(),
@@ -585,6 +614,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
         takingOver: !!claim?.isTakingOver(),
         expiresAt: held?.timetable.shown.expiresAt,
         endsAt: held?.timetable.shown.endsAt,
+        editableUntil: held?.timetable.shown.editableUntil,
         endCause: held?.timetable.shown.endCause,
         lost: problems.lost(),
         error: shownError(),
@@ -616,13 +646,6 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       const departed = depart(reason);
       if (reason === "CLOSE") departed.then(unregister);
       return departed;
-    },
-
-    save() {
-      const result = saveRequests.add(edits.mark());
-      edits.forgetFailures();
-      advance();
-      return result;
     },
 
     touch() {

@@ -57,7 +57,9 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     const { response, text } = await transport(target, { method, headers, body, credentials, signal: lock.signal, cache: "no-store" });
     const { ok, status, redirected } = response;
     const details = () => ({ status, body: bodyOf(response, text), redirected });
-    if (method === "PUT") saveResponses.set(lock, details());
+    const pathOf = (/** @type {string | URL} */ address) => new URL(address, globalThis.document?.baseURI ?? response.url).pathname;
+    const hasMoved = redirected && !!response.url && pathOf(response.url) !== pathOf(target);
+    if (method === "PUT") saveResponses.set(lock, { ...details(), hasMoved });
     const storedVersion = response.headers.get(VERSION_HEADER);
     if (ok && storedVersion !== null) return { text, version: storedVersion };
 

@@ -12,8 +12,9 @@ const ERROR_STATUS = /^[45]\d\d$/;
 const TEMPORARY_STATUS = /^(408|429|5\d\d)$/;
 
 /**
- * By grant, the details of the latest response to a `save` of `documentAt`, which itself returns only a version or "conflict".
- * @type {WeakMap<object, { status: number, body: unknown, redirected: boolean }>}
+ * By grant, the details of the latest response to a `save` of `documentAt`, which itself returns only a version or "conflict". `hasMoved`
+ * means that a redirect has led to the document at another path, as with a trailing slash. Such a redirect keeps the method.
+ * @type {WeakMap<object, { status: number, body: unknown, redirected: boolean, hasMoved: boolean }>}
  */
 export const saveResponses = new WeakMap();
 

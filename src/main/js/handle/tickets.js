@@ -56,8 +56,10 @@ export function createTickets({ now, grants }, { saves, onChange }) {
         }
       },
 
-      renewSpare() {
-        if (saves() && areUsed() && !grant.signal.reason && now() - askedAt > SPARE_AGE_MS_MAX) ask().catch(ignore);
+      /** @param {boolean} [isNeeded] by default, only an app that has asked for a ticket gets a spare */
+      renewSpare(isNeeded = areUsed()) {
+        const canAsk = grant.mode !== "shared" && !grant.signal.reason;
+        if (saves() && isNeeded && canAsk && now() - askedAt > SPARE_AGE_MS_MAX) ask().catch(ignore);
       },
 
       onLeaving() {

@@ -16,7 +16,7 @@ export function createTimetable(now) {
   let isLastSaveDue = false;
   /** The moments behind the wall-clock times in `shown`. Each is converted only once, because the result can vary by a millisecond. */
   let [shownExpiry, shownWarning] = [Infinity, Infinity];
-  /** @type {Pick<HandleState, "expiresAt" | "endsAt" | "endCause">} */
+  /** @type {Pick<HandleState, "expiresAt" | "endsAt" | "endCause" | "editableUntil">} */
   const shown = {};
 
   const onWall = (/** @type {number} */ moment) => (moment < Infinity ? Math.round(Date.now() + moment - now()) : undefined);
@@ -46,8 +46,9 @@ export function createTimetable(now) {
       if (warning !== shownWarning) shown.endsAt = onWall((shownWarning = warning));
       const warningCause = /** @type {HandleState["endCause"]} */ (warning === givesWayAt ? "IDLE" : cause);
       shown.endCause = warning < Infinity ? warningCause : undefined;
-      // Without autosave there is no last save to make time for, so the user can press Save until the end.
-      const lastSaveAt = autosave === false ? Infinity : endsAt - (needsTicket ? NO_TICKET_MS + LAST_SAVE_MS : lastSaveMs);
+      const lastSaveAt = endsAt - (needsTicket ? NO_TICKET_MS + LAST_SAVE_MS : lastSaveMs);
+      const readOnlyMs = autosave === false ? 0 : Math.max(0, warning - lastSaveAt);
+      shown.editableUntil = shown.endsAt && shown.endsAt - Math.round(readOnlyMs);
       isLastSaveDue = now() >= lastSaveAt;
       return { isNewEnd, givesWayAt, lastSaveAt, warningsAt: [idleWarningAt, endWarningAt] };
     },

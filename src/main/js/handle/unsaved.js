@@ -1,11 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The page's answer to "is anything unsaved?". A handle stays listed here while it has edits or drafts, even after it has closed. */
 import { forEachListener, guarded } from "../base/events.js";
+import { ignore } from "../base/promises.js";
 import { identityOf } from "../base/values.js";
-import { clearingListeners } from "./drafts.js";
+import { createDraftList } from "./draft-list.js";
+import { clearingListeners, createDrafts, storedDocuments } from "./drafts.js";
 /** @import { UnsavedEdits } from "../handle.js" */
 
-/** @typedef {() => UnsavedEdits | undefined} Source what one handle has not saved, if anything */
+/**
+ * A handle, or the drafts that an earlier page of the tab has left for one document.
+ * @typedef {object} Source
+ * @property {() => UnsavedEdits | undefined} describe what it has not saved, if anything
+ * @property {() => Promise<unknown>} [save] makes the save that is due, if there is one
+ */
+
+/** If several sources have the same document, the first of their stages in this order counts. */
+const STAGES = ["pending", "givenUp", "earlierPage"];
 
 /** Limits the memory of a long-running program that never discards its drafts. The handle that has been quiet longest is forgotten. */
 const SOURCES_MAX = 1000;
@@ -14,30 +24,55 @@ const SOURCES_MAX = 1000;
 const sources = new Set();
 /** @type {Set<() => void>} */
 const listeners = new Set();
+let hasReadStorage = false;
 
 /** A handle calls this after each of its changes. @param {Source} source */
 export function reportUnsaved(source) {
   const wasListed = sources.delete(source);
-  if (source()) sources.add(source);
+  if (source.describe()) sources.add(source);
   if (sources.size > SOURCES_MAX) sources.delete([...sources][0]);
   // Even a handle that has nothing unsaved may have removed the draft of another.
   if (wasListed || sources.size) forEachListener(listeners, (listener) => listener());
 }
 
+function addStoredDrafts() {
+  hasReadStorage = true;
+  for (const { userId, lock } of storedDocuments()) {
+    const { show, get, discardAll: discard } = createDraftList(createDrafts({ userId }, "value", lock), ignore);
+    show();
+    sources.add({ describe: () => (get().length ? { lock, userId, stage: "earlierPage", drafts: get(), discard } : undefined) });
+  }
+}
+
+/** @param {UnsavedEdits[]} all of one user and lock, the most recently changed first @returns {UnsavedEdits} */
+function merge(all) {
+  const [first] = all.sort((a, b) => STAGES.indexOf(a.stage) - STAGES.indexOf(b.stage));
+  return {
+    ...first,
+    drafts: all.find(({ drafts }) => drafts.length)?.drafts ?? [],
+    error: all.find(({ error }) => error)?.error,
+    discard: () => all.forEach(({ discard }) => discard()),
+  };
+}
+
 /** @type {typeof import("../handle.js").unsavedEdits} */
 export function unsavedEdits() {
-  /** @type {Map<string, UnsavedEdits>} */
-  const byLock = new Map();
+  if (!hasReadStorage) addStoredDrafts();
+  /** @type {Map<string, UnsavedEdits[]>} */
+  const byDocument = new Map();
   for (const source of sources) {
-    const edits = source();
-    if (!edits) sources.delete(source);
-    else {
-      const other = byLock.get(identityOf(edits.lock));
-      const drafts = edits.drafts.length ? edits.drafts : (other?.drafts ?? []);
-      byLock.set(identityOf(edits.lock), { lock: edits.lock, drafts, error: edits.error ?? other?.error });
-    }
+    const edits = source.describe();
+    const key = edits ? identityOf(edits.lock) + edits.userId : "";
+    if (edits) byDocument.set(key, [edits, ...(byDocument.get(key) ?? [])]);
+    else sources.delete(source);
   }
-  return [...byLock.values()];
+  return [...byDocument.values()].map(merge);
+}
+
+/** @type {typeof import("../handle.js").saveEdits} */
+export async function saveEdits() {
+  await Promise.all([...sources].map(({ save }) => save?.()));
+  return unsavedEdits();
 }
 
 /** @type {typeof import("../handle.js").watchUnsavedEdits} */
@@ -47,7 +82,7 @@ export function watchUnsavedEdits(listener) {
   let told;
   const tell = () => {
     const all = unsavedEdits();
-    const summary = `${all.map(({ lock, error, drafts }) => JSON.stringify([identityOf(lock), `${error}`, drafts])).sort()}`;
+    const summary = `${all.map(({ lock, stage, error, drafts }) => JSON.stringify([lock, stage, `${error}`, drafts])).sort()}`;
     if (summary === told) return;
     told = summary;
     call(all);

@@ -25,7 +25,7 @@ import { startTimer } from "../base/clock.js";
 import { FAILED } from "../base/errors.js";
 import { ignore } from "../base/promises.js";
 import { warnOnce } from "../base/warnings.js";
-import { isResultOf, isSameJson, lacksChanges } from "./comparison.js";
+import { carryOver, isResultOf, isSameJson, isSameWhenTrimmed, lacksChanges } from "./comparison.js";
 import { createEdits } from "./edits.js";
 import { fieldOf, isClientError, isMisshapen, looksLikeFailure, requireSuccess, saveResponses, versionOf } from "./results.js";
 /** @import { Grant, HandleOptions, LockRef, RtmError } from "../rtm-locks.js" */
@@ -149,7 +149,8 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   const landedSaves = (stored, under) => {
     const wasOnlyWriter = follows(under) && seenStamp === writers.stampOf(lock);
     const isNormalized = (/** @type {string | undefined} */ json) => unanswered.has(json) && isResultOf(json, { ...base, version }, stored);
-    return [...sent].filter((json) => isSameJson(json, stored.json) || (wasOnlyWriter && isNormalized(json)));
+    const exact = [...sent].filter((json) => isSameJson(json, stored.json));
+    return exact.length || !wasOnlyWriter ? exact : [...sent].filter(isNormalized);
   };
 
   /**
@@ -165,7 +166,11 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
       const isStored = isSameJson(stored.json, edited.json) || (landed.length === 1 && landed[0] === edited.json);
       // As long as the version is unchanged, the backend may still apply a save that was sent earlier.
       if (isStored && !(isSameVersion && sent.size)) edits.drop();
-      else if (!isUnchanged && !isStored && !landed.length) conflict(under);
+      else if (!isUnchanged && !isStored) {
+        const carried = landed.length ? carryOver(landed.at(-1), stored.json, edited.value) : undefined;
+        if (carried === undefined) conflict(under);
+        else edited = contentOf(carried);
+      }
     }
     const isUnexplained = isUnsaved() && !!edited && refused?.under === under && (isSameVersion || !landed.length);
     const hasFailed = isUnexplained && (isSameVersion || hasRepeated);
@@ -199,7 +204,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
    * @param {Content} saved @param {unknown} nextVersion @param {unknown} body
    */
   const mustCheckRedirect = (saved, nextVersion, body) => {
-    const isOldVersion = `${nextVersion ?? version}` === `${version}` && !isSameJson(saved.json, base.json);
+    const isOldVersion = `${nextVersion ?? version}` === `${version}` && !isSameWhenTrimmed(saved.json, base.json);
     if (edited && base.json && version !== undefined && options().load)
       return isOldVersion || unanswered.size > 0 || lacksChanges(body, base.json, saved.json);
     warnOnce("save was redirected, and counts as stored. If a redirect can lead to a sign-in page, pass redirect: \"error\" to fetch.");
@@ -221,7 +226,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     });
     const response = saveResponses.get(under);
     const isRedirected = next !== "conflict" && Object(response ?? next).redirected === true;
-    const isDoubtful = isRedirected && mustCheckRedirect(saved, versionOf(next), response?.body);
+    const isDoubtful = isRedirected && mustCheckRedirect(saved, versionOf(next), response?.hasMoved ? undefined : response?.body);
     if (isDoubtful) noteUnanswered();
     if (isDoubtful || (data && next === "conflict")) {
       refused = { under, response };

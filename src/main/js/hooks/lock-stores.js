@@ -216,6 +216,8 @@ export function lockStore(rtm, firstOptions, rerender) {
   let options = withNextRender(firstOptions);
   let subscribers = 0;
   let wasSubscribed = false;
+  /** The actions to repeat if the component subscribes again now. @type {Set<() => void>} */
+  const repeats = new Set();
 
   /**
    * Runs an action, which `autoFocus` and the effects of children can call before the component subscribes. The first time, that starts the
@@ -224,8 +226,11 @@ export function lockStore(rtm, firstOptions, rerender) {
    */
   const run = (action) => {
     if (!wasSubscribed) handle.update(options);
-    const result = action();
-    return wasSubscribed && !subscribers ? Promise.resolve().then(() => (subscribers ? action() : result)) : result;
+    let result = action();
+    if (!wasSubscribed || subscribers) return result;
+    const repeat = () => void (result = action());
+    repeats.add(repeat);
+    return Promise.resolve().then(() => (repeats.delete(repeat), result));
   };
 
   /** The callbacks of the current render do not see the edit yet, so the handle has to wait for the next render before it calls them. */
@@ -249,7 +254,7 @@ export function lockStore(rtm, firstOptions, rerender) {
     edit: (value) => void run(() => handle.edit(value)),
     touch,
     takeOver: (how) => void run(() => handle.takeOver(how)),
-    release,
+    release: async () => (wasSubscribed ? run(release) : release()),
     save,
     cancelTakeOver,
     ask,
@@ -274,6 +279,7 @@ export function lockStore(rtm, firstOptions, rerender) {
       wasSubscribed = true;
       subscribers++;
       handle.update(options);
+      forEachListener(repeats, (repeat) => repeats.delete(repeat) && repeat());
       const ends = [handle.subscribe(() => listener()), owner.subscribe(listener), online.subscribe(listener)];
       return () => {
         for (const end of ends) end();

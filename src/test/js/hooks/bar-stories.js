@@ -83,7 +83,7 @@ const followsAnEditor = (mount) => async (scene) => {
   isDown = false;
   mount(scene, options);
   await says(/Your unsaved changes[^]*<b>new<\/b>/);
-  press("Use");
+  press("Restore");
   await says(/All changes are saved/, 6000);
   assertEqual([stored.value, asksBeforeLeaving(), notice()], ["<b>new</b>", false, undefined]);
 };

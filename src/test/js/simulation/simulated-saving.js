@@ -130,9 +130,10 @@ class Tab {
     draft.discard();
   }
 
-  /** The user stays if the page says that something is unsaved. */
+  /** Some apps ask first, and their user stays if anything is unsaved. Others just log out. */
   async signOut() {
     const { page, rtm } = this;
+    if (this.world.chance(0.5) && (await page.RTM.saveEdits()).length) return;
     await rtm.logout();
     if (!page.RTM.unsavedEdits().length) page.RTM.clearDrafts();
     this.world.after(1000, () => page.run(() => rtm.login().catch(() => {})));
@@ -178,7 +179,7 @@ class Tab {
       const { word, editor } = entry;
       const broken = (what) => world.broken(RULE, `${word} of ${editor.name} in ${page.name} ${what}`);
       const listed = all.find(({ lock }) => lock.lockName === editor.id);
-      if (!listed) return broken("is not listed as unsaved");
+      if (!listed || listed.stage === "earlierPage") return broken("is not listed as unsaved");
       const has = ({ value }) => wordSetOf(value).has(word);
       if (listed.drafts.some(has)) continue;
       const isOpen = editor === this.editor;

@@ -140,7 +140,6 @@ class ReactExpressExampleTest {
             dialog.dismiss();
         });
         page.getByText("Sign out").click();
-        page.locator("[part~=use-draft]").click();
         assertThat(page.getByText("All changes are saved.")).isVisible();
         assertThat(page.locator("textarea")).hasValue("Refused.");
     }

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Sends the same HTTP requests to each {@link ExampleBackend}, behind its real framework and on PostgreSQL, and uses the app of
- * edit-a-record.md in a browser. {@code .ci/deep backends} runs it.
+ * edit-a-record.md in a browser. {@code .ci/deep editors} runs it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)

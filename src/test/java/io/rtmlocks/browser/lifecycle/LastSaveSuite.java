@@ -4,7 +4,6 @@ package io.rtmlocks.browser.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.js.ExampleApp;
 import io.vertx.core.http.HttpMethod;
@@ -19,7 +18,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,9 +25,11 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.WindowType;
 import org.openqa.selenium.remote.RemoteWebDriver;
 
-/** The README's editor stores its last words when the page is reloaded, left or closed. WebDriver confirms the bar's question. */
-@Tag(Tags.BROWSER)
-class LastSaveTest {
+/**
+ * The README's editor stores its last words when the page is reloaded, left or closed. WebDriver confirms the bar's question.
+ * {@code .ci/deep editors} runs it.
+ */
+class LastSaveSuite {
     private static final String MAIN = """
             import { createRoot } from "react-dom/client";
             import RTM from "rtm-locks";
