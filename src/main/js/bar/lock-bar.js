@@ -4,7 +4,7 @@ import { ignore } from "../base/promises.js";
 import { identityOf } from "../base/values.js";
 import { createBar } from "../elements/bar.js";
 import { fillIn } from "../elements/texts.js";
-import { nextWaiter, view } from "../elements/view.js";
+import { nextWaiter } from "../elements/view.js";
 import { guardPage } from "./page-guard.js";
 import { TEXTS } from "./texts.js";
 import { draftView, handleView } from "./view.js";
@@ -112,8 +112,6 @@ export function createLockBar(container) {
       if (removal.signal.aborted) return;
       removal.abort();
       host.remove();
-      // This stops a running countdown.
-      bar.show(view("connecting", { text: "connecting" }), []);
       endGuard();
     },
   };

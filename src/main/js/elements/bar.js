@@ -122,7 +122,7 @@ export function createBar(host, { say, onAction, onDraftSettled, region }) {
 
   /** A floating bar is a popover, because the top layer is above everything and ignores the page's transforms and clipping. */
   const position = () => {
-    const floats = mustBeSeen && isOutOfSight(region?.() ?? host, place);
+    const floats = mustBeSeen && host.isConnected && isOutOfSight(region?.() ?? host, place);
     if (floats !== bar.hasAttribute("popover")) place.style.height = floats ? `${place.offsetHeight}px` : "";
     if (floats) bar.setAttribute("popover", "manual");
     else bar.removeAttribute("popover");
@@ -184,8 +184,9 @@ export function createBar(host, { say, onAction, onDraftSettled, region }) {
   };
 
   return {
-    /** Keeps the bar in sight until the signal aborts. @param {AbortSignal} signal */
+    /** Keeps the bar in sight and its countdown running until the signal aborts. @param {AbortSignal} signal */
     follow(signal) {
+      signal.addEventListener("abort", () => clearTimeout(timer));
       for (const type of ["scroll", "resize"]) addEventListener(type, () => mustBeSeen && position(), { capture: true, signal });
     },
 

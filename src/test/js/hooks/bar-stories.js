@@ -56,6 +56,8 @@ const followsAnEditor = (mount) => async (scene) => {
     await scene.pass(afterMs);
     if (!pattern.test(scene.box.innerText)) throw new Error(`expected ${pattern}, but the bar says: ${scene.box.innerText}`);
   };
+  // As in an app, the area around the bar stays visible when the bar is removed.
+  scene.box.style.minHeight = "10em";
   clearDrafts();
   const bobs = lockHandle(scene.bob, PAPER);
   await bobs.acquire();
