@@ -79,8 +79,8 @@ test("redirectedSave_thatShowsAnotherWrite_leavesADraft", withBackend(async ({ b
   const handle = await open();
   backend.write({ ...FIRST, title: "New" });
   backend.PUT = () => answer(200, backend.value, { ...backend, redirected: true });
-  handle.type("mine");
-  assert.deepEqual([await handle.save(), handle.state.drafts[0].value.body], [false, "mine"]);
+  handle.type("?");
+  assert.deepEqual([await handle.save(), handle.state.drafts[0].value.body], [false, "?"]);
 }));
 
 test("ownSave_thatEndsOnASignInPage_isNotConfirmed", withBackend(async ({ open }) => {
@@ -247,7 +247,9 @@ for (const [field, drafts] of [["body", 0], ["title", 1]]) {
   }));
 }
 
-for (const [typed, stored, version, path] of [["A  b", "a b", 2, "/7"], [" ", "", 1, "/7"], ["<i>a", "a", 2, "/7/"]]) {
+for (const [typed, stored, version, path] of [
+  ["A  b", "a b", 2, "/7"], [" ", "", 1, "/7"], ["<i>&", "&amp;", 2, "/7"], ["x", "y", 2, "/7/"],
+]) {
   test(`redirectedSave_thatIsNormalized_isConfirmed: "${typed}"`, withBackend(async ({ backend, open }) => {
     const handle = await open();
     backend.PUT = () => ({ ...answer(200, { ...FIRST, body: stored }, { version, redirected: true }), url: `http://app${path}` });
@@ -309,4 +311,52 @@ test("hookThatSubscribesAgain_keepsTheOrderOfItsActions", inMemory(async ({ adva
   release();
   await advance(1000);
   assert.deepEqual([saved, await ownerNow()], [["newer"], ""]);
+}));
+
+test("releaseInACleanup_isNotRepeated", inMemory(async ({ advance, alice }) => {
+  const store = lockStore(alice, DOC);
+  store.subscribe(() => {})();
+  store.get().release();
+  store.subscribe(() => {});
+  await advance(1000);
+  assert.equal(store.get().status, "held");
+}));
+
+test("twoUnansweredSaves_thatCouldBothBeStored_undoNoEdit", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open();
+  const troubles = [(serve) => (serve(), answer(504)), () => answer(503)];
+  Object.assign(backend, { normalize: (value) => ({ ...value, at: 1 }), PUT: (serve) => troubles.shift()?.(serve) });
+  handle.edit({ title: "New", body: "oops" });
+  await advance(1100);
+  handle.edit({ title: "New", body: "" });
+  await advance(10_000);
+  assert.deepEqual(handle.state.drafts.map(({ value }) => value), [{ title: "New", body: "" }]);
+}));
+
+for (const [name, options] of Object.entries({ conflict: { save: () => "conflict" }, noWait: { save: () => answer(503), wait: false } })) {
+  test(`textWithoutADraft_isListedUntilTheNextSave: ${name}`, withBackend(async ({ advance, open, sdk }) => {
+    const handle = await open({ load: () => ({ version: 1 }), onLost() {}, ...options });
+    handle.touch();
+    handle.update(null);
+    await advance(40_000);
+    assert.equal(sdk.unsavedEdits()[0].stage, "givenUp");
+    (await open()).type("again");
+    assert.deepEqual(await sdk.saveEdits(), []);
+  }));
+}
+
+test("discard_reloadsTextThatTheAppKeeps", withBackend(async ({ advance, open, sdk }) => {
+  let loads = 0;
+  (await open({ load: () => void loads++ })).touch();
+  sdk.unsavedEdits()[0].discard();
+  await advance(100);
+  assert.equal(loads, 2);
+}));
+
+test("saveEdits_waitsForASaveButton_butDoesNotPressIt", withBackend(async ({ backend, open, sdk }) => {
+  const handle = await open({ autosave: false });
+  handle.type("submitted");
+  handle.save();
+  handle.type("half typed");
+  assert.deepEqual([(await sdk.saveEdits()).length, backend.value.body], [1, "submitted"]);
 }));

@@ -79,12 +79,7 @@ export function createLockBar(container) {
     };
   };
 
-  const onDraftSettled = () => {
-    context.settledError = lock.error;
-    render();
-  };
-
-  const bar = createBar(host, { say, onAction, onDraftSettled, region: () => container.parentElement ?? container });
+  const bar = createBar(host, { say, onAction, onDraftSettled: ignore, region: () => container.parentElement ?? container });
   bar.follow(removal.signal);
 
   function render() {
@@ -99,7 +94,8 @@ export function createLockBar(container) {
     /** @param {Lock} next @param {BarOptions} nextOptions */
     show(next, nextOptions) {
       const nextKey = next.lock ? identityOf(next.lock) : "";
-      if (nextKey !== key || next.status !== lock?.status) context = {};
+      if (nextKey !== key || next.status !== lock?.status) context = { settledError: context.settledError };
+      if (next.drafts.length) context.settledError = next.error;
       if (nextKey !== key) {
         endGuard();
         [key, endGuard] = [nextKey, nextKey ? guardPage(nextKey, () => ({ say, label: options.label })) : ignore];

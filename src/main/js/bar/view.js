@@ -14,7 +14,7 @@ import { changedFields, isRecord, isSameValue } from "../handle/comparison.js";
  * @property {boolean} [offersTakeOver]
  * @property {boolean} [hasAsked]
  * @property {number} [takeOverAt] when the notice period of this user's take-over ends
- * @property {unknown} [settledError] the handle's error at the time that the user last restored or discarded a draft
+ * @property {unknown} [settledError] the handle's error at the time that it last had drafts
  * @property {Error} [failure] why the latest click on one of the bar's buttons failed
  */
 

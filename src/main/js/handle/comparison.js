@@ -37,8 +37,11 @@ export function isResultOf(sentJson, base, stored) {
   return written.length > 0 && written.every((key) => isSameValue(sent[key], after[key]));
 }
 
+/** Like `parseTrimmed`, but also collapses repeated spaces. */
+const parseCollapsed = (json = "null") => parseTrimmed(json.replace(/ +/g, " "));
+
 /** @param {string | undefined} a @param {string | undefined} b */
-export const isSameWhenTrimmed = (a, b) => isSameValue(parseTrimmed(a), parseTrimmed(b));
+export const isSameExceptForSpace = (a, b) => isSameValue(parseCollapsed(a), parseCollapsed(b));
 
 /**
  * Adds to the newer edits the fields that are stored differently than a save has sent them, so that the next save does not undo those.
@@ -54,15 +57,19 @@ export function carryOver(sentJson, storedJson, edited) {
   return { ...edited, ...Object.fromEntries(fields.map((key) => [key, exact[key]])) };
 }
 
-/** The letters and digits of a value, which a backend keeps when it normalizes space, case or punctuation. @param {unknown} value */
-const lettersOf = (value) => `${JSON.stringify(value, sortKeys)}`.toLowerCase().replace(/\\[nrt]|[^\p{L}\p{N}]/gu, "");
+/** The letters and digits of a value, which a backend keeps when it normalizes space, case or markup. @param {unknown} value */
+const lettersOf = (value) =>
+  `${JSON.stringify(value, sortKeys)}`.toLowerCase().replace(/\\[nrt]|<[^<>]*>|&#?\w+;|[^\p{L}\p{N}]/gu, "");
 
 /**
- * Whether a response shows the document without the changes of a save.
- * @param {unknown} body @param {string | undefined} baseJson @param {string | undefined} sentJson
+ * Whether a response shows the document without the changes of a save: with a value from before it, or with other words. Other words do
+ * not count if the document has moved, because the response is then most likely the save's own.
+ * @param {{ body?: unknown, hasMoved?: boolean }} response @param {string | undefined} baseJson @param {string | undefined} sentJson
  */
-export function lacksChanges(body, baseJson, sentJson) {
-  const [before, sent, shown] = [baseJson, sentJson, JSON.stringify(body)].map(parseTrimmed);
-  if (![before, sent, shown].every(isRecord)) return !!shown && typeof shown === typeof sent && lettersOf(sent) !== lettersOf(shown);
-  return changedFields(before, sent).some((key) => key in shown && lettersOf(sent[key]) !== lettersOf(shown[key]));
+export function lacksChanges({ body, hasMoved }, baseJson, sentJson) {
+  const values = [baseJson, sentJson, JSON.stringify(body)].map(parseCollapsed);
+  if (!body || typeof body !== typeof values[1]) return false;
+  const [before, sent, shown] = values.every(isRecord) ? values : values.map((value) => ({ value }));
+  return changedFields(before, sent).filter((key) => key in sent && key in shown)
+    .some((key) => isSameValue(before[key], shown[key]) || (!hasMoved && lettersOf(sent[key]) !== lettersOf(shown[key])));
 }

@@ -54,10 +54,18 @@ function sweep() {
 
 const withoutBases = (/** @type {Entry[]} */ entries) => JSON.stringify(entries.map(({ base, ...entry }) => entry));
 
-/** Makes room in a full storage. The user's own text matters more than the values on which it was based. */
-function dropBases() {
-  for (const key of storedKeys() ?? [])
-    tryTo(() => sessionStorage.setItem(key, withoutBases(JSON.parse(sessionStorage.getItem(key) ?? ""))));
+/**
+ * Makes room in a full storage, because the user's own text matters more than the values on which drafts were based. If that does not help,
+ * the bases are put back.
+ * @param {() => boolean | undefined} store
+ */
+function storeWithoutBases(store) {
+  if (store()) return true;
+  const items = (storedKeys() ?? []).map((key) => [key, sessionStorage.getItem(key) ?? ""]);
+  for (const [key, text] of items) tryTo(() => sessionStorage.setItem(key, withoutBases(JSON.parse(text))));
+  if (store()) return true;
+  for (const [key, text] of items) tryTo(() => sessionStorage.setItem(key, text));
+  return false;
 }
 
 /** The users and locks for which the tab has stored the values of handles. */
@@ -114,7 +122,7 @@ export function createDrafts(client, kind, lock) {
     if (nextText === text) return;
     [text, entries] = [nextText, next];
     const store = (/** @type {string} */ json) => tryTo(() => (next.length ? storage?.setItem(key, json) : storage?.removeItem(key), true));
-    const isStored = storage && (store(text) || (dropBases(), store(withoutBases(next))));
+    const isStored = storage && (store(text) || storeWithoutBases(() => store(withoutBases(next))));
     if (isStored || !(storage || next.length)) unstored().delete(key);
     else unstored().set(key, text);
   };

@@ -55,7 +55,7 @@ import { createSaveRequests } from "./save-requests.js";
 import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
 import { createTickets } from "./tickets.js";
 import { createTimetable } from "./timetable.js";
-import { reportUnsaved } from "./unsaved.js";
+import { reportSaved, reportUnsaved } from "./unsaved.js";
 import { createWorkingCopy } from "./working-copy.js";
 /** @import { Timer } from "../base/internal.js" */
 /** @import { Deferred } from "../base/promises.js" */
@@ -99,10 +99,14 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /** Those of the latest grant. @type {import("./tickets.js").GrantTickets | undefined} */
   let grantTickets;
   let isClosed = false;
+  /** Whether edits of text that the app keeps have been given up since the latest save. They leave no draft. */
+  let hasLostText = false;
 
   // Calls of the app that are in progress. Each can span several states.
   /** The result of `acquire`. @type {Deferred<Grant | null> | undefined} */
   let acquiring;
+  /** The result of the latest `save`. @type {Promise<boolean> | undefined} */
+  let latestSave;
   let isTakingOver = false;
   let isGiving = false;
 
@@ -268,6 +272,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     saveRequests.failAll();
     const isNews = edits.report();
     if (copy.hasEditedValue() || !waits()) copy.giveUp();
+    hasLostText = !copy.hasEditedValue();
     draftList.show();
     return isNews;
   };
@@ -355,6 +360,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   function onConflict(under, error) {
     problems.setError(error);
     saveRequests.failAll();
+    hasLostText = !!options().save && !copy.hasEditedValue();
     if (departure) departure.hasConflict = true;
     problems.tellConflict(under, error);
   }
@@ -388,6 +394,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const save = (grant) => copy.save(grant, (error) => {
     if (holding()?.grant === grant) problems.setError(error);
     if (error) saveRequests.failAll();
+    else {
+      hasLostText = false;
+      reportSaved(lock);
+    }
   });
 
   /** @returns `refresh` or `save`, if one of them is due */
@@ -423,7 +433,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   };
 
   const requestSave = () => {
-    const result = saveRequests.add(edits.mark());
+    const result = (latestSave = saveRequests.add(edits.mark()));
     edits.forgetFailures();
     advance();
     return result;
@@ -433,19 +443,24 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (isSurelyUnsaved()) {
       saveRequests.failAll();
       copy.giveUp();
+      // This makes `load` replace the text that the app keeps.
+      if (!copy.hasEditedValue()) copy.forget();
       problems.clearError();
     }
+    hasLostText = false;
     draftList.discardAll();
     advance();
   };
 
   /** @type {import("./unsaved.js").Source} */
   const unsaved = {
-    save: async () => owesSave() && requestSave(),
+    save: async () => (options().autosave === false ? latestSave : owesSave() && requestSave()),
+    forgetLostText: () => void (hasLostText = false),
     describe() {
       const shown = draftList.get();
-      if (!isSurelyUnsaved() && !shown.length) return undefined;
-      const stage = isSurelyUnsaved() && !(isClosed && state.name === "IDLE") ? "pending" : "givenUp";
+      const isPending = isSurelyUnsaved() && !(isClosed && state.name === "IDLE");
+      if (!isPending && !hasLostText && !shown.length) return undefined;
+      const stage = isPending ? "pending" : "givenUp";
       return { lock, userId: drafts.userId, stage, drafts: shown, error: shownError() ?? problems.lost(), discard };
     },
   };

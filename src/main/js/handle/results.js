@@ -13,7 +13,7 @@ const TEMPORARY_STATUS = /^(408|429|5\d\d)$/;
 
 /**
  * By grant, the details of the latest response to a `save` of `documentAt`, which itself returns only a version or "conflict". `hasMoved`
- * means that a redirect has led to the document at another path, as with a trailing slash. Such a redirect keeps the method.
+ * means that a redirect has led to the document at another path, as with a trailing slash.
  * @type {WeakMap<object, { status: number, body: unknown, redirected: boolean, hasMoved: boolean }>}
  */
 export const saveResponses = new WeakMap();

@@ -12,6 +12,7 @@ import { clearingListeners, createDrafts, storedDocuments } from "./drafts.js";
  * @typedef {object} Source
  * @property {() => UnsavedEdits | undefined} describe what it has not saved, if anything
  * @property {() => Promise<unknown>} [save] makes the save that is due, if there is one
+ * @property {() => void} [forgetLostText] stops listing edits that were given up without a draft
  */
 
 /** If several sources have the same document, the first of their stages in this order counts. */
@@ -33,6 +34,11 @@ export function reportUnsaved(source) {
   if (sources.size > SOURCES_MAX) sources.delete([...sources][0]);
   // Even a handle that has nothing unsaved may have removed the draft of another.
   if (wasListed || sources.size) forEachListener(listeners, (listener) => listener());
+}
+
+/** A new save of a document settles the edits that were given up without a draft. @param {UnsavedEdits["lock"]} lock */
+export function reportSaved(lock) {
+  for (const { describe, forgetLostText } of sources) if (identityOf(describe()?.lock ?? {}) === identityOf(lock)) forgetLostText?.();
 }
 
 function addStoredDrafts() {

@@ -25,7 +25,7 @@ import { startTimer } from "../base/clock.js";
 import { FAILED } from "../base/errors.js";
 import { ignore } from "../base/promises.js";
 import { warnOnce } from "../base/warnings.js";
-import { carryOver, isResultOf, isSameJson, isSameWhenTrimmed, lacksChanges } from "./comparison.js";
+import { carryOver, isResultOf, isSameExceptForSpace, isSameJson, isSameValue, lacksChanges } from "./comparison.js";
 import { createEdits } from "./edits.js";
 import { fieldOf, isClientError, isMisshapen, looksLikeFailure, requireSuccess, saveResponses, versionOf } from "./results.js";
 /** @import { Grant, HandleOptions, LockRef, RtmError } from "../rtm-locks.js" */
@@ -167,8 +167,9 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
       // As long as the version is unchanged, the backend may still apply a save that was sent earlier.
       if (isStored && !(isSameVersion && sent.size)) edits.drop();
       else if (!isUnchanged && !isStored) {
-        const carried = landed.length ? carryOver(landed.at(-1), stored.json, edited.value) : undefined;
-        if (carried === undefined) conflict(under);
+        // If several saves could be the stored one, they must all lead to the same value.
+        const [carried, ...others] = landed.map((json) => carryOver(json, stored.json, edited?.value));
+        if (carried === undefined || others.some((other) => !isSameValue(other, carried))) conflict(under);
         else edited = contentOf(carried);
       }
     }
@@ -201,12 +202,12 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   /**
    * Whether a refresh must check a redirected save. The response may be that of a sign-in page, or of a GET of the document. It confirms
    * the save only if it has a new version that no earlier save can have caused, and does not show the document without the edits.
-   * @param {Content} saved @param {unknown} nextVersion @param {unknown} body
+   * @param {Content} saved @param {unknown} nextVersion @param {{ body?: unknown, hasMoved?: boolean }} [response]
    */
-  const mustCheckRedirect = (saved, nextVersion, body) => {
-    const isOldVersion = `${nextVersion ?? version}` === `${version}` && !isSameWhenTrimmed(saved.json, base.json);
+  const mustCheckRedirect = (saved, nextVersion, response = {}) => {
+    const isOldVersion = `${nextVersion ?? version}` === `${version}` && !isSameExceptForSpace(saved.json, base.json);
     if (edited && base.json && version !== undefined && options().load)
-      return isOldVersion || unanswered.size > 0 || lacksChanges(body, base.json, saved.json);
+      return isOldVersion || unanswered.size > 0 || lacksChanges(response, base.json, saved.json);
     warnOnce("save was redirected, and counts as stored. If a redirect can lead to a sign-in page, pass redirect: \"error\" to fetch.");
     return false;
   };
@@ -226,7 +227,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     });
     const response = saveResponses.get(under);
     const isRedirected = next !== "conflict" && Object(response ?? next).redirected === true;
-    const isDoubtful = isRedirected && mustCheckRedirect(saved, versionOf(next), response?.hasMoved ? undefined : response?.body);
+    const isDoubtful = isRedirected && mustCheckRedirect(saved, versionOf(next), response);
     if (isDoubtful) noteUnanswered();
     if (isDoubtful || (data && next === "conflict")) {
       refused = { under, response };

@@ -254,7 +254,8 @@ export function lockStore(rtm, firstOptions, rerender) {
     edit: (value) => void run(() => handle.edit(value)),
     touch,
     takeOver: (how) => void run(() => handle.takeOver(how)),
-    release: async () => (wasSubscribed ? run(release) : release()),
+    // A release by itself is not repeated, because it belongs to the cleanup of an effect.
+    release: async () => (repeats.size ? run(release) : release()),
     save,
     cancelTakeOver,
     ask,
