@@ -9,7 +9,7 @@
  * | ASKING | the lock is granted | LOADING | `takeGrant` |
  * | ASKING | the request is refused permanently, or the lock is busy with `wait: false` | IDLE | `leaveClaim` |
  * | LOADING | the working copy is current, at once or after a refresh | HOLDING | `hold` |
- * | LOADING | the refresh fails | IDLE | `leaveClaim` |
+ * | LOADING | the refresh fails; a temporary failure is first retried for `RETRYING_MS_MAX` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | `isCurrent` says no, and there is no `load` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | the grant is lost or handed over | ASKING | `loseGrant` |
  * | LOADING, HOLDING | the same with `wait: false` or at a deadline, or a `manual` handle hands it over | IDLE | `leaveClaim` |
@@ -20,7 +20,8 @@
  * handle refreshes its copy when other code in the page has written, or when a save conflicts.
  *
  * A *departure* is the wait for the last save before the handle gives up the lock. It is separate from the state, because it can begin in
- * ASKING or LOADING too: edits made there still need the grant to be saved. The last save has failed after three tries or `LEAVE_MS_MAX`.
+ * ASKING or LOADING too: edits made there still need the grant to be saved. The handle gives up after `RETRYING_MS_MAX`, or after
+ * three failures that are not temporary.
  *
  * | reason | what begins it | once saved | if the save fails | what cancels it |
  * | --- | --- | --- | --- | --- |
@@ -38,7 +39,8 @@
  * | LOADING | pending |
  * | HOLDING | held; ending during a departure or `give`, or near the latest end; pending while `load` replaces the app's own text |
  *
- * working-copy.js owns the data and the edits. A handle that ends with unsaved edits tells the app once.
+ * working-copy.js owns the data and the edits. A handle that ends with unsaved edits tells the app once, and stays listed in
+ * unsaved.js until they are discarded.
  */
 import { startTimer } from "../base/clock.js";
 import { BUSY, FAILED, FORBIDDEN, TOKEN_REFUSED } from "../base/errors.js";
@@ -48,10 +50,12 @@ import { createDraftList } from "./draft-list.js";
 import { createLatestSettings } from "./options.js";
 import { createPreviews } from "./previews.js";
 import { createProblems } from "./problems.js";
+import { isTemporary } from "./results.js";
 import { createSaveRequests } from "./save-requests.js";
 import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
-import { createTicketGrace } from "./ticket-grace.js";
+import { createTickets } from "./tickets.js";
 import { createTimetable } from "./timetable.js";
+import { reportSaved, reportUnsaved } from "./unsaved.js";
 import { createWorkingCopy } from "./working-copy.js";
 /** @import { Timer } from "../base/internal.js" */
 /** @import { Deferred } from "../base/promises.js" */
@@ -64,7 +68,7 @@ import { createWorkingCopy } from "./working-copy.js";
  * @typedef {Idle | Asking | Loading | Holding} State
  * @typedef {{ name: "IDLE", claim?: undefined, grant?: undefined }} Idle the handle neither has nor wants the lock
  * @typedef {{ name: "ASKING", claim: SharedClaim, grant?: undefined }} Asking it has joined a claim, and waits for the grant
- * @typedef {{ name: "LOADING", claim: SharedClaim, grant: Grant }} Loading it has the grant, but its copy may be out of date
+ * @typedef {{ name: "LOADING", claim: SharedClaim, grant: Grant, until: number }} Loading it has the grant, but its copy may be outdated
  * @typedef {{ name: "HOLDING", claim: SharedClaim, grant: Grant, timetable: Timetable }} Holding the app has the grant, and may edit
  */
 
@@ -73,10 +77,11 @@ import { createWorkingCopy } from "./working-copy.js";
  * @property {"RELEASE" | "CLOSE" | "GIVE_WAY" | "SAVE"} reason
  * @property {number} until the moment at which the handle stops waiting for the last save
  * @property {Deferred<boolean>} done resolves to whether everything was saved
- * @property {boolean} [hasConflict] whether a conflict has cost edits since the departure began
+ * @property {boolean} [hasConflict] whether edits were given up in a conflict since the departure began
  */
 
-const LEAVE_MS_MAX = 30_000;
+/** How long a handle keeps others waiting while it retries its first load or its last save. */
+const RETRYING_MS_MAX = 30_000;
 
 /**
  * @param {import("../api/handle-port.js").HandlePort} port
@@ -91,10 +96,17 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   let state = { name: "IDLE" };
   /** There is none in IDLE. @type {Departure | undefined} */
   let departure;
+  /** Those of the latest grant. @type {import("./tickets.js").GrantTickets | undefined} */
+  let grantTickets;
+  let isClosed = false;
+  /** Whether edits of text that the app keeps have been given up since the latest save. They leave no draft. */
+  let hasLostText = false;
 
   // Calls of the app that are in progress. Each can span several states.
   /** The result of `acquire`. @type {Deferred<Grant | null> | undefined} */
   let acquiring;
+  /** The result of the latest `save`. @type {Promise<boolean> | undefined} */
+  let latestSave;
   let isTakingOver = false;
   let isGiving = false;
 
@@ -107,12 +119,13 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   const settings = createLatestSettings(firstSettings);
   const { options, waits, nextRender } = settings;
-  const copy = createWorkingCopy(port, drafts, { lock, options, onConflict, onChange: advance });
+  const hasTimeLimit = () => !!departure || state.name === "LOADING";
+  const copy = createWorkingCopy(port, drafts, { lock, options, onConflict, hasTimeLimit, onChange: advance });
   const { edits } = copy;
   const problems = createProblems(options, copy.hasEditedValue);
-  const previews = createPreviews(copy.preview, { options, onError: problems.setError, onChange });
-  const draftList = createDraftList(drafts, (draft) => guarded(options().onDraft ?? ignore)(draft), onChange);
-  const ticketGrace = createTicketGrace(now, advance);
+  const previews = createPreviews(copy.preview, { options, problems, onChange });
+  const draftList = createDraftList(drafts, (draft) => guarded(options().onDraft ?? ignore)(draft));
+  const tickets = createTickets(port, { saves: () => !!options().save, onChange: advance });
   const saveRequests = createSaveRequests(now);
   const unregister = writers.register(lock);
 
@@ -143,6 +156,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     return isWaiting() ? "waiting" : "pending";
   };
 
+  /** Without autosave there is no last save to make time for, so the user can press Save until the grant ends. */
+  const isEditable = () => status() === "held" || (status() === "ending" && options().autosave === false && !departure && !isGiving);
+
   /** @returns {LockPhase} */
   const phase = () => {
     const current = status();
@@ -151,6 +167,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const granted = state.claim?.state.grant;
     return granted && !granted.signal.reason ? "loading" : "connecting";
   };
+
+  /** A missing login token comes first, because it makes everything else fail. */
+  const shownError = () => (state.claim && port.tokenError()) ?? problems.error() ?? settings.error() ?? state.claim?.state.obstacle;
 
   // Transitions
 
@@ -162,8 +181,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   /** ASKING → LOADING @param {Asking} from @param {Grant} given the claim's grant, which other handles may share */
   const takeGrant = ({ claim }, given) => {
-    const grant = { ...given, changedHands: !copy.follows(given), ticket: () => ticketGrace.ticketOf(given) };
-    state = { name: "LOADING", claim, grant };
+    grantTickets = tickets.of(given);
+    const grant = { ...given, changedHands: !copy.follows(given), ticket: grantTickets.get };
+    state = { name: "LOADING", claim, grant, until: now() + RETRYING_MS_MAX };
     problems.onGrant(grant);
     edits.forgetFailures();
   };
@@ -171,6 +191,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /** LOADING → HOLDING @param {Loading} from */
   const hold = ({ claim, grant }) => {
     copy.verify(grant);
+    if (isUnsaved()) grantTickets?.renewSpare();
     state = { name: "HOLDING", claim, grant, timetable: createTimetable(now) };
   };
 
@@ -184,7 +205,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /**
    * Any state → IDLE. This also ends a departure.
    * @param {boolean} staysReserved whether a grant with `keepSeconds` stays reserved for the user
-   * @returns {boolean} whether that costs edits of which the app has not been told
+   * @returns {boolean} whether edits are given up that the app has not been told about
    */
   const leaveClaim = (staysReserved) => {
     const { claim } = state;
@@ -244,13 +265,14 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /**
    * Gives up on saving the edits for now. An edited value becomes a draft. Text that the app keeps still counts as unsaved, unless the
    * handle has `wait: false`.
-   * @returns whether there are edits of which the app has not been told
+   * @returns whether there are edits that the app has not been told about
    */
   const abandonEdits = () => {
     if (!isSurelyUnsaved()) return false;
     saveRequests.failAll();
     const isNews = edits.report();
     if (copy.hasEditedValue() || !waits()) copy.giveUp();
+    hasLostText = !copy.hasEditedValue();
     draftList.show();
     return isNews;
   };
@@ -301,12 +323,15 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     advance();
   };
 
+  const onLeaving = () => state.grant && grantTickets?.onLeaving();
+
   /** The logout waits for the returned promise. */
   const onLogout = () => (state.name === "HOLDING" && (owesSave() || edits.isSaving()) ? depart("SAVE") : undefined);
 
   /** @param {"add" | "delete"} change */
   const listen = (change) => {
     listeners.hidden[change](onHidden);
+    listeners.leaving[change](onLeaving);
     listeners.logout[change](onLogout);
     listeners.online[change](advance);
     writers.watchersOf(lock)[change](watcher);
@@ -314,6 +339,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   const onActivity = () => {
     holding()?.timetable.touch();
+    if (state.name === "HOLDING") grantTickets?.renewSpare();
     // An error normally lasts until the next save. Without `save`, the next edit clears it.
     if (state.name === "HOLDING" && !options().save && !problems.isTellingConflict()) problems.clearError();
     reportEditDuringLoad();
@@ -334,28 +360,33 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   function onConflict(under, error) {
     problems.setError(error);
     saveRequests.failAll();
+    hasLostText = !!options().save && !copy.hasEditedValue();
     if (departure) departure.hasConflict = true;
     problems.tellConflict(under, error);
   }
 
   // Loading and saving
 
+  /** Retries of the first load must not hide that it has replaced the user's text. */
+  const showsConflict = () => state.name === "LOADING" && Object(problems.error()).detail?.cause === "CONFLICT";
+
   /** @param {Grant} grant */
   const refresh = async (grant) => {
     const areProblemsUnchanged = problems.mark();
     try {
       await copy.refresh(grant, () => state.grant === grant);
-      // The refresh may have found that a failed save was stored after all.
-      if (holding()?.grant === grant && areProblemsUnchanged() && !isUnsaved()) problems.clearError();
+      // Either an earlier attempt at this refresh has failed, or the refresh may have found that a failed save was stored after all.
+      const isResolved = !showsConflict() && (state.name === "LOADING" || !isUnsaved());
+      if (state.grant === grant && areProblemsUnchanged() && isResolved) problems.clearError();
     } catch (thrown) {
       const error = /** @type {RtmError} */ (thrown);
       if (state.grant !== grant) return;
-      // Two cases are retried instead of stopping the handle. If the signal has aborted, the grant either ends or proves to be valid.
-      // And a handle in HOLDING does not give up its lock because one `load` has failed.
-      if (!grant.signal.aborted && (state.name === "LOADING" || !options().load)) return stop(error);
-      if (state.name === "HOLDING") problems.setError(error);
+      const isRetried = state.name === "LOADING" ? isTemporary(error) && now() < state.until : !!options().load || isTemporary(error);
+      // If the signal has aborted, the grant either ends or proves to be valid, so that is no reason to stop.
+      if (!isRetried && !grant.signal.aborted) return stop(error);
+      if (state.name === "HOLDING" || !(grant.signal.aborted || showsConflict())) problems.setError(error);
       saveRequests.failAll();
-      edits.fail();
+      edits.fail(error);
     }
   };
 
@@ -363,6 +394,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const save = (grant) => copy.save(grant, (error) => {
     if (holding()?.grant === grant) problems.setError(error);
     if (error) saveRequests.failAll();
+    else {
+      hasLostText = false;
+      reportSaved(lock);
+    }
   });
 
   /** @returns `refresh` or `save`, if one of them is due */
@@ -397,6 +432,39 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     saveRequests.failAll();
   };
 
+  const requestSave = () => {
+    const result = (latestSave = saveRequests.add(edits.mark()));
+    edits.forgetFailures();
+    advance();
+    return result;
+  };
+
+  const discard = () => {
+    if (isSurelyUnsaved()) {
+      saveRequests.failAll();
+      copy.giveUp();
+      // This makes `load` replace the text that the app keeps.
+      if (!copy.hasEditedValue()) copy.forget();
+      problems.clearError();
+    }
+    hasLostText = false;
+    draftList.discardAll();
+    advance();
+  };
+
+  /** @type {import("./unsaved.js").Source} */
+  const unsaved = {
+    save: async () => (options().autosave === false ? latestSave : owesSave() && requestSave()),
+    forgetLostText: () => void (hasLostText = false),
+    describe() {
+      const shown = draftList.get();
+      const isPending = isSurelyUnsaved() && !(isClosed && state.name === "IDLE");
+      if (!isPending && !hasLostText && !shown.length) return undefined;
+      const stage = isPending ? "pending" : "givenUp";
+      return { lock, userId: drafts.userId, stage, drafts: shown, error: shownError() ?? problems.lost(), discard };
+    },
+  };
+
   // Departures
 
   /**
@@ -411,7 +479,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       return Promise.resolve(isSaved);
     }
     if (!departure) edits.forgetFailures();
-    if (!departure || !isReleasing()) departure = { done: deferred(), ...departure, reason, until: now() + LEAVE_MS_MAX };
+    if (!departure || !isReleasing()) departure = { done: deferred(), ...departure, reason, until: now() + RETRYING_MS_MAX };
     const { done } = departure;
     advance();
     return done.promise;
@@ -423,7 +491,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     // A refresh may find that the app has saved the value by itself.
     const maySettle = owesSave() || (isSurelyUnsaved() && !!grant && copy.needsRefresh(grant));
     const canSave = maySettle && edits.hasTriesLeft() && !isWaiting() && (name === "HOLDING" || isReleasing());
-    const needsTicket = reason === "CLOSE" && name === "HOLDING" && !options().save && ticketGrace.isRunning();
+    const needsTicket = reason === "CLOSE" && name === "HOLDING" && !options().save && tickets.isInGrace();
     const needsText = hasConflict && !!copy.replacingUnder();
     return now() < until && (edits.isSaving() || canSave || needsTicket || needsText);
   };
@@ -471,9 +539,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const followTimetable = ({ claim, grant, timetable }) => {
     const end = port.grants.endOf(grant);
     const isWanted = claim.state.waiters.some(({ online }) => online);
-    const needsTicket = !!options().save && ticketGrace.wasAsked();
+    const needsTicket = !!options().save && tickets.areUsed();
     const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options(), end ?? {}, { isWanted, needsTicket });
     if (isNewEnd && end?.revokedBy) edits.hurry();
+    if (end && timetable.shown.endsAt && options().autosave === false) grantTickets?.renewSpare(true);
     // The same user is taking the lock over in another tab, so hand it over without waiting for the notice period.
     if (isNewEnd && end?.revokedBy === grant.owner) queueMicrotask(() => give(grant.owner).catch(ignore));
     if (now() >= givesWayAt && !departure) {
@@ -499,6 +568,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     // The first load may find that a draft was saved after all, so the drafts stay hidden while it is expected.
     if (!options().load || !["connecting", "loading"].includes(phase())) draftList.show();
     if (draftList.isShown() && options().onDraft) queueMicrotask(draftList.report);
+    reportUnsaved(unsaved);
     onChange();
   };
 
@@ -525,7 +595,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       finishDeparture(departure);
       return advance();
     }
-    if (departure) moments.push(departure.until, ticketGrace.endsAt());
+    if (departure) moments.push(departure.until, tickets.graceEndsAt());
     clearTimeout(advanceTimer);
     const nextMoment = Math.min(...moments.filter((moment) => moment > startedAt));
     if (state.name !== "IDLE" || saveRequests.exist()) advanceTimer = startTimer(advance, nextMoment - now());
@@ -535,6 +605,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   return {
     lock,
     give,
+    save: requestSave,
     start: () => (options().manual ? advance() : want()),
 
     /** @returns {HandleState} */
@@ -545,7 +616,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
         lock,
         status: status(),
         phase: phase(),
-        editable: status() === "held",
+        editable: isEditable(),
+        autosave: !!options().save && options().autosave !== false,
         value: copy.value(),
         version: copy.version(),
         drafts: draftList.get(),
@@ -557,9 +629,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
         takingOver: !!claim?.isTakingOver(),
         expiresAt: held?.timetable.shown.expiresAt,
         endsAt: held?.timetable.shown.endsAt,
+        editableUntil: held?.timetable.shown.editableUntil,
         endCause: held?.timetable.shown.endCause,
         lost: problems.lost(),
-        error: problems.error() ?? settings.error() ?? claim?.state.obstacle,
+        error: shownError(),
       };
     },
 
@@ -574,6 +647,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
     acquire() {
       const { promise } = (acquiring ??= deferred());
+      if (holding()?.timetable.shown.endCause === "IDLE") holding()?.timetable.touch();
       want();
       return promise;
     },
@@ -583,16 +657,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       listeners.authorized.delete(want);
       clearTimeout(refusalTimer);
       refusalTimer = undefined;
+      isClosed = reason === "CLOSE";
       const departed = depart(reason);
       if (reason === "CLOSE") departed.then(unregister);
       return departed;
-    },
-
-    save() {
-      const result = saveRequests.add(edits.mark());
-      edits.forgetFailures();
-      advance();
-      return result;
     },
 
     touch() {

@@ -16,7 +16,7 @@ export function createTimetable(now) {
   let isLastSaveDue = false;
   /** The moments behind the wall-clock times in `shown`. Each is converted only once, because the result can vary by a millisecond. */
   let [shownExpiry, shownWarning] = [Infinity, Infinity];
-  /** @type {Pick<HandleState, "expiresAt" | "endsAt" | "endCause">} */
+  /** @type {Pick<HandleState, "expiresAt" | "endsAt" | "endCause" | "editableUntil">} */
   const shown = {};
 
   const onWall = (/** @type {number} */ moment) => (moment < Infinity ? Math.round(Date.now() + moment - now()) : undefined);
@@ -34,7 +34,7 @@ export function createTimetable(now) {
      * @param {{ at?: number, cause?: string, revokedBy?: string }} end the latest end of the grant
      * @param {{ isWanted: boolean, needsTicket: boolean }} situation whether a waiter is online, and whether a save needs a ticket
      */
-    update({ idleMs = Infinity, idleWarningMs = Math.min(WARNING_MS, idleMs / 2) }, end, { isWanted, needsTicket }) {
+    update({ idleMs = Infinity, idleWarningMs = Math.min(WARNING_MS, idleMs / 2), autosave }, end, { isWanted, needsTicket }) {
       const { at: endsAt = Infinity, cause = "", revokedBy } = end;
       const isNewEnd = cause !== knownCause;
       if (isNewEnd) [knownCause, lastSaveMs] = [cause, Math.min(LAST_SAVE_MS, (endsAt - now()) / 2)];
@@ -47,6 +47,8 @@ export function createTimetable(now) {
       const warningCause = /** @type {HandleState["endCause"]} */ (warning === givesWayAt ? "IDLE" : cause);
       shown.endCause = warning < Infinity ? warningCause : undefined;
       const lastSaveAt = endsAt - (needsTicket ? NO_TICKET_MS + LAST_SAVE_MS : lastSaveMs);
+      const readOnlyMs = autosave === false ? 0 : Math.max(0, warning - lastSaveAt);
+      shown.editableUntil = shown.endsAt && shown.endsAt - Math.round(readOnlyMs);
       isLastSaveDue = now() >= lastSaveAt;
       return { isNewEnd, givesWayAt, lastSaveAt, warningsAt: [idleWarningAt, endWarningAt] };
     },
