@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import java.util.concurrent.RejectedExecutionException;
+import io.vertx.core.Future;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
@@ -101,9 +103,17 @@ final class MemberDirectory extends HazelcastClusterManager {
         Context context = nodeId.endsWith(PULSE_SUFFIX) ? pulseContext() : busContext();
         find(member -> nodeId.startsWith(HazelcastConfig.vertxNodeOf(member)))
                 .ifPresentOrElse(
-                        member -> context.executeBlocking(() -> nodeInfoOf(member), false)
-                                .onComplete(found),
+                        member -> lookUp(member, context).onComplete(found),
                         () -> found.fail("node " + nodeId + " is not a member"));
+    }
+
+    /** A node that stops still sends messages after Vert.x has shut its worker threads down. */
+    private static Future<NodeInfo> lookUp(com.hazelcast.cluster.Member member, Context context) {
+        try {
+            return context.executeBlocking(() -> nodeInfoOf(member), false);
+        } catch (RejectedExecutionException e) {
+            return Future.failedFuture("this node is stopping");
+        }
     }
 
     /** Looks the name of the member up for each new connection: Vert.x would keep the address that the member had before a restart. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import io.vertx.core.spi.cluster.NodeInfo;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.Promise;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -172,6 +175,22 @@ class MemberDirectoryTest {
                 .forEach(each -> each.getLifecycleService().terminate());
 
         assertUnreachable("n1", "first");
+    }
+
+    @Test
+    void workerThreadsHaveShutDown_lookupFailsWithoutThrowing() {
+        VertxInternal vertx = (VertxInternal) nodes.get(0).vertx();
+        MemberDirectory directory = (MemberDirectory) vertx.clusterManager();
+        List<Member> members = new CopyOnWriteArrayList<>();
+        nodes.get(0).membership().listen(vertx.getOrCreateContext(), member -> true, members::addAll);
+        await().atMost(TIMEOUT).until(() -> members.size() >= 2);
+        String nodeId = HazelcastConfig.vertxNodeOf(directory.entryOf(members.get(1)).orElseThrow());
+        join(nodes.remove(0).vertx().close());
+        Promise<NodeInfo> found = Promise.promise();
+
+        directory.getNodeInfo(nodeId, found);
+
+        assertThat(found.future().cause()).hasMessage("this node is stopping");
     }
 
     /** New connections would add TLS handshakes to the load that has delayed the pong. */
