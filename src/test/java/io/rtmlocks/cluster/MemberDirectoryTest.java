@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.vertx.core.spi.cluster.NodeInfo;
-import io.vertx.core.internal.VertxInternal;
-import io.vertx.core.Promise;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,9 +19,12 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.spi.cluster.NodeInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -184,7 +184,8 @@ class MemberDirectoryTest {
         List<Member> members = new CopyOnWriteArrayList<>();
         nodes.get(0).membership().listen(vertx.getOrCreateContext(), member -> true, members::addAll);
         await().atMost(TIMEOUT).until(() -> members.size() >= 2);
-        String nodeId = HazelcastConfig.vertxNodeOf(directory.entryOf(members.get(1)).orElseThrow());
+        String nodeId =
+                HazelcastConfig.vertxNodeOf(directory.entryOf(members.get(1)).orElseThrow());
         join(nodes.remove(0).vertx().close());
         Promise<NodeInfo> found = Promise.promise();
 
