@@ -10,6 +10,7 @@ import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.telemetry.Failures;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
@@ -25,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -101,9 +103,17 @@ final class MemberDirectory extends HazelcastClusterManager {
         Context context = nodeId.endsWith(PULSE_SUFFIX) ? pulseContext() : busContext();
         find(member -> nodeId.startsWith(HazelcastConfig.vertxNodeOf(member)))
                 .ifPresentOrElse(
-                        member -> context.executeBlocking(() -> nodeInfoOf(member), false)
-                                .onComplete(found),
+                        member -> lookUp(member, context).onComplete(found),
                         () -> found.fail("node " + nodeId + " is not a member"));
+    }
+
+    /** A node that stops still sends messages after Vert.x has shut its worker threads down. */
+    private static Future<NodeInfo> lookUp(com.hazelcast.cluster.Member member, Context context) {
+        try {
+            return context.executeBlocking(() -> nodeInfoOf(member), false);
+        } catch (RejectedExecutionException e) {
+            return Future.failedFuture("this node is stopping");
+        }
     }
 
     /** Looks the name of the member up for each new connection: Vert.x would keep the address that the member had before a restart. */

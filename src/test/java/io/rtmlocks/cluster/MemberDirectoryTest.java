@@ -19,9 +19,12 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.internal.VertxInternal;
+import io.vertx.core.spi.cluster.NodeInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,6 +175,23 @@ class MemberDirectoryTest {
                 .forEach(each -> each.getLifecycleService().terminate());
 
         assertUnreachable("n1", "first");
+    }
+
+    @Test
+    void workerThreadsHaveShutDown_lookupFailsWithoutThrowing() {
+        VertxInternal vertx = (VertxInternal) nodes.get(0).vertx();
+        MemberDirectory directory = (MemberDirectory) vertx.clusterManager();
+        List<Member> members = new CopyOnWriteArrayList<>();
+        nodes.get(0).membership().listen(vertx.getOrCreateContext(), member -> true, members::addAll);
+        await().atMost(TIMEOUT).until(() -> members.size() >= 2);
+        String nodeId =
+                HazelcastConfig.vertxNodeOf(directory.entryOf(members.get(1)).orElseThrow());
+        join(nodes.remove(0).vertx().close());
+        Promise<NodeInfo> found = Promise.promise();
+
+        directory.getNodeInfo(nodeId, found);
+
+        assertThat(found.future().cause()).hasMessage("this node is stopping");
     }
 
     /** New connections would add TLS handshakes to the load that has delayed the pong. */
