@@ -107,6 +107,7 @@ private Intake intake;
 
     /** Closes the connection with a TCP reset, so that the kernel discards its buffers too. */
     private void reset() {
+dropUndecoded();
         if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             Future<?> unused = channel.pipeline().firstContext().close();
@@ -213,11 +214,19 @@ update(); } }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        undecoded.forEach(ByteBuf::release);
-undecoded.clear();
+        // A client may send a release and close the connection without waiting for the response.
+while (!undecoded.isEmpty()) { decodeNext(context); }
 allocation.close();
-        context.fireChannelInactive();
-    }
+context.fireChannelInactive(); }
+
+@Override
+public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+dropUndecoded();
+context.fireExceptionCaught(cause); }
+
+private void dropUndecoded() {
+undecoded.forEach(ByteBuf::release);
+undecoded.clear(); }
 
     /** Whether the client keeps sending although it does not read its responses. */
     public boolean isJammed() {

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
+import io.rtmlocks.wire.BadFrameException;
+import io.vertx.core.json.JsonObject;
+import io.rtmlocks.wire.RequestFrame;
+import io.rtmlocks.lock.model.Caller;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Rights;
@@ -53,7 +58,7 @@ class GatewayStreamsTest {
     }
 
     @Test
-    void rightsOfAnotherNode_areKeptOnce_andOnAFullNodeOnlyForOwners(Vertx vertx) {
+    void rightsOfAnotherNode_areKeptOnce_andOnAFullNodeOnlyForOwners(Vertx vertx) throws BadFrameException {
         NodeBus bus = new NodeBus(vertx, "leader");
         ConnectionMemory memory = bus.shared().connectionMemory();
         memory.setShareBytes(rightsTo("a").bytes());
@@ -78,7 +83,11 @@ class GatewayStreamsTest {
         announce(other, 4, "carol", Rights.of(List.of("c=*")));
         announce(other, 5, "carol", rightsTo("c"));
         assertThat(other.lacksRoomFor("node.b", "carol"))
-                .as("after a renewal with more rules")
-                .isTrue();
+                .as("after a renewal with more rules").isTrue();
+announce(other, 6, "dave", Rights.of(List.of("c=*")));
+JsonObject wait = JsonObject.of("id", 1, "op", "acquireLock", "channel", "c", "lockName", "l", "retry", true);
+other.onCommand("node.b", new Command.ClientRequest(new Caller("dave", 1, 1), RequestFrame.read(wait.encode()).toRequest()));
+announce(other, 7, "dave", rightsTo("d"));
+assertThat(other.lacksRoomFor("node.b", "dave")).as("with a wait in the log").isFalse();
     }
 }

@@ -322,9 +322,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Sends texts that other sockets get as well. */
     public void send(TextFrame frame) {
-        if (!isClosed && readLag.needsFirstHeartbeat(frame.length())) {
-            listener.onExtraHeartbeatDue();
-        }
+        sendFirstHeartbeatBefore(frame.length());
         if (!frame.texts().isEmpty() && shouldSend(frame.texts().size(), frame.length())) {
             if (replies.isEmpty()) {
                 transport.write(frame);
@@ -338,6 +336,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Sends a long reply, which other requests may get as well. See {@link ReplyQueue#add(SharedReply, long, BooleanSupplier)}. */
     public void send(SharedReply reply, long id, BooleanSupplier hasLocks) {
+sendFirstHeartbeatBefore(reply.length());
         if (shouldSend(1, 0)) {
             meters.framesOut(0, reply.length());
             replies.add(reply, id, hasLocks);
@@ -346,7 +345,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** Never sends it at once, so that each channel of a client that has just caught up gets its turn before the client is behind again. */
+    private void sendFirstHeartbeatBefore(int bytes) { if (!isClosed && readLag.needsFirstHeartbeat(bytes)) { listener.onExtraHeartbeatDue(); } }
+
+/** Never sends it at once, so that each channel of a client that has just caught up gets its turn before the client is behind again. */
     private void scheduleExtraHeartbeat() {
         if (!isExtraHeartbeatScheduled && readLag.needsHeartbeat()) {
             timers.after(0, () -> {

@@ -108,6 +108,7 @@ final class ReplyQueue {
         if (!entries.isEmpty()
                 && timers.millis() - entries.element().sinceMillis >= OWNER_WAIT_MILLIS_MAX
                 && hasLocks.getAsBoolean()) {
+onRefused.run();
             while (!entries.isEmpty()) {
                 sendNext(false);
             }
@@ -170,7 +171,6 @@ final class ReplyQueue {
             } else if (withReply) {
                 transport.write(reply, next.id);
             } else {
-                onRefused.run();
                 transport.write(reply.refusalFor(next.id, timers.utcMillis()));
             }
         }
