@@ -137,9 +137,6 @@ class CrowdMemoryIT {
         for (int node = 0; node < nodes.size(); node++) {
             Usage usage = usageOf(node);
             long counted = usage.countedBytes - idle.get(node).countedBytes;
-            System.out.println("@@ " + when + " node " + node + " counted " + (counted >> 20) + " grown "
-                    + ((usage.liveBytes - idle.get(node).liveBytes) >> 20) + " live " + (usage.liveBytes >> 20)
-                    + " conn " + (metric(node, USED) >> 20));
             assertThat(usage.liveBytes - idle.get(node).liveBytes)
                     .as("the growth of node %d %s", node, when)
                     .isBetween(counted / 2 - MARGIN_BYTES, counted + MARGIN_BYTES);
