@@ -135,9 +135,11 @@ public final class BufferBudget {
             }
         }
 
-        boolean isLoggedIn() { return isLoggedIn; }
+        boolean isLoggedIn() {
+            return isLoggedIn;
+        }
 
-boolean isCounted() {
+        boolean isCounted() {
             return bytes > 0;
         }
 

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.budget;
 
-import java.util.Queue;
-import java.util.ArrayDeque;
-
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -14,7 +11,9 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.concurrent.Future;
 import io.rtmlocks.telemetry.FailureScope;
+import java.util.ArrayDeque;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -63,12 +62,12 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     private final Channel channel;
     private final BufferBudget.Allocation allocation;
     private final ConnectionGuard guard;
-    
-/** What has been read, and waits for {@link ConnectionGuard#decodeInTurn}. Reading is paused meanwhile. */
-private final Queue<ByteBuf> undecoded = new ArrayDeque<>(0);
 
-private long undecodedBytes;
-private Intake intake;
+    /** What has been read, and waits for {@link ConnectionGuard#decodeInTurn}. Reading is paused meanwhile. */
+    private final Queue<ByteBuf> undecoded = new ArrayDeque<>(0);
+
+    private long undecodedBytes;
+    private Intake intake;
     private long queuedBytes;
     private long requestBytes;
     private long unwritableReadBytes;
@@ -107,7 +106,7 @@ private Intake intake;
 
     /** Closes the connection with a TCP reset, so that the kernel discards its buffers too. */
     private void reset() {
-dropUndecoded();
+        dropUndecoded();
         if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
             Future<?> unused = channel.pipeline().firstContext().close();
@@ -154,25 +153,31 @@ dropUndecoded();
         } else if (!allocation.mayDecode()) {
             bytes.release();
             evict();
-        } else if (undecoded.isEmpty() && (allocation.isLoggedIn() || bytes.readableBytes() < READ_BYTES_MAX / 2)) { decode(context, bytes); } else {
-undecoded.add(bytes);
-undecodedBytes += bytes.capacity();
-guard.decodeInTurn(() -> decodeNext(context));
-}
-update(); }
+        } else if (undecoded.isEmpty() && (allocation.isLoggedIn() || bytes.readableBytes() < READ_BYTES_MAX / 2)) {
+            decode(context, bytes);
+        } else {
+            undecoded.add(bytes);
+            undecodedBytes += bytes.capacity();
+            guard.decodeInTurn(() -> decodeNext(context));
+        }
+        update();
+    }
 
-private void decode(ChannelHandlerContext context, ByteBuf bytes) {
-unwritableReadBytes += channel.isWritable() ? 0 : bytes.readableBytes();
-intake.onBytes(bytes.readableBytes());
-context.fireChannelRead(bytes); }
+    private void decode(ChannelHandlerContext context, ByteBuf bytes) {
+        unwritableReadBytes += channel.isWritable() ? 0 : bytes.readableBytes();
+        intake.onBytes(bytes.readableBytes());
+        context.fireChannelRead(bytes);
+    }
 
-private void decodeNext(ChannelHandlerContext context) {
-ByteBuf bytes = undecoded.poll();
-if (bytes != null) {
-undecodedBytes -= bytes.capacity();
-decode(context, bytes);
-context.fireChannelReadComplete();
-update(); } }
+    private void decodeNext(ChannelHandlerContext context) {
+        ByteBuf bytes = undecoded.poll();
+        if (bytes != null) {
+            undecodedBytes -= bytes.capacity();
+            decode(context, bytes);
+            context.fireChannelReadComplete();
+            update();
+        }
+    }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
@@ -215,18 +220,23 @@ update(); } }
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         // A client may send a release and close the connection without waiting for the response.
-while (!undecoded.isEmpty()) { decodeNext(context); }
-allocation.close();
-context.fireChannelInactive(); }
+        while (!undecoded.isEmpty()) {
+            decodeNext(context);
+        }
+        allocation.close();
+        context.fireChannelInactive();
+    }
 
-@Override
-public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-dropUndecoded();
-context.fireExceptionCaught(cause); }
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        dropUndecoded();
+        context.fireExceptionCaught(cause);
+    }
 
-private void dropUndecoded() {
-undecoded.forEach(ByteBuf::release);
-undecoded.clear(); }
+    private void dropUndecoded() {
+        undecoded.forEach(ByteBuf::release);
+        undecoded.clear();
+    }
 
     /** Whether the client keeps sending although it does not read its responses. */
     public boolean isJammed() {

@@ -22,9 +22,11 @@ public interface ConnectionGuard {
     default void chargeFloodLimit(int cost) {}
 
     /** Decodes a large read of a connection without a login, now or in a later turn. */
-default void decodeInTurn(Runnable decoding) { decoding.run(); }
+    default void decodeInTurn(Runnable decoding) {
+        decoding.run();
+    }
 
-/** Called when reading from the connection is paused because the {@link BufferBudget} is tight. */
+    /** Called when reading from the connection is paused because the {@link BufferBudget} is tight. */
     default void onStoppedForBudget() {}
 
     /** The {@link BufferBudget} is about to close the connection. */

@@ -89,11 +89,16 @@ final class ClientConnection implements ClientSocket.Listener {
     void open() {
         socket.open(this);
         int loginWithinMs = gateway.config().session().loginWithinMs();
-        closeTimer =
-                gateway.timers().after(loginWithinMs, this::onLoginOverdue); }
+        closeTimer = gateway.timers().after(loginWithinMs, this::onLoginOverdue);
+    }
 
-private void onLoginOverdue() {
-if (place.isBeyondLimit(Priority.ORDINARY)) { socket.closeForLimit(Limit.CONNECTIONS, CloseCode.OVERLOADED); } else { socket.closeForLimit(Limit.LOGIN_TIME, CloseCode.NO_LOGIN); } }
+    private void onLoginOverdue() {
+        if (place.isBeyondLimit(Priority.ORDINARY)) {
+            socket.closeForLimit(Limit.CONNECTIONS, CloseCode.OVERLOADED);
+        } else {
+            socket.closeForLimit(Limit.LOGIN_TIME, CloseCode.NO_LOGIN);
+        }
+    }
 
     ClientSocket socket() {
         return socket;

@@ -48,9 +48,12 @@ final class ClientPlace {
         return resize(bytesOf(access), priority) ? null : Limit.CONNECTION_MEMORY;
     }
 
-    boolean isBeyondLimit(Priority priority) { return Math.min(clientsAtArrival, clients.get()) > clientsMax + priority.partOf(clientsMax / ConnectionLimits.HEADROOM_DIVISOR); }
+    boolean isBeyondLimit(Priority priority) {
+        return Math.min(clientsAtArrival, clients.get())
+                > clientsMax + priority.partOf(clientsMax / ConnectionLimits.HEADROOM_DIVISOR);
+    }
 
-/** @return false if there is no room for a new login token. There always is for one that is no larger than an earlier one */
+    /** @return false if there is no room for a new login token. There always is for one that is no larger than an earlier one */
     boolean renew(Access access, Priority priority) {
         long bytes = bytesOf(access);
         return resize(bytes, priority) || bytes <= reservedBytes;

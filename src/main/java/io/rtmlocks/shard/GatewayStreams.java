@@ -64,7 +64,13 @@ final class GatewayStreams {
         stream.sessionsWithoutRoom.remove(sessionId);
         Rights rights = stream.isLocal
                 ? granted.rights()
-                : bus.shared().rightsCopies().retain(granted.rights(), isReplacement || stream.possibleWaiters.contains(sessionId) || ownsOrWaits.test(sessionId));
+                : bus.shared()
+                        .rightsCopies()
+                        .retain(
+                                granted.rights(),
+                                isReplacement
+                                        || stream.possibleWaiters.contains(sessionId)
+                                        || ownsOrWaits.test(sessionId));
         if (rights == null) {
             stream.sessionsWithoutRoom.add(sessionId);
             rights = Rights.NONE;
@@ -121,9 +127,13 @@ final class GatewayStreams {
         GatewayStream stream = byGateway.get(gateway);
         if (stream != null && command instanceof Command.SessionOnline online) {
             stream.usersBySession.put(online.sessionId(), online.userId());
-        } else if (stream != null && !stream.isLocal && command instanceof Command.ClientRequest client && client.call() == null && client.request().mayWait()) {
-stream.possibleWaiters.add(client.sessionId());
-} else if (command instanceof Command.SessionOffline offline) {
+        } else if (stream != null
+                && !stream.isLocal
+                && command instanceof Command.ClientRequest client
+                && client.call() == null
+                && client.request().mayWait()) {
+            stream.possibleWaiters.add(client.sessionId());
+        } else if (command instanceof Command.SessionOffline offline) {
             removeRights(gateway, offline.sessionId(), offline.epoch());
         } else if (command instanceof Command.SessionLogout logout) {
             removeRights(gateway, logout.sessionId(), logout.epoch());
@@ -136,7 +146,7 @@ stream.possibleWaiters.add(client.sessionId());
         if (stream != null && (known == null || known.epoch() <= epoch)) {
             release(stream, stream.rightsBySession.remove(sessionId));
             stream.usersBySession.remove(sessionId);
-stream.possibleWaiters.remove(sessionId);
+            stream.possibleWaiters.remove(sessionId);
             stream.sessionsWithoutRoom.remove(sessionId);
         }
     }
@@ -212,8 +222,8 @@ stream.possibleWaiters.remove(sessionId);
         private final Map<String, String> usersBySession = new HashMap<>();
         private final Set<String> sessionsWithoutRoom = new HashSet<>();
 
-/** Their acquire may still be in the log. Its wait is checked against their rights when it is applied. */
-private final Set<String> possibleWaiters = new HashSet<>();
+        /** Their acquire may still be in the log. Its wait is checked against their rights when it is applied. */
+        private final Set<String> possibleWaiters = new HashSet<>();
 
         /** A gateway of this node has counted the rights already. */
         private final boolean isLocal;

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.budget;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a connection that is not read for a while. */
 class ConnectionBuffersTest implements ConnectionBuffers.Intake {
@@ -70,24 +69,28 @@ class ConnectionBuffersTest implements ConnectionBuffers.Intake {
     }
 
     @ParameterizedTest
-@ValueSource(booleans = {false, true})
-void largeReadThatWaitsForItsTurn_isDecodedAfterAHangUp_butNotAfterAReset(boolean isReset) {
-EmbeddedChannel channel = new EmbeddedChannel();
-ConnectionGuard busy = new ConnectionGuard() {
-@Override
-public void decodeInTurn(Runnable decoding) {} };
-channel.pipeline().addLast(new ConnectionBuffers(channel, new BufferBudget(1 << 20, () -> 0), this, busy));
+    @ValueSource(booleans = {false, true})
+    void largeReadThatWaitsForItsTurn_isDecodedAfterAHangUp_butNotAfterAReset(boolean isReset) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        ConnectionGuard busy = new ConnectionGuard() {
+            @Override
+            public void decodeInTurn(Runnable decoding) {}
+        };
+        channel.pipeline().addLast(new ConnectionBuffers(channel, new BufferBudget(1 << 20, () -> 0), this, busy));
 
-channel.writeInbound(Unpooled.wrappedBuffer(new byte[3_000]));
-assertThat(decodedBytes).isZero();
-assertThat(channel.config().isAutoRead()).isFalse();
-if (isReset) { channel.pipeline().fireExceptionCaught(new IOException("reset")); }
-channel.pipeline().fireChannelInactive();
+        channel.writeInbound(Unpooled.wrappedBuffer(new byte[3_000]));
+        assertThat(decodedBytes).isZero();
+        assertThat(channel.config().isAutoRead()).isFalse();
+        if (isReset) {
+            channel.pipeline().fireExceptionCaught(new IOException("reset"));
+        }
+        channel.pipeline().fireChannelInactive();
 
-assertThat(decodedBytes).isEqualTo(isReset ? 0 : 3_000);
-}
+        assertThat(decodedBytes).isEqualTo(isReset ? 0 : 3_000);
+    }
 
-@Test void clientHangsUpWhileItIsRead_allOfItsBacklogIsDecoded() {
+    @Test
+    void clientHangsUpWhileItIsRead_allOfItsBacklogIsDecoded() {
         EmbeddedChannel channel = new EmbeddedChannel();
         install(channel);
 

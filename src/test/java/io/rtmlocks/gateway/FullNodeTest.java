@@ -69,7 +69,7 @@ class FullNodeTest {
         JsonObject reply =
                 back.callSuccessfully("login", "userId", "alice", "resumeToken", alice.resumeToken, "urgent", true);
         assertThat(reply.getJsonArray("held")).hasSize(1);
-cluster.runFor(15_000);
-assertThat(cluster.connect(0).closeCode()).as("without a login").isEqualTo(1013);
+        cluster.runFor(15_000);
+        assertThat(cluster.connect(0).closeCode()).as("without a login").isEqualTo(1013);
     }
 }

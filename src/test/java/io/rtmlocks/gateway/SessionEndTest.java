@@ -86,7 +86,7 @@ class SessionEndTest {
     /** The leader has forgotten the rights of the session, and would refuse the request as forbidden. */
     @Test
     void signOut_frameWaitsForItsTurn_isNotSentAfterTheLogout() {
-        
+
         Map<String, String> settings = Map.of("limits.workPerSecond", "100000");
         try (GatewayWithFakeShards other = new GatewayWithFakeShards(SHORT_TIMEOUT_MS, SHORT_TIMEOUT_MS, settings)) {
             TestClient alice = other.login("alice");
@@ -94,8 +94,8 @@ class SessionEndTest {
                 alice.send("getLock", "channel", "c");
             }
             // The other reads wait for the answer to the first.
-alice.call("ping");
-awaitCommands(other, Command.ClientRequest.class, 1);
+            alice.call("ping");
+            awaitCommands(other, Command.ClientRequest.class, 1);
 
             other.deliverBlock(BLOCK);
 

@@ -95,8 +95,8 @@ class SeveralGatewaysTest {
         }
         assertThat(RunningNode.await(node.node().counts()).connections()).isEqualTo(CLIENTS);
         TestClient late = node.connect();
-late.send("login", "userId", "late");
-assertThat(late.closeCode()).isEqualTo(1013);
+        late.send("login", "userId", "late");
+        assertThat(late.closeCode()).isEqualTo(1013);
 
         clients.get(0).close(1000);
         Awaitility.await().until(() -> RunningNode.await(node.node().counts()).connections() < CLIENTS);

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.wire.BadFrameException;
-import io.vertx.core.json.JsonObject;
-import io.rtmlocks.wire.RequestFrame;
-import io.rtmlocks.lock.model.Caller;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.RequestFrame;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -83,11 +82,18 @@ class GatewayStreamsTest {
         announce(other, 4, "carol", Rights.of(List.of("c=*")));
         announce(other, 5, "carol", rightsTo("c"));
         assertThat(other.lacksRoomFor("node.b", "carol"))
-                .as("after a renewal with more rules").isTrue();
-announce(other, 6, "dave", Rights.of(List.of("c=*")));
-JsonObject wait = JsonObject.of("id", 1, "op", "acquireLock", "channel", "c", "lockName", "l", "retry", true);
-other.onCommand("node.b", new Command.ClientRequest(new Caller("dave", 1, 1), RequestFrame.read(wait.encode()).toRequest()));
-announce(other, 7, "dave", rightsTo("d"));
-assertThat(other.lacksRoomFor("node.b", "dave")).as("with a wait in the log").isFalse();
+                .as("after a renewal with more rules")
+                .isTrue();
+        announce(other, 6, "dave", Rights.of(List.of("c=*")));
+        JsonObject wait = JsonObject.of("id", 1, "op", "acquireLock", "channel", "c", "lockName", "l", "retry", true);
+        other.onCommand(
+                "node.b",
+                new Command.ClientRequest(
+                        new Caller("dave", 1, 1),
+                        RequestFrame.read(wait.encode()).toRequest()));
+        announce(other, 7, "dave", rightsTo("d"));
+        assertThat(other.lacksRoomFor("node.b", "dave"))
+                .as("with a wait in the log")
+                .isFalse();
     }
 }

@@ -336,7 +336,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Sends a long reply, which other requests may get as well. See {@link ReplyQueue#add(SharedReply, long, BooleanSupplier)}. */
     public void send(SharedReply reply, long id, BooleanSupplier hasLocks) {
-sendFirstHeartbeatBefore(reply.length());
+        sendFirstHeartbeatBefore(reply.length());
         if (shouldSend(1, 0)) {
             meters.framesOut(0, reply.length());
             replies.add(reply, id, hasLocks);
@@ -345,9 +345,13 @@ sendFirstHeartbeatBefore(reply.length());
         }
     }
 
-    private void sendFirstHeartbeatBefore(int bytes) { if (!isClosed && readLag.needsFirstHeartbeat(bytes)) { listener.onExtraHeartbeatDue(); } }
+    private void sendFirstHeartbeatBefore(int bytes) {
+        if (!isClosed && readLag.needsFirstHeartbeat(bytes)) {
+            listener.onExtraHeartbeatDue();
+        }
+    }
 
-/** Never sends it at once, so that each channel of a client that has just caught up gets its turn before the client is behind again. */
+    /** Never sends it at once, so that each channel of a client that has just caught up gets its turn before the client is behind again. */
     private void scheduleExtraHeartbeat() {
         if (!isExtraHeartbeatScheduled && readLag.needsHeartbeat()) {
             timers.after(0, () -> {

@@ -2,8 +2,8 @@
 package io.rtmlocks.gateway.socket;
 
 import io.rtmlocks.time.Slices;
-import java.util.Queue;
 import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -13,36 +13,43 @@ import java.util.function.LongSupplier;
  */
 final class DecodingTurns {
 
-private static final long TURN_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
-private static final long TURN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long TURN_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final long TURN_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
-private final Slices timers;
-private final LongSupplier nanos;
-private final Queue<Runnable> waiting = new ArrayDeque<>();
-private long leftNanos = TURN_NANOS_MIN;
-private long lastEndNanos;
-private boolean isTurnScheduled;
+    private final Slices timers;
+    private final LongSupplier nanos;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private long leftNanos = TURN_NANOS_MIN;
+    private long lastEndNanos;
+    private boolean isTurnScheduled;
 
-DecodingTurns(Slices timers, LongSupplier nanos) { this.timers = timers; this.nanos = nanos; }
+    DecodingTurns(Slices timers, LongSupplier nanos) {
+        this.timers = timers;
+        this.nanos = nanos;
+    }
 
-/** Runs the step at once if the turn has time left, and otherwise after those that are waiting. */
-void add(Runnable decoding) {
-waiting.add(decoding);
-proceed(); }
+    /** Runs the step at once if the turn has time left, and otherwise after those that are waiting. */
+    void add(Runnable decoding) {
+        waiting.add(decoding);
+        proceed();
+    }
 
-private void proceed() {
-while (leftNanos > 0 && !waiting.isEmpty()) {
-if (!isTurnScheduled) {
-timers.schedule(Slices.PAUSE_MILLIS, this::nextTurn);
-isTurnScheduled = true; }
-long startNanos = nanos.getAsLong();
-waiting.remove().run();
-lastEndNanos = nanos.getAsLong();
-leftNanos -= lastEndNanos - startNanos;
-} }
+    private void proceed() {
+        while (leftNanos > 0 && !waiting.isEmpty()) {
+            if (!isTurnScheduled) {
+                timers.schedule(Slices.PAUSE_MILLIS, this::nextTurn);
+                isTurnScheduled = true;
+            }
+            long startNanos = nanos.getAsLong();
+            waiting.remove().run();
+            lastEndNanos = nanos.getAsLong();
+            leftNanos -= lastEndNanos - startNanos;
+        }
+    }
 
-private void nextTurn() {
-isTurnScheduled = false;
-leftNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, nanos.getAsLong() - lastEndNanos));
-proceed(); }
+    private void nextTurn() {
+        isTurnScheduled = false;
+        leftNanos = Math.max(TURN_NANOS_MIN, Math.min(TURN_NANOS_MAX, nanos.getAsLong() - lastEndNanos));
+        proceed();
+    }
 }

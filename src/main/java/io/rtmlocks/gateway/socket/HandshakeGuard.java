@@ -1,13 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import java.util.concurrent.TimeUnit;
-import io.rtmlocks.telemetry.FailureScope;
-import io.rtmlocks.time.Slices;
-
-import io.netty.channel.EventLoop;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.util.AttributeKey;
@@ -18,7 +14,9 @@ import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.socket.AcceptThrottle.AcceptRate;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Limit;
+import io.rtmlocks.time.Slices;
 import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
@@ -26,6 +24,7 @@ import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.impl.HttpServerConnection;
 import io.vertx.core.internal.http.WebSocketInternal;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +44,7 @@ final class HandshakeGuard {
     private final Executor afterCurrentTurn;
 
     private final int socketBytes;
-private @Nullable DecodingTurns decodingTurns;
+    private @Nullable DecodingTurns decodingTurns;
 
     /** @param afterCurrentTurn runs a task on the gateway's context, after the tasks that are queued there */
     HandshakeGuard(
@@ -87,16 +86,25 @@ private @Nullable DecodingTurns decodingTurns;
         HttpRequestGate.install(
                 connection,
                 nodeLimits.buffers(),
-                new HttpGuard(address, nodeLimits, meters.limits(), decodingTurnsOn(channel.eventLoop())::add, timers::monotonicMillis));
+                new HttpGuard(
+                        address,
+                        nodeLimits,
+                        meters.limits(),
+                        decodingTurnsOn(channel.eventLoop())::add,
+                        timers::monotonicMillis));
         channel.closeFuture().addListener(done -> afterCurrentTurn.execute(timeout::cancel));
     }
 
     /** All connections of a gateway have the same event loop. */
-private DecodingTurns decodingTurnsOn(EventLoop loop) {
-if (decodingTurns == null) {
-Slices turns = (millis, task) -> { Future<?> unused = loop.schedule(() -> FailureScope.TASK.run(task), millis, TimeUnit.MILLISECONDS); };
-decodingTurns = new DecodingTurns(turns, System::nanoTime); }
-return decodingTurns; }
+    private DecodingTurns decodingTurnsOn(EventLoop loop) {
+        if (decodingTurns == null) {
+            Slices turns = (millis, task) -> {
+                Future<?> unused = loop.schedule(() -> FailureScope.TASK.run(task), millis, TimeUnit.MILLISECONDS);
+            };
+            decodingTurns = new DecodingTurns(turns, System::nanoTime);
+        }
+        return decodingTurns;
+    }
 
     /**
      * Counts a TCP connection until it is closed. Called on any thread.

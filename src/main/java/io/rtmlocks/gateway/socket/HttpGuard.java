@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import java.util.function.Consumer;
-
 import io.netty.handler.codec.http.HttpRequest;
 import io.rtmlocks.budget.ConnectionGuard;
 import io.rtmlocks.budget.FloodLimit;
 import io.rtmlocks.telemetry.Limit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Charges the unauthenticated requests of a TCP connection to the address of their client, and reports what the budgets do to it. */
@@ -17,7 +16,7 @@ final class HttpGuard implements ConnectionGuard {
     private final LimitReports reports;
     private final LongSupplier monotonicMillis;
     private final FloodLimit floodLimit;
-private final Consumer<Runnable> decodingTurns;
+    private final Consumer<Runnable> decodingTurns;
 
     /** The client of the latest request. A proxy sends the requests of many clients on one connection. */
     private String client;
@@ -25,17 +24,25 @@ private final Consumer<Runnable> decodingTurns;
     /** A trusted proxy's own health check is free. If clients could make it wait, the proxy would take the node out for everybody. */
     private boolean isProxyCheck;
 
-    HttpGuard(String peer, NodeLimits limits, LimitReports reports, Consumer<Runnable> decodingTurns, LongSupplier monotonicMillis) {
+    HttpGuard(
+            String peer,
+            NodeLimits limits,
+            LimitReports reports,
+            Consumer<Runnable> decodingTurns,
+            LongSupplier monotonicMillis) {
         this.peer = peer;
         this.limits = limits;
         this.reports = reports;
         this.monotonicMillis = monotonicMillis;
         this.floodLimit = new FloodLimit(monotonicMillis.getAsLong());
         this.decodingTurns = decodingTurns;
-this.client = peer; }
+        this.client = peer;
+    }
 
-@Override
-public void decodeInTurn(Runnable decoding) { decodingTurns.accept(decoding); }
+    @Override
+    public void decodeInTurn(Runnable decoding) {
+        decodingTurns.accept(decoding);
+    }
 
     @Override
     public long delayMillis(HttpRequest head) {

@@ -108,7 +108,7 @@ final class ReplyQueue {
         if (!entries.isEmpty()
                 && timers.millis() - entries.element().sinceMillis >= OWNER_WAIT_MILLIS_MAX
                 && hasLocks.getAsBoolean()) {
-onRefused.run();
+            onRefused.run();
             while (!entries.isEmpty()) {
                 sendNext(false);
             }

@@ -33,7 +33,8 @@ class HttpGuardTest {
                 100,
                 new SharedNodeState().connectionMemory(),
                 frozen);
-        HttpGuard guard = new HttpGuard(peer, limits, new LimitReports(Meters.unexported(), () -> 0), Runnable::run, () -> 0);
+        HttpGuard guard =
+                new HttpGuard(peer, limits, new LimitReports(Meters.unexported(), () -> 0), Runnable::run, () -> 0);
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.HEAD, path);
         request.headers().set("X-Forwarded-For", client);
 
