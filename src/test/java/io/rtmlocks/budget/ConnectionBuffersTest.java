@@ -7,7 +7,10 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of a connection that is not read for a while. */
 class ConnectionBuffersTest implements ConnectionBuffers.Intake {
@@ -63,6 +66,27 @@ class ConnectionBuffersTest implements ConnectionBuffers.Intake {
 
         assertThat(decodedBytes).isBetween(16_000L, 100_000L);
         assertThat(channel.isActive()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void largeReadThatWaitsForItsTurn_isDecodedAfterAHangUp_butNotAfterAReset(boolean isReset) {
+        EmbeddedChannel channel = new EmbeddedChannel();
+        ConnectionGuard busy = new ConnectionGuard() {
+            @Override
+            public void decodeInTurn(Runnable decoding) {}
+        };
+        channel.pipeline().addLast(new ConnectionBuffers(channel, new BufferBudget(1 << 20, () -> 0), this, busy));
+
+        channel.writeInbound(Unpooled.wrappedBuffer(new byte[3_000]));
+        assertThat(decodedBytes).isZero();
+        assertThat(channel.config().isAutoRead()).isFalse();
+        if (isReset) {
+            channel.pipeline().fireExceptionCaught(new IOException("reset"));
+        }
+        channel.pipeline().fireChannelInactive();
+
+        assertThat(decodedBytes).isEqualTo(isReset ? 0 : 3_000);
     }
 
     @Test

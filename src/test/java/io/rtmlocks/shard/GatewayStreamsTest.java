@@ -7,10 +7,14 @@ import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.RequestFrame;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -53,7 +57,7 @@ class GatewayStreamsTest {
     }
 
     @Test
-    void rightsOfAnotherNode_areKeptOnce_andOnAFullNodeOnlyForOwners(Vertx vertx) {
+    void rightsOfAnotherNode_areKeptOnce_andOnAFullNodeOnlyForOwners(Vertx vertx) throws BadFrameException {
         NodeBus bus = new NodeBus(vertx, "leader");
         ConnectionMemory memory = bus.shared().connectionMemory();
         memory.setShareBytes(rightsTo("a").bytes());
@@ -80,5 +84,16 @@ class GatewayStreamsTest {
         assertThat(other.lacksRoomFor("node.b", "carol"))
                 .as("after a renewal with more rules")
                 .isTrue();
+        announce(other, 6, "dave", Rights.of(List.of("c=*")));
+        JsonObject wait = JsonObject.of("id", 1, "op", "acquireLock", "channel", "c", "lockName", "l", "retry", true);
+        other.onCommand(
+                "node.b",
+                new Command.ClientRequest(
+                        new Caller("dave", 1, 1),
+                        RequestFrame.read(wait.encode()).toRequest()));
+        announce(other, 7, "dave", rightsTo("d"));
+        assertThat(other.lacksRoomFor("node.b", "dave"))
+                .as("with a wait in the log")
+                .isFalse();
     }
 }
