@@ -69,6 +69,7 @@ const lettersOf = (value) =>
 export function lacksChanges({ body, hasMoved }, baseJson, sentJson) {
   const values = [baseJson, sentJson, JSON.stringify(body)].map(parseCollapsed);
   if (!body || typeof body !== typeof values[1]) return false;
+  /** @type {Record<string, unknown>[]} */
   const [before, sent, shown] = values.every(isRecord) ? values : values.map((value) => ({ value }));
   return changedFields(before, sent).filter((key) => key in sent && key in shown)
     .some((key) => isSameValue(before[key], shown[key]) || (!hasMoved && lettersOf(sent[key]) !== lettersOf(shown[key])));
