@@ -106,19 +106,19 @@ class FailureScopesTest {
         IntStream.range(1, NodeShape.GATEWAYS).forEach(i -> cluster.connect(leader));
         TestClient dave = watcher("dave");
 
-        fail(Site.FAN_OUT, 1, FailureScope.CONNECTION, () -> alice.sendLock("setLock", "m"));
+        fail(Site.FAN_OUT, 2, FailureScope.CONNECTION, () -> alice.sendLock("setLock", "m"));
 
         assertThat(carol.closeCode()).isEqualTo(CLOSED_AFTER_FAILURE);
         assertThat(dave.nextFrame().getString("lockName")).isEqualTo("m");
         assertGetsEvents(dave);
     }
 
-    /** The clock is read when the round ends, after the one write. */
+    /** The clock is read when the round begins, and again after the one write. */
     @Test
     void roundOfEventsFails_subscribersGetASnapshot() {
         TestClient carol = watcher("carol");
 
-        fail(Site.FAN_OUT, 2, FailureScope.STREAM, () -> alice.sendLock("setLock", "m"));
+        fail(Site.FAN_OUT, 3, FailureScope.STREAM, () -> alice.sendLock("setLock", "m"));
 
         assertThat(carol.nextFrame().getString("lockName")).isEqualTo("m");
         assertThat(carol.nextFrame().getString("eventType")).isEqualTo("SNAPSHOT");
