@@ -24,8 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An {@link HonestCrowd} asks real nodes for several times the memory that they have, and then the state fills up too. What each node counts
- * has to match its live heap, and the owners of locks have to keep them. The deep run asks for ten times what fits, also of a cluster.
+ * An {@link HonestCrowd} asks real nodes for several times the memory that they have, and then the state fills up too. What each node
+ * counts has to match its live heap, and the owners of locks have to keep them. The deep run asks for ten times what fits, also of a
+ * cluster.
  */
 @Tag(Tags.PROCESS)
 class CrowdMemoryIT {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The long replies that a connection has not been sent yet, and the frames behind them. A {@link SharedReply} waits here as a reference,
  * until the {@link WritePacer} has a turn for it and the client has read the previous one. The queue counts towards the buffer budget.
  *
- * <p>Heartbeats, grants and losses wait here too. So that this costs no lock, the replies of an owner or a waiter are refused once they have
- * waited for {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the gateway's context.
+ * <p>Heartbeats, grants and losses wait here too. So that this costs no lock, the replies of an owner or a waiter are refused once they
+ * have waited for {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the gateway's context.
  */
 final class ReplyQueue {
 
