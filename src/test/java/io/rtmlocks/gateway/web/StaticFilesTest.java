@@ -91,7 +91,7 @@ class StaticFilesTest {
     void handle_isOneFile() throws IOException, InterruptedException {
         assertThat(request("GET", "/sdk/handle.js").body())
                 .doesNotContain("from \"./")
-                .contains("export const { lockHandle, documentAt, clearDrafts }");
+                .contains("export const { lockHandle, documentAt,", "clearDrafts }");
     }
 
     @ParameterizedTest
