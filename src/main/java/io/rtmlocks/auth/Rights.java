@@ -40,6 +40,9 @@ public record Rights(
     /** The heap of a rule, without the characters of its names. */
     private static final int RULE_BYTES = 176;
 
+    /** The extra heap of a rule that names locks. */
+    private static final int LOCK_PATTERN_BYTES = 64;
+
     private static final int ORDINARY_RULES_MAX = 8;
 
     /**
@@ -182,6 +185,7 @@ public record Rights(
         long bytes = 0;
         for (RightsRule rule : rules) {
             bytes += RULE_BYTES + bytesOf(rule.channelPattern()) + bytesOf(rule.lockPattern());
+            bytes += rule.lockPattern().equals(Glob.ANY) ? 0 : LOCK_PATTERN_BYTES;
         }
         for (LocksMax line : locksMax) {
             bytes += RULE_BYTES + bytesOf(line.channelPattern());

@@ -164,7 +164,7 @@ class ConnectionMemoryIT {
         String[] rules = IntStream.range(0, 500).mapToObj(i -> i + "/a=*").toArray(String[]::new);
 
         boolean hasRoom = true;
-        while (hasRoom && clients.size() < 1_500) {
+        while (hasRoom && clients.size() < 1_200) {
             hasRoom = logsIn(rules);
         }
 
