@@ -14,9 +14,9 @@
   <!-- The others' word for a member that a test stops. -->
   <logger name="com.hazelcast" level="ERROR"/>
   <!-- The simulation makes trouble all the time. -->
-  <logger name="io.rtmlocks.raft.ReplicaSupervisor" level="ERROR"/>
+  <logger name="io.rtmlocks.shard.raft.ReplicaSupervisor" level="ERROR"/>
   <!-- Tests damage what is on disk. -->
-  <logger name="io.rtmlocks.raft.ReplicaStorage" level="OFF"/>
+  <logger name="io.rtmlocks.shard.raft.ReplicaStorage" level="OFF"/>
   <appender name="CONSENSUS_FAILURES" class="io.rtmlocks.sim.invariant.ConsensusFailures"/>
   <logger name="io.microraft" level="ERROR" additivity="false">
     <appender-ref ref="CONSENSUS_FAILURES"/>

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import io.rtmlocks.browser.Browsers;
-import io.rtmlocks.ops.Scrape;
-import io.rtmlocks.tls.TestCertificate;
+import io.rtmlocks.node.ops.Scrape;
+import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.Writer;

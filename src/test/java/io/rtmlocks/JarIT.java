@@ -165,7 +165,7 @@ class JarIT {
         try (JarFile jar = new JarFile("target/rtm-locks-client.jar")) {
             assertThat(jar.stream().map(entry -> entry.getName()).filter(name -> name.endsWith(".class")))
                     .allMatch(name ->
-                            name.startsWith("io/rtmlocks/client/") || name.equals("io/rtmlocks/time/BootClock.class"));
+                            name.startsWith("io/rtmlocks/client/") || name.equals("io/rtmlocks/support/time/BootClock.class"));
         }
     }
 }

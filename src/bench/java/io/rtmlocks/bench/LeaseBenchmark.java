@@ -2,7 +2,7 @@
 package io.rtmlocks.bench;
 
 import io.rtmlocks.FreePorts;
-import io.rtmlocks.api.ApiClient;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -2,7 +2,7 @@
 package io.rtmlocks.bench;
 
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.ops.Scrape;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;

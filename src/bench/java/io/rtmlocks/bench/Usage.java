@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.ops.Scrape;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.DoubleSummaryStatistics;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.reload.FileWatcher;
-import io.rtmlocks.reload.WatchedFile;
+import io.rtmlocks.support.reload.FileWatcher;
+import io.rtmlocks.support.reload.WatchedFile;
+import io.rtmlocks.support.text.TextFile;
+import io.rtmlocks.support.text.UnreadableFileException;
 import io.rtmlocks.telemetry.LogEvent;
-import io.rtmlocks.text.TextFile;
-import io.rtmlocks.text.UnreadableFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

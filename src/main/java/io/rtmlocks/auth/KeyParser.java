@@ -2,8 +2,8 @@
 package io.rtmlocks.auth;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import io.rtmlocks.text.PemBlock;
-import io.rtmlocks.tls.PemKeys;
+import io.rtmlocks.support.text.PemBlock;
+import io.rtmlocks.support.tls.PemKeys;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

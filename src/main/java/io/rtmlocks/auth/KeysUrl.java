@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.outbound.HttpUrl;
-import io.rtmlocks.outbound.OutboundClient;
-import io.rtmlocks.outbound.OutboundSettings;
-import io.rtmlocks.text.TextFile;
-import io.rtmlocks.text.UnreadableFileException;
+import io.rtmlocks.support.outbound.HttpUrl;
+import io.rtmlocks.support.outbound.OutboundClient;
+import io.rtmlocks.support.outbound.OutboundSettings;
+import io.rtmlocks.support.text.TextFile;
+import io.rtmlocks.support.text.UnreadableFileException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.List;

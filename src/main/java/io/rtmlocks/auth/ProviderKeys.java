@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.auth;
 
-import io.rtmlocks.outbound.OutboundClient;
+import io.rtmlocks.support.outbound.OutboundClient;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import java.util.ArrayList;

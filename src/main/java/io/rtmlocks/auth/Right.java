@@ -2,7 +2,7 @@
 package io.rtmlocks.auth;
 
 import io.rtmlocks.lock.model.Operation;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.model.Commit;
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

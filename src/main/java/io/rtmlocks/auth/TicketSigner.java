@@ -4,7 +4,7 @@ package io.rtmlocks.auth;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.TicketLifetime;
-import io.rtmlocks.text.Sha256;
+import io.rtmlocks.support.text.Sha256;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigInteger;

@@ -3,7 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
 import io.rtmlocks.lock.model.UserBlock;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 
 /**
  * Forwards a client's HTTP request from the gateway that received it to the gateway that has the client's connection.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 
 /**
  * A heartbeat between nodes, see {@link NodePulses}.

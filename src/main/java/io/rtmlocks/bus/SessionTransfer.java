@@ -3,7 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import io.rtmlocks.admin.Gaps;
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.config.Secret;
-import io.rtmlocks.outbound.HttpUrl;
-import io.rtmlocks.outbound.OutboundClient;
+import io.rtmlocks.node.admin.Gaps;
+import io.rtmlocks.support.outbound.HttpUrl;
+import io.rtmlocks.support.outbound.OutboundClient;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -3,7 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.config.Secret;
 import io.rtmlocks.config.ValueRule;
-import io.rtmlocks.outbound.HttpUrl;
+import io.rtmlocks.support.outbound.HttpUrl;
 import io.rtmlocks.wire.LockPath;
 import io.vertx.core.json.JsonObject;
 import java.net.URI;

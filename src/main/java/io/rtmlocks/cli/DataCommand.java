@@ -3,10 +3,10 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.node.DataRestore;
 import io.rtmlocks.node.StoredNode;
-import io.rtmlocks.storage.FileReport;
-import io.rtmlocks.storage.FolderBackup;
-import io.rtmlocks.storage.ShardContents;
-import io.rtmlocks.storage.StorageException;
+import io.rtmlocks.shard.storage.FileReport;
+import io.rtmlocks.shard.storage.FolderBackup;
+import io.rtmlocks.shard.storage.ShardContents;
+import io.rtmlocks.shard.storage.StorageException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

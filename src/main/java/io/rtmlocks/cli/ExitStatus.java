@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.storage.StorageException.FolderInUseException;
+import io.rtmlocks.shard.storage.StorageException;
+import io.rtmlocks.shard.storage.StorageException.FolderInUseException;
 
 /** The exit statuses of the process. The help of {@link RootCommand} and of {@link ExecCommand} lists them with their remedies. */
 final class ExitStatus {

@@ -2,8 +2,8 @@
 package io.rtmlocks.cli;
 
 import io.rtmlocks.config.Config;
-import io.rtmlocks.outbound.HttpUrl;
-import io.rtmlocks.outbound.OutboundClient;
+import io.rtmlocks.support.outbound.HttpUrl;
+import io.rtmlocks.support.outbound.OutboundClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

@@ -3,7 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.cli.process.ChildProcess;
 import io.rtmlocks.cli.process.ProcessSignals;
-import io.rtmlocks.time.BootClock;
+import io.rtmlocks.support.time.BootClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

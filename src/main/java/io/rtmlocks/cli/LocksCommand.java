@@ -4,7 +4,7 @@ package io.rtmlocks.cli;
 import static io.rtmlocks.cli.AdminApiOptions.objects;
 import static io.rtmlocks.cli.AdminApiOptions.urlEncode;
 
-import io.rtmlocks.admin.Gaps;
+import io.rtmlocks.node.admin.Gaps;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,9 +2,9 @@
 package io.rtmlocks.cli;
 
 import io.rtmlocks.config.ConfigKey;
-import io.rtmlocks.outbound.HttpUrl;
-import io.rtmlocks.outbound.OutboundClient;
-import io.rtmlocks.outbound.OutboundSettings;
+import io.rtmlocks.support.outbound.HttpUrl;
+import io.rtmlocks.support.outbound.OutboundClient;
+import io.rtmlocks.support.outbound.OutboundSettings;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;

@@ -3,7 +3,7 @@ package io.rtmlocks.cli;
 
 import static io.rtmlocks.cli.AdminApiOptions.objects;
 
-import io.rtmlocks.admin.Gaps;
+import io.rtmlocks.node.admin.Gaps;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.cli.process.InheritedDescriptors;
 import io.rtmlocks.config.ConfigException;
-import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.version.Release;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.lock.version.Release;
+import io.rtmlocks.shard.storage.StorageException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;

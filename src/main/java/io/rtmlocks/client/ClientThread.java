@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import io.rtmlocks.time.BootClock;
+import io.rtmlocks.support.time.BootClock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;

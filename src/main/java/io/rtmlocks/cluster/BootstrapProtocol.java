@@ -3,8 +3,8 @@ package io.rtmlocks.cluster;
 
 import io.rtmlocks.cluster.MemberReport.ShardStatus;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
-import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.log.ReplicaStatus;
+import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.ReplicaStatus;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

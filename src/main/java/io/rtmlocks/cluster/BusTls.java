@@ -2,14 +2,14 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.config.Config.ClusterSettings;
-import io.rtmlocks.reload.WatchedFile;
-import io.rtmlocks.tls.Credentials;
-import io.rtmlocks.tls.CurrentKeyManager;
-import io.rtmlocks.tls.CurrentTrustManager;
-import io.rtmlocks.tls.DerivedCredentials;
-import io.rtmlocks.tls.UnusablePemException;
-import io.rtmlocks.tls.WatchedCertificates;
-import io.rtmlocks.tls.WatchedCertificates.Mutual;
+import io.rtmlocks.support.reload.WatchedFile;
+import io.rtmlocks.support.tls.Credentials;
+import io.rtmlocks.support.tls.CurrentKeyManager;
+import io.rtmlocks.support.tls.CurrentTrustManager;
+import io.rtmlocks.support.tls.DerivedCredentials;
+import io.rtmlocks.support.tls.UnusablePemException;
+import io.rtmlocks.support.tls.WatchedCertificates;
+import io.rtmlocks.support.tls.WatchedCertificates.Mutual;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.EventBusOptions;

@@ -2,7 +2,7 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.config.Config.ClusterSettings;
-import io.rtmlocks.text.Sha256;
+import io.rtmlocks.support.text.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.ShardLog;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

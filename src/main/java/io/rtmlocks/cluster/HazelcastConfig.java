@@ -9,7 +9,7 @@ import com.hazelcast.config.SocketInterceptorConfig;
 import com.hazelcast.config.TcpIpConfig;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.config.Config.ClusterSettings;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -2,7 +2,7 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.cluster.MemberReport.Health;
-import io.rtmlocks.log.ReplicaStatus;
+import io.rtmlocks.shard.log.ReplicaStatus;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

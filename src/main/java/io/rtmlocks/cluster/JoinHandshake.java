@@ -3,7 +3,7 @@ package io.rtmlocks.cluster;
 
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.config.HostAddress;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;

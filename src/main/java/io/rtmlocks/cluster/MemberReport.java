@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
+import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
 import io.rtmlocks.wire.binary.BinaryCodecs;

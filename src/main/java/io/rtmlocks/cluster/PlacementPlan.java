@@ -2,7 +2,7 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.cluster.ClusterMap.ClusterNode;
-import io.rtmlocks.log.ReplicaGroup;
+import io.rtmlocks.shard.log.ReplicaGroup;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

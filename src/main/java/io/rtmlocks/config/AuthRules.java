@@ -6,7 +6,7 @@ import static io.rtmlocks.auth.TokenKey.isLongSecret;
 
 import io.rtmlocks.auth.KeyFile;
 import io.rtmlocks.auth.TokenAlgorithm;
-import io.rtmlocks.outbound.HttpUrl;
+import io.rtmlocks.support.outbound.HttpUrl;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;

@@ -3,10 +3,10 @@ package io.rtmlocks.config;
 
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.outbound.OutboundSettings;
-import io.rtmlocks.tls.Credentials;
-import io.rtmlocks.tls.UnusablePemException;
-import io.rtmlocks.webhook.WebhookTarget;
+import io.rtmlocks.shard.webhook.WebhookTarget;
+import io.rtmlocks.support.outbound.OutboundSettings;
+import io.rtmlocks.support.tls.Credentials;
+import io.rtmlocks.support.tls.UnusablePemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

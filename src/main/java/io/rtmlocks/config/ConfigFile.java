@@ -2,8 +2,8 @@
 package io.rtmlocks.config;
 
 import io.rtmlocks.config.ResolvedSettings.Value;
-import io.rtmlocks.text.TextFile;
-import io.rtmlocks.text.UnreadableFileException;
+import io.rtmlocks.support.text.TextFile;
+import io.rtmlocks.support.text.UnreadableFileException;
 import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Arrays;

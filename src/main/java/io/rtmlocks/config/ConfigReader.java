@@ -5,7 +5,7 @@ import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.outbound.OutboundSettings;
+import io.rtmlocks.support.outbound.OutboundSettings;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;

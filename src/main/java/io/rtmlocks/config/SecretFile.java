@@ -2,7 +2,7 @@
 package io.rtmlocks.config;
 
 import io.rtmlocks.auth.TokenKey;
-import io.rtmlocks.reload.WatchedFile;
+import io.rtmlocks.support.reload.WatchedFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@
 package io.rtmlocks.config;
 
 import io.rtmlocks.auth.TokenAlgorithm;
-import io.rtmlocks.outbound.HttpUrl;
+import io.rtmlocks.support.outbound.HttpUrl;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.budget.Account;
-import io.rtmlocks.budget.Accounts;
-import io.rtmlocks.budget.Allowance;
-import io.rtmlocks.budget.Cost;
-import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.config.Config.UserLimit;
+import io.rtmlocks.gateway.budget.Account;
+import io.rtmlocks.gateway.budget.Accounts;
+import io.rtmlocks.gateway.budget.Allowance;
+import io.rtmlocks.gateway.budget.Cost;
+import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.Admitted;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.socket.LimitReports;

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.api.Backend;
-import io.rtmlocks.api.CallId;
-import io.rtmlocks.api.Problem;
-import io.rtmlocks.api.SignOutService;
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.TicketVerifier;
-import io.rtmlocks.budget.Account;
-import io.rtmlocks.budget.Cost;
+import io.rtmlocks.gateway.api.Backend;
+import io.rtmlocks.gateway.api.CallId;
+import io.rtmlocks.gateway.api.Problem;
+import io.rtmlocks.gateway.api.SignOutService;
+import io.rtmlocks.gateway.budget.Account;
+import io.rtmlocks.gateway.budget.Cost;
 import io.rtmlocks.lock.model.Metadata;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

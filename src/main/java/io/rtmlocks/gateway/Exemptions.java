@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.budget.Account;
-import io.rtmlocks.budget.Credit;
+import io.rtmlocks.gateway.budget.Account;
+import io.rtmlocks.gateway.budget.Credit;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.upstream.ShardSender;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

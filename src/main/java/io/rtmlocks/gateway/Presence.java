@@ -10,8 +10,8 @@ import io.rtmlocks.gateway.socket.ClientSocket.Closure;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.telemetry.FailureScope;
-import io.rtmlocks.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import org.jspecify.annotations.Nullable;
 

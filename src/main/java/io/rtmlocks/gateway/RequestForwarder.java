@@ -7,7 +7,7 @@ import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.Signatures;
 import io.rtmlocks.gateway.socket.HttpConnections;
 import io.rtmlocks.gateway.socket.HttpConnections.Response;
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.api.CallId;
-import io.rtmlocks.api.Problem;
+import io.rtmlocks.gateway.api.CallId;
+import io.rtmlocks.gateway.api.Problem;
 import io.rtmlocks.gateway.session.Admitted;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
@@ -18,7 +18,7 @@ import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;
@@ -139,7 +139,7 @@ final class ShardCalls {
         this.meters = meters;
     }
 
-    /** See {@link io.rtmlocks.api.Backend#call}. */
+    /** See {@link io.rtmlocks.gateway.api.Backend#call}. */
     Future<Reply> call(CallId id, String userId, Request request, Admitted admitted) {
         if (isDraining) {
             return Future.failedFuture(

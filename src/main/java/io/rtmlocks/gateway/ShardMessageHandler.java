@@ -12,8 +12,8 @@ import io.rtmlocks.bus.NodeUrl;
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.upstream.ShardStream;
-import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.support.time.TimerWheel;
 import java.util.function.Consumer;
 
 /** Passes each message from a shard or another gateway to the part of this gateway that it concerns. */

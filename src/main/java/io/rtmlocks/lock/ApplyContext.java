@@ -17,7 +17,7 @@ import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.lock.model.Subject;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.UserBlocks;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -10,7 +10,7 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StorageEvent;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -6,7 +6,7 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 

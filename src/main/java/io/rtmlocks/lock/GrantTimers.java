@@ -4,7 +4,7 @@ package io.rtmlocks.lock;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
 import io.rtmlocks.lock.model.LockEvent;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ package io.rtmlocks.lock;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.LockEvent;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -14,7 +14,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlocks;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -266,7 +266,7 @@ public final class LockTable {
                 channels.nonEmpty().size(), channels.totals.locks, channels.totals.held, channels.totals.waiters);
     }
 
-    /** The {@link io.rtmlocks.version.FormatVersion} that every node of the cluster knows, 0 before a leader has said so. */
+    /** The {@link io.rtmlocks.lock.version.FormatVersion} that every node of the cluster knows, 0 before a leader has said so. */
     public int version() {
         return version;
     }

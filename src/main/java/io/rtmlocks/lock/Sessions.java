@@ -9,7 +9,7 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

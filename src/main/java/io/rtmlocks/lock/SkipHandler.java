@@ -5,7 +5,7 @@ import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 
 /**
  * What a table does instead of executing a command that has thrown, see {@link SkippedCommands}. No lock, wait, item or session changes.

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SkippedCommands {
 
-    /** The {@link io.rtmlocks.version.FormatVersion} since which skips are recorded. */
+    /** The {@link io.rtmlocks.lock.version.FormatVersion} since which skips are recorded. */
     public static final int SINCE = 14;
 
     private static final long RECENT_MILLIS = 10_000;

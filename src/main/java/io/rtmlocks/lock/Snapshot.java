@@ -22,7 +22,7 @@ import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.UserBlock;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.TextBytes;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.admin.AdminNode;
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.config.HeapShares;
-import io.rtmlocks.log.ReplicaStatus;
-import io.rtmlocks.raft.RaftSettings;
-import io.rtmlocks.raft.ReplicaStorage;
-import io.rtmlocks.raft.ReplicatedLogFactory;
+import io.rtmlocks.node.admin.AdminNode;
+import io.rtmlocks.shard.log.ReplicaStatus;
+import io.rtmlocks.shard.raft.RaftSettings;
+import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.raft.ReplicatedLogFactory;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
-import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.Future;
 import java.util.BitSet;
 import java.util.List;

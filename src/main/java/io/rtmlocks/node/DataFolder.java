@@ -7,24 +7,24 @@ import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.config.HeapShares;
-import io.rtmlocks.log.DurableShardLog;
-import io.rtmlocks.log.ShardLog;
-import io.rtmlocks.raft.ReplicaStorage;
-import io.rtmlocks.storage.Disk;
-import io.rtmlocks.storage.DurableLog;
-import io.rtmlocks.storage.FolderDisk;
-import io.rtmlocks.storage.LogOwner;
-import io.rtmlocks.storage.ShardContents;
-import io.rtmlocks.storage.ShardStorage;
-import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.storage.StorageException.DamagedShardException;
-import io.rtmlocks.storage.StorageListener;
-import io.rtmlocks.storage.StorageListener.StorageStatus;
-import io.rtmlocks.storage.StorageSettings;
+import io.rtmlocks.shard.log.DurableShardLog;
+import io.rtmlocks.shard.log.ShardLog;
+import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.storage.Disk;
+import io.rtmlocks.shard.storage.DurableLog;
+import io.rtmlocks.shard.storage.FolderDisk;
+import io.rtmlocks.shard.storage.LogOwner;
+import io.rtmlocks.shard.storage.ShardContents;
+import io.rtmlocks.shard.storage.ShardStorage;
+import io.rtmlocks.shard.storage.StorageException;
+import io.rtmlocks.shard.storage.StorageException.DamagedShardException;
+import io.rtmlocks.shard.storage.StorageListener;
+import io.rtmlocks.shard.storage.StorageListener.StorageStatus;
+import io.rtmlocks.shard.storage.StorageSettings;
+import io.rtmlocks.support.time.AlignedTimers;
+import io.rtmlocks.support.time.NodeClocks;
+import io.rtmlocks.support.time.Slices;
 import io.rtmlocks.telemetry.LogEvent;
-import io.rtmlocks.time.AlignedTimers;
-import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.time.Slices;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -168,7 +168,7 @@ final class DataFolder extends VerticleBase {
         return HexFormat.of().formatHex(state.resumeKey());
     }
 
-    /** Notes which {@link io.rtmlocks.version.FormatVersion} the shards use, so that an earlier release refuses the folder. */
+    /** Notes which {@link io.rtmlocks.lock.version.FormatVersion} the shards use, so that an earlier release refuses the folder. */
     void noteUsedVersion(int version) {
         if (version > state.usedVersion() && log.takesCommands()) {
             state = state.withUsedVersion(version);

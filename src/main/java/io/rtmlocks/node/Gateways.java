@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.admin.Admin;
-import io.rtmlocks.admin.AdminException;
-import io.rtmlocks.api.Problem;
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
-import io.rtmlocks.budget.Accounts;
-import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewaySettings;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.GatewayVerticle;
 import io.rtmlocks.gateway.GatewayVerticle.Counts;
+import io.rtmlocks.gateway.api.Problem;
+import io.rtmlocks.gateway.budget.Accounts;
+import io.rtmlocks.gateway.budget.BufferBudget;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.web.DemoNodes;
+import io.rtmlocks.node.admin.Admin;
+import io.rtmlocks.node.admin.AdminException;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
-import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

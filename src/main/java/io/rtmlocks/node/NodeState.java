@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.storage.ShardContents;
-import io.rtmlocks.storage.ShardStorage;
-import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.lock.version.Since;
+import io.rtmlocks.shard.storage.ShardContents;
+import io.rtmlocks.shard.storage.ShardStorage;
+import io.rtmlocks.shard.storage.StorageException;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
 import io.rtmlocks.wire.binary.BinaryCodecs;

@@ -3,10 +3,10 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
-import io.rtmlocks.time.NodeClocks;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.telemetry.ServiceState.Problem;
-import io.rtmlocks.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -2,13 +2,13 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ShardBootstrap;
-import io.rtmlocks.log.ShardLogEntry;
-import io.rtmlocks.log.StoredTable;
-import io.rtmlocks.raft.ReplicaStorage;
-import io.rtmlocks.raft.StoredReplica;
-import io.rtmlocks.storage.FolderCheck;
-import io.rtmlocks.storage.ShardContents;
-import io.rtmlocks.storage.StorageException;
+import io.rtmlocks.shard.log.ShardLogEntry;
+import io.rtmlocks.shard.log.StoredTable;
+import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.raft.StoredReplica;
+import io.rtmlocks.shard.storage.FolderCheck;
+import io.rtmlocks.shard.storage.ShardContents;
+import io.rtmlocks.shard.storage.StorageException;
 import io.rtmlocks.wire.binary.BadMessageException;
 import java.nio.file.Path;
 import java.time.Instant;

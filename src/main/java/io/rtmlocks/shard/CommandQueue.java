@@ -8,7 +8,7 @@ import io.rtmlocks.lock.model.Demand;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.shard.log.ShardLog;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.LongSupplier;

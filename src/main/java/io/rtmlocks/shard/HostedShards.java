@@ -3,12 +3,12 @@ package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.log.EarlierGrants;
-import io.rtmlocks.log.ReplicaStatus;
-import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.shard.log.EarlierGrants;
+import io.rtmlocks.shard.log.ReplicaStatus;
+import io.rtmlocks.shard.log.ShardLog;
+import io.rtmlocks.shard.webhook.Webhooks;
+import io.rtmlocks.support.time.ShardClock;
 import io.rtmlocks.telemetry.FailureScope;
-import io.rtmlocks.time.ShardClock;
-import io.rtmlocks.webhook.Webhooks;
 import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

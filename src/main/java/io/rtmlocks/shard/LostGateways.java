@@ -5,7 +5,7 @@ import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.time.Slices;
+import io.rtmlocks.support.time.Slices;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;

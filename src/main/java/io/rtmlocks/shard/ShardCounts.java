@@ -4,7 +4,7 @@ package io.rtmlocks.shard;
 import io.rtmlocks.lock.CallRecords;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.journal.Journal;
-import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.shard.log.ShardLog;
 
 /**
  * The size and the load of a replica.

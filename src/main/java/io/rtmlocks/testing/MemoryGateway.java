@@ -14,7 +14,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCause;

@@ -4,8 +4,8 @@ package io.rtmlocks.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.rtmlocks.outbound.HttpUrl;
-import io.rtmlocks.outbound.OutboundSettings;
+import io.rtmlocks.support.outbound.HttpUrl;
+import io.rtmlocks.support.outbound.OutboundSettings;
 import java.io.IOException;
 import java.security.PublicKey;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.js.NodeRuntime;
-import io.rtmlocks.tls.TestCertificate;
+import io.rtmlocks.support.tls.TestCertificate;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

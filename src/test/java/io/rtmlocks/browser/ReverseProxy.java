@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Programs;
-import io.rtmlocks.api.ApiClient;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RunningNode;
-import io.rtmlocks.tls.TestCertificate;
+import io.rtmlocks.support.tls.TestCertificate;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;

@@ -15,7 +15,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.ops.Scrape;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

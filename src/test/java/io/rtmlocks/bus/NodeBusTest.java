@@ -4,11 +4,11 @@ package io.rtmlocks.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.sim.runtime.InjectedFailure;
 import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
-import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.List;

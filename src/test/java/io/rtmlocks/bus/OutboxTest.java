@@ -3,8 +3,8 @@ package io.rtmlocks.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.sim.runtime.Stub;
-import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;

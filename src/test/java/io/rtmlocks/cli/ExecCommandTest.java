@@ -11,7 +11,7 @@ import io.rtmlocks.Tags;
 import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.text.SavedForm;
+import io.rtmlocks.support.text.SavedForm;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;

@@ -12,7 +12,7 @@ import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.harness.RunningNode;
-import io.rtmlocks.time.BootClock;
+import io.rtmlocks.support.time.BootClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

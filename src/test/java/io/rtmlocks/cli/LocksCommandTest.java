@@ -8,7 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.rtmlocks.OwnThread;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.text.SavedForm;
+import io.rtmlocks.support.text.SavedForm;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.StringWriter;

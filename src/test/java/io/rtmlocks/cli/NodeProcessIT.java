@@ -9,7 +9,7 @@ import io.rtmlocks.FreePorts;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
-import io.rtmlocks.api.ApiClient;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.node.LaterRelease;
 import java.io.BufferedReader;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.docs.JavaExamples;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

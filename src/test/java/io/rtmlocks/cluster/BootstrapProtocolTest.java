@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.cluster.MemberReport.ShardStatus;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
-import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.log.ReplicaStatus;
+import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.ReplicaStatus;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

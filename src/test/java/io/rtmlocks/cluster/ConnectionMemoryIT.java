@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.HeapShares;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.ops.Scrape;
-import io.rtmlocks.tls.TestCertificate;
+import io.rtmlocks.node.ops.Scrape;
+import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.RealTime;
 import io.rtmlocks.browser.ReverseProxy;
-import io.rtmlocks.tls.TestCertificate;
+import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -4,7 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.FreePorts;
-import io.rtmlocks.api.ApiClient;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;

@@ -4,7 +4,7 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.cluster.MemberReport.Health;
-import io.rtmlocks.log.ReplicaGroup;
+import io.rtmlocks.shard.log.ReplicaGroup;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

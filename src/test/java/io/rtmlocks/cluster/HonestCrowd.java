@@ -3,10 +3,10 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.HeapShares;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RawClient;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Seeds;
 import io.rtmlocks.cluster.ClusterMap.ClusterNode;
-import io.rtmlocks.log.ReplicaGroup;
+import io.rtmlocks.shard.log.ReplicaGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

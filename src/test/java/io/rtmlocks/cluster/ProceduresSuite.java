@@ -8,7 +8,7 @@ import io.rtmlocks.RealTime;
 import io.rtmlocks.Seeds;
 import io.rtmlocks.Tags;
 import io.rtmlocks.cli.Commands;
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.ops.Scrape;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.ops.Scrape;
 import java.time.Duration;
 import java.util.IntSummaryStatistics;
 import java.util.List;

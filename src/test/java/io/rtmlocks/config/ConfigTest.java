@@ -8,7 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.rtmlocks.auth.KeyPairs;
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.tls.TestCertificate;
+import io.rtmlocks.support.tls.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.JournalSettings;
-import io.rtmlocks.webhook.Receiver;
+import io.rtmlocks.shard.webhook.Receiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

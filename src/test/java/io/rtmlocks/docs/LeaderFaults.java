@@ -5,8 +5,8 @@ import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.node.Node;
-import io.rtmlocks.version.FormatVersion;
 import java.util.List;
 
 /**

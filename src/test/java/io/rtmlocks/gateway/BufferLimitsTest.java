@@ -8,7 +8,7 @@ import io.rtmlocks.harness.MetadataItems;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.ops.Scrape;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -4,8 +4,8 @@ package io.rtmlocks.gateway;
 import static io.rtmlocks.gateway.GatewayWithFakeShards.CHANNEL;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.api.ApiClient;
-import io.rtmlocks.api.ApiClient.Answer;
+import io.rtmlocks.gateway.api.ApiClient;
+import io.rtmlocks.gateway.api.ApiClient.Answer;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;

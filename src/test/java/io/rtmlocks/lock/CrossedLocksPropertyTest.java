@@ -13,7 +13,7 @@ import io.rtmlocks.lock.model.GrantTerms;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -15,7 +15,7 @@ import io.rtmlocks.lock.model.JournalPage;
 import io.rtmlocks.lock.model.JournalQuery;
 import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.lock.model.Moment;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.SnapshotCodec;
 import io.rtmlocks.wire.binary.SnapshotWriter;

@@ -13,7 +13,7 @@ import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import org.junit.jupiter.api.Test;
 
 /**

@@ -14,7 +14,7 @@ import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.oracle.Oracle;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;

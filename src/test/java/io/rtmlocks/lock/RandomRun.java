@@ -14,7 +14,7 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.StampedReply;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.oracle.Oracle;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

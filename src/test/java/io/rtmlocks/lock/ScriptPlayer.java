@@ -9,7 +9,7 @@ import io.rtmlocks.lock.model.QueueView;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.wire.binary.SnapshotWriter;
 import org.junit.jupiter.api.Test;
 

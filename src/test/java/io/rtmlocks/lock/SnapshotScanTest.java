@@ -8,7 +8,7 @@ import io.rtmlocks.Tags;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.lock.journal.JournalEntry;
 import io.rtmlocks.lock.model.CallRecord;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.storage.FolderBackup;
-import io.rtmlocks.storage.StorageException;
+import io.rtmlocks.shard.storage.FolderBackup;
+import io.rtmlocks.shard.storage.StorageException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.rtmlocks.Programs;
 import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.storage.StorageException;
+import io.rtmlocks.shard.storage.StorageException;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketConnectOptions;

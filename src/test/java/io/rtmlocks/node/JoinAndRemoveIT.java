@@ -6,11 +6,11 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.rtmlocks.Tags;
-import io.rtmlocks.admin.AdminClient;
 import io.rtmlocks.cli.Commands;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.admin.AdminClient;
+import io.rtmlocks.node.ops.Scrape;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.RunningNode;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Map;
 
 /** Stands in for a release with the next format. */

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.admin.Admin;
-import io.rtmlocks.admin.AdminNode;
-import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.GatewayVerticle;
+import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.gateway.upstream.ShardHealth;
-import io.rtmlocks.log.EarlierGrants;
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.admin.Admin;
+import io.rtmlocks.node.admin.AdminNode;
+import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.HostedShards;
+import io.rtmlocks.shard.log.EarlierGrants;
+import io.rtmlocks.shard.webhook.WebhookEndpoint;
+import io.rtmlocks.shard.webhook.Webhooks;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
-import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.webhook.WebhookEndpoint;
-import io.rtmlocks.webhook.Webhooks;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;

@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.FreePorts;
 import io.rtmlocks.Tags;
-import io.rtmlocks.admin.AdminClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.node.admin.AdminClient;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;

@@ -151,7 +151,7 @@ class CompatibilitySuite {
         plant("io/rtmlocks/telemetry/Metric.class", "rtm_subscriptions", "rtm_registrations");
         plant("io/rtmlocks/telemetry/Label.class", "direction", "tendency_");
         plant("io/rtmlocks/telemetry/LogEvent.class", "OPERATOR_ACTED", "OPERATOR_MOVED");
-        plant("io/rtmlocks/ops/ManagementVerticle.class", "/health/started", "/health/running");
+        plant("io/rtmlocks/node/ops/ManagementVerticle.class", "/health/started", "/health/running");
         plant("io/rtmlocks/cli/DataCommand.class", "backup", "export");
         plant("io/rtmlocks/cli/DevCommand.class", "--nodes", "--count");
 

@@ -7,7 +7,7 @@ import io.rtmlocks.Main;
 import io.rtmlocks.PackagedJar;
 import io.rtmlocks.Programs;
 import io.rtmlocks.config.ConfigKey;
-import io.rtmlocks.ops.ManagementVerticle;
+import io.rtmlocks.node.ops.ManagementVerticle;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.Metric;
 import java.io.File;

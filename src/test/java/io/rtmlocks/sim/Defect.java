@@ -4,8 +4,8 @@ package io.rtmlocks.sim;
 import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.storage.Disk;
+import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.storage.Disk;
 import java.util.List;
 import java.util.Set;
 

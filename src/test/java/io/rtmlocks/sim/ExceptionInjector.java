@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.log.ShardLog;
+import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.sim.runtime.FailurePoints;
 import io.rtmlocks.sim.runtime.FailurePoints.Site;
 import io.rtmlocks.sim.runtime.VirtualScheduler;

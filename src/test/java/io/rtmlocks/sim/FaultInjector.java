@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.raft.ReplicatedLog;
+import io.rtmlocks.shard.raft.ReplicatedLog;
 import io.rtmlocks.sim.runtime.LoadFault;
 import io.rtmlocks.sim.runtime.Network;
 import io.rtmlocks.sim.runtime.SimulatedProcess;

@@ -21,9 +21,9 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.rtmlocks.Main;
 import io.rtmlocks.lock.journal.Journal;
-import io.rtmlocks.raft.ReplicaStorage;
-import io.rtmlocks.storage.ShardStorage;
-import io.rtmlocks.time.BootClock;
+import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.storage.ShardStorage;
+import io.rtmlocks.support.time.BootClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,54 +42,56 @@ class ArchitectureTest {
 
     /** Every package of the project, and the other packages that it may use. A sub-package counts as a package of its own. */
     private static final Map<String, List<String>> ALLOWED_DEPENDENCIES = parse("""
-            storage:
-            text:
-            version:
-            lock.model:        version
-            lock.journal:      lock.model version
-            time:              lock.model
-            client:            time
-            lock:              lock.journal lock.model version
+            shard.storage:
+            support.text:
+            lock.version:
+            lock.model:        lock.version
+            lock.journal:      lock.model lock.version
+            support.time:      lock.model
+            client:            support.time
+            lock:              lock.journal lock.model lock.version
             client.concurrent: client
             client.shedlock:   client
-            wire:              lock.journal lock.model version
-            wire.binary:       lock lock.journal lock.model version
+            wire:              lock.journal lock.model lock.version
+            wire.binary:       lock lock.journal lock.model lock.version
             client.spring:     client client.concurrent
             telemetry:         lock.model wire
-            testing:           client lock lock.model version wire
-            gateway.web:       telemetry text
-            log:               lock lock.model storage telemetry time version wire.binary
-            ops:               telemetry wire
-            reload:            telemetry text
-            tls:               reload telemetry text
-            outbound:          reload telemetry text tls
-            auth:              lock.model outbound reload telemetry text tls version wire
-            webhook:           lock lock.journal lock.model outbound reload telemetry text time wire
-            bus:               auth lock lock.journal lock.model telemetry version wire.binary
-            config:            auth lock.model outbound reload telemetry text tls webhook
-            budget:            auth config lock.model telemetry
-            cluster:           bus config log reload telemetry text time tls version wire.binary
-            raft:              bus lock lock.model log storage telemetry time version wire.binary
-            shard:             auth bus lock lock.journal lock.model log telemetry time version webhook
-            api:               auth budget lock.model telemetry text wire
-            gateway.socket:    api budget bus config lock.model telemetry time wire
-            gateway.session:   auth budget bus gateway.socket lock.model telemetry text time version wire
-            gateway.upstream:  auth bus gateway.session gateway.socket lock.model telemetry time version wire
-            gateway.fanout:    auth budget bus config gateway.session gateway.socket gateway.upstream lock.model telemetry time wire
-            gateway:           api auth budget bus config gateway.fanout gateway.session gateway.socket gateway.upstream gateway.web
-                               lock.model telemetry time version wire
-            admin:             auth budget bus config gateway lock lock.journal lock.model shard telemetry text time wire
-            node:              admin api auth budget bus cluster config gateway gateway.socket gateway.upstream gateway.web lock
-                               lock.journal lock.model log ops outbound raft reload shard storage telemetry time tls version webhook
-                               wire.binary
-            cli.process:       config time
-            cli:               admin auth cli.process client config gateway.web node ops outbound storage telemetry text time tls version
+            testing:           client lock lock.model lock.version wire
+            gateway.web:       support.text telemetry
+            shard.log:         lock lock.model lock.version shard.storage support.time telemetry wire.binary
+            node.ops:          telemetry wire
+            support.reload:    support.text telemetry
+            support.tls:       support.reload support.text telemetry
+            support.outbound:  support.reload support.text support.tls telemetry
+            auth:              lock.model lock.version support.outbound support.reload support.text support.tls telemetry wire
+            shard.webhook:     lock lock.journal lock.model support.outbound support.reload support.text support.time telemetry wire
+            bus:               auth lock lock.journal lock.model lock.version telemetry wire.binary
+            config:            auth lock.model shard.webhook support.outbound support.reload support.text support.tls telemetry
+            gateway.budget:    auth config lock.model telemetry
+            cluster:           bus config lock.version shard.log support.reload support.text support.time support.tls telemetry wire.binary
+            shard.raft:        bus lock lock.model lock.version shard.log shard.storage support.time telemetry wire.binary
+            shard:             auth bus lock lock.journal lock.model lock.version shard.log shard.webhook support.time telemetry
+            gateway.api:       auth gateway.budget lock.model support.text telemetry wire
+            gateway.socket:    bus config gateway.api gateway.budget lock.model support.time telemetry wire
+            gateway.session:   auth bus gateway.budget gateway.socket lock.model lock.version support.text support.time telemetry wire
+            gateway.upstream:  auth bus gateway.session gateway.socket lock.model lock.version support.time telemetry wire
+            gateway.fanout:    auth bus config gateway.budget gateway.session gateway.socket gateway.upstream lock.model support.time
+                               telemetry wire
+            gateway:           auth bus config gateway.api gateway.budget gateway.fanout gateway.session gateway.socket gateway.upstream
+                               gateway.web lock.model lock.version support.time telemetry wire
+            node.admin:        auth bus config gateway gateway.budget lock lock.journal lock.model shard support.text support.time telemetry
                                wire
+            node:              auth bus cluster config gateway gateway.api gateway.budget gateway.socket gateway.upstream gateway.web lock
+                               lock.journal lock.model lock.version node.admin node.ops shard shard.log shard.raft shard.storage
+                               shard.webhook support.outbound support.reload support.time support.tls telemetry wire.binary
+            cli.process:       config support.time
+            cli:               auth cli.process client config gateway.web lock.version node node.admin node.ops shard.storage
+                               support.outbound support.text support.time support.tls telemetry wire
             """);
 
     /** Package of a library → the only package of the project that may use it. */
     private static final Map<String, String> LIBRARY_PACKAGES = Map.of(
-            "io.microraft..", "raft", "com.hazelcast..", "cluster", "io.vertx.spi.cluster.hazelcast..", "cluster");
+            "io.microraft..", "shard.raft", "com.hazelcast..", "cluster", "io.vertx.spi.cluster.hazelcast..", "cluster");
 
     private static final Set<String> CLOCKS_AND_RANDOMNESS = Set.of(
             "java.lang.System.currentTimeMillis",
@@ -173,7 +175,7 @@ class ArchitectureTest {
 
     /** A nested class counts as part of its outermost class. */
     @ParameterizedTest
-    @ValueSource(strings = {"storage", "wire", "wire.binary"})
+    @ValueSource(strings = {"shard.storage", "wire", "wire.binary"})
     void classes_haveNoCycle(String name) {
         SliceAssignment outermostClasses = new SliceAssignment() {
             @Override
@@ -227,7 +229,7 @@ class ArchitectureTest {
     void filesOfUsers_areReadOnlyByTextFile() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(withSubpackages("text"), withSubpackages("storage"))
+                .resideOutsideOfPackages(withSubpackages("support.text"), withSubpackages("shard.storage"))
                 .and()
                 .haveNameNotMatching(READERS_OF_OTHER_FILES)
                 .should()
@@ -263,7 +265,7 @@ class ArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
-                        "java..", withSubpackages("lock"), withSubpackages("version"), "org.jspecify.annotations")
+                        "java..", withSubpackages("lock"), "org.jspecify.annotations")
                 .because("the lock table is a pure state machine: use the library in the package shard")
                 .check(MAIN);
     }
@@ -302,7 +304,6 @@ class ArchitectureTest {
                         withSubpackages("client"),
                         withSubpackages("lock"),
                         withSubpackages("testing"),
-                        withSubpackages("version"),
                         withSubpackages("wire")))
                 .because(
                         "tests of programs use it without the service and its libraries; tasks.xml lists what is in the jar")

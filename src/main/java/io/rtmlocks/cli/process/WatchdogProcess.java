@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli.process;
 
-import io.rtmlocks.time.BootClock;
+import io.rtmlocks.support.time.BootClock;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.LockListSync;
+import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.upstream.ShardSender;
@@ -13,8 +13,8 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StorageEvent;
-import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.support.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel.Timer;
 import io.rtmlocks.wire.FrameWriter;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.budget.GatewayLoad;
 import io.rtmlocks.bus.ConnectionMemory;
+import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.support.time.NodeClocks;
+import io.rtmlocks.support.time.TimerWheel;
 import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.support.time.NodeClocks;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.Iterator;

@@ -12,7 +12,7 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;
 import io.rtmlocks.wire.FrameWriter;

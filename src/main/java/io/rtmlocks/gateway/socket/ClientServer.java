@@ -2,12 +2,12 @@
 package io.rtmlocks.gateway.socket;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.rtmlocks.api.HttpApi;
-import io.rtmlocks.api.Problem;
-import io.rtmlocks.budget.HttpRequestGate;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.GatewayLimits;
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.gateway.api.HttpApi;
+import io.rtmlocks.gateway.api.Problem;
+import io.rtmlocks.gateway.budget.HttpRequestGate;
+import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Context;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.budget.Account;
-import io.rtmlocks.budget.Accounts;
-import io.rtmlocks.budget.Cost;
-import io.rtmlocks.budget.FloodLimit;
-import io.rtmlocks.budget.RateLimit;
-import io.rtmlocks.budget.SharedFloodLimit;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.budget.Account;
+import io.rtmlocks.gateway.budget.Accounts;
+import io.rtmlocks.gateway.budget.Cost;
+import io.rtmlocks.gateway.budget.FloodLimit;
+import io.rtmlocks.gateway.budget.RateLimit;
+import io.rtmlocks.gateway.budget.SharedFloodLimit;
+import io.rtmlocks.support.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel.Timer;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Limit;
-import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.time.TimerWheel.Timer;
 import io.rtmlocks.wire.CloseCode;
 import io.vertx.core.buffer.Buffer;
 import java.util.function.BooleanSupplier;

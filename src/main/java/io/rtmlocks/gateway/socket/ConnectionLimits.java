@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import static io.rtmlocks.budget.Accounts.networkOf;
+import static io.rtmlocks.gateway.budget.Accounts.networkOf;
 
-import io.rtmlocks.budget.RateLimit;
 import io.rtmlocks.config.Config.GatewayLimits;
+import io.rtmlocks.gateway.budget.RateLimit;
 import io.rtmlocks.telemetry.Limit;
 import java.util.HashMap;
 import java.util.Map;

@@ -4,8 +4,8 @@ package io.rtmlocks.gateway.socket;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.rtmlocks.config.Config.GatewayLimits;
-import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.support.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel.Timer;
 import java.util.function.BooleanSupplier;
 
 /**

@@ -2,10 +2,10 @@
 package io.rtmlocks.gateway.socket;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.rtmlocks.api.HttpApi;
-import io.rtmlocks.budget.BufferBudget;
-import io.rtmlocks.budget.HttpRequestGate;
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.gateway.api.HttpApi;
+import io.rtmlocks.gateway.budget.BufferBudget;
+import io.rtmlocks.gateway.budget.HttpRequestGate;
+import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.CloseCode;
 import io.rtmlocks.wire.Envelope;

@@ -2,8 +2,8 @@
 package io.rtmlocks.gateway.socket;
 
 import io.netty.handler.codec.http.HttpRequest;
-import io.rtmlocks.budget.ConnectionGuard;
-import io.rtmlocks.budget.FloodLimit;
+import io.rtmlocks.gateway.budget.ConnectionGuard;
+import io.rtmlocks.gateway.budget.FloodLimit;
 import io.rtmlocks.telemetry.Limit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.budget.BufferBudget;
-import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.gateway.budget.BufferBudget;
+import io.rtmlocks.support.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel.Timer;
 import io.rtmlocks.wire.Envelope;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;

@@ -3,8 +3,8 @@ package io.rtmlocks.gateway.socket;
 
 import io.rtmlocks.config.Config.SessionSettings;
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.support.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel.Timer;
 
 /**
  * Detects that a client sends nothing (protocol/sessions.md): its connection becomes idle, later it expires.

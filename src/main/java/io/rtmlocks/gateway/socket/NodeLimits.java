@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.budget.Accounts;
-import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.HeapShares;
-import io.rtmlocks.time.NodeClocks;
+import io.rtmlocks.gateway.budget.Accounts;
+import io.rtmlocks.gateway.budget.BufferBudget;
+import io.rtmlocks.support.time.NodeClocks;
 import java.util.function.LongSupplier;
 
 /** What the limits count for a whole node. Its gateways share it. */

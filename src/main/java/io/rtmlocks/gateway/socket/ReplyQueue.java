@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.time.TimerWheel;
-import io.rtmlocks.time.TimerWheel.Timer;
+import io.rtmlocks.support.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel.Timer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.BooleanSupplier;

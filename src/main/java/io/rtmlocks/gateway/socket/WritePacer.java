@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.budget.BufferBudget;
-import io.rtmlocks.time.Slices;
+import io.rtmlocks.gateway.budget.BufferBudget;
+import io.rtmlocks.support.time.Slices;
 import java.util.ArrayDeque;
 import java.util.Queue;
 

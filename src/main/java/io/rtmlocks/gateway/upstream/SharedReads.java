@@ -12,7 +12,7 @@ import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Subject;
-import io.rtmlocks.time.Slices;
+import io.rtmlocks.support.time.Slices;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,7 +5,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.JournalSettings;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;

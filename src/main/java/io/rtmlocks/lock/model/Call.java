@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 
 /**
  * The sender of a request that comes over the HTTP API, without a login. {@code Calls} implements the rules.

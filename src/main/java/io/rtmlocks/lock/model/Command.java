@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -144,7 +144,7 @@ public sealed interface Command {
     record SessionOffline(
             String sessionId, long epoch, @Since(13) long returnMillis) implements Command {
 
-        /** The {@link io.rtmlocks.version.FormatVersion} since which tables honour {@code returnMillis}. */
+        /** The {@link io.rtmlocks.lock.version.FormatVersion} since which tables honour {@code returnMillis}. */
         public static final int RETURN_SINCE = 13;
 
         /** For a session that goes offline because of its client, and therefore gets no more time than the ttl. */
@@ -284,7 +284,7 @@ public sealed interface Command {
         }
     }
 
-    /** Every node of the cluster knows this {@link io.rtmlocks.version.FormatVersion}, so the table may now use what that version adds. */
+    /** Every node of the cluster knows this {@link io.rtmlocks.lock.version.FormatVersion}, so the table may now use what that version adds. */
     record VersionRaised(int version) implements Command {
         @Override
         public void accept(Visitor visitor) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

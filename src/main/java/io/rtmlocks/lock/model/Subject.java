@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 
 /**
  * What a request is about. Two requests of a session count as the same one if they have the same id and the same subject

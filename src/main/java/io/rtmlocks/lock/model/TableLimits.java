@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.lock.version.Since;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.Since;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ public record UserBlock(
         @Nullable RefusedTokens tokens,
         Revocation revocation) implements Described {
 
-    /** The {@link io.rtmlocks.version.FormatVersion} since which users can be blocked. */
+    /** The {@link io.rtmlocks.lock.version.FormatVersion} since which users can be blocked. */
     public static final int SINCE = 15;
 
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;

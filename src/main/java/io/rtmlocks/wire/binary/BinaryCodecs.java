@@ -2,7 +2,7 @@
 package io.rtmlocks.wire.binary;
 
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.wire.binary.BinaryCodec.Pair;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If a reader knows more components than were written, it fills the missing ones with 0, {@code false}, null, or an empty string, list
  * or map. A new component of an enum or record type must therefore be {@code @Nullable}. If a reader knows fewer components, it refuses the
- * record. A writer therefore leaves out the components whose {@link io.rtmlocks.version.Since} is newer than the reader's version.
+ * record. A writer therefore leaves out the components whose {@link io.rtmlocks.lock.version.Since} is newer than the reader's version.
  */
 final class ComponentCodec<T> implements BinaryCodec<T> {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.wire.binary;
 
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 
 /** The header of every message between nodes: the {@link FormatVersion} in which it is written, and the kind of message. */
 public final class MessageHeader {

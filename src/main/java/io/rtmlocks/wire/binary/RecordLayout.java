@@ -5,7 +5,7 @@ import static java.lang.invoke.MethodType.methodType;
 import static java.util.Map.entry;
 
 import io.rtmlocks.lock.model.Command;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.RecordComponent;

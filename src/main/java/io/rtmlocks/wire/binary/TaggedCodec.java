@@ -2,7 +2,7 @@
 package io.rtmlocks.wire.binary;
 
 import io.rtmlocks.lock.model.Command;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -3,9 +3,9 @@ package io.rtmlocks.gateway.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.budget.Accounts;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.GatewayLimits;
+import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.telemetry.Limit;
 import java.util.Map;
 import java.util.stream.IntStream;

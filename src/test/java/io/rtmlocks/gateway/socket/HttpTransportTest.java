@@ -3,11 +3,11 @@ package io.rtmlocks.gateway.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.budget.BufferBudget;
+import io.rtmlocks.gateway.budget.BufferBudget;
 import io.rtmlocks.gateway.socket.ClientSocket.Closure;
 import io.rtmlocks.sim.runtime.Stub;
-import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.time.TimerWheel;
+import io.rtmlocks.support.time.NodeClocks;
+import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.Envelope;
 import io.vertx.core.Handler;

@@ -3,18 +3,18 @@ package io.rtmlocks.gateway.socket;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.budget.Accounts;
-import io.rtmlocks.budget.BufferBudget;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.budget.Accounts;
+import io.rtmlocks.gateway.budget.BufferBudget;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.support.time.NodeClocks;
+import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.telemetry.Meters;
-import io.rtmlocks.time.NodeClocks;
-import io.rtmlocks.time.TimerWheel;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;

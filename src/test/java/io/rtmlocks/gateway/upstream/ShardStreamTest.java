@@ -18,7 +18,7 @@ import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Times;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.rtmlocks.lock.invariant;
 
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.GrantRef;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

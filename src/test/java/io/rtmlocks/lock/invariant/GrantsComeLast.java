@@ -3,7 +3,7 @@ package io.rtmlocks.lock.invariant;
 
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockEvent;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 
 /** No command ends a grant after it has made one, so none of its steps meets an owner that an earlier step has replaced. */
 final class GrantsComeLast implements Invariant {

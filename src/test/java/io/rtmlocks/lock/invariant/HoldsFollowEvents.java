@@ -6,7 +6,7 @@ import io.rtmlocks.lock.invariant.ObservedState.LockKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.LockEvent;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.rtmlocks.sim.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.api.Backend;
-import io.rtmlocks.api.HttpApi;
+import io.rtmlocks.gateway.api.Backend;
+import io.rtmlocks.gateway.api.HttpApi;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.runtime.InjectedFailure;
 import io.rtmlocks.sim.runtime.SimulatedCall;

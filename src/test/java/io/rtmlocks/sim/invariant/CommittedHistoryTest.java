@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

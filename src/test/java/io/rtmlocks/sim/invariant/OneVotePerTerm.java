@@ -3,8 +3,8 @@ package io.rtmlocks.sim.invariant;
 
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
-import io.rtmlocks.raft.ReplicaEndpoint;
-import io.rtmlocks.raft.Vote;
+import io.rtmlocks.shard.raft.ReplicaEndpoint;
+import io.rtmlocks.shard.raft.Vote;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

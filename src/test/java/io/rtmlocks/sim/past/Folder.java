@@ -4,15 +4,15 @@ package io.rtmlocks.sim.past;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.rtmlocks.lock.Snapshot;
-import io.rtmlocks.raft.ReplicaStorage;
-import io.rtmlocks.raft.StoredReplica;
-import io.rtmlocks.storage.DurableLog;
-import io.rtmlocks.storage.LogOwner;
-import io.rtmlocks.storage.SimulatedDisk;
-import io.rtmlocks.storage.SimulatedThreads;
-import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.storage.StorageListener;
-import io.rtmlocks.storage.StorageSettings;
+import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.raft.StoredReplica;
+import io.rtmlocks.shard.storage.DurableLog;
+import io.rtmlocks.shard.storage.LogOwner;
+import io.rtmlocks.shard.storage.SimulatedDisk;
+import io.rtmlocks.shard.storage.SimulatedThreads;
+import io.rtmlocks.shard.storage.StorageException;
+import io.rtmlocks.shard.storage.StorageListener;
+import io.rtmlocks.shard.storage.StorageSettings;
 import java.util.Random;
 import java.util.function.Consumer;
 

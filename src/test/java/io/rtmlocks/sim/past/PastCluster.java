@@ -3,14 +3,14 @@ package io.rtmlocks.sim.past;
 
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.runtime.Network;
 import io.rtmlocks.sim.runtime.SimulatedProcess;
 import io.rtmlocks.sim.runtime.SimulatedVertx;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
-import io.rtmlocks.storage.SimulatedDisk;
 import io.rtmlocks.telemetry.Failures;
-import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

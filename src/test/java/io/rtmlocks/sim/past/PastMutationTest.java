@@ -3,8 +3,8 @@ package io.rtmlocks.sim.past;
 
 import io.rtmlocks.Tags;
 import io.rtmlocks.bus.ReplicaMessage;
-import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.raft.ReplicaTampering;
+import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.raft.ReplicaTampering;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.DefectSearch;
 import java.util.function.Supplier;

@@ -8,7 +8,7 @@ import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
-import io.rtmlocks.ops.Scrape;
+import io.rtmlocks.node.ops.Scrape;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.Script;
 import io.rtmlocks.lock.model.Command;
-import io.rtmlocks.log.ReplicaGroup;
+import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.sim.runtime.LoadFault;
 import io.rtmlocks.telemetry.RecordedExit;
 import java.io.IOException;

@@ -3,14 +3,14 @@ package io.rtmlocks.sim.replica;
 
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
-import io.rtmlocks.raft.Vote;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.shard.raft.Vote;
 import io.rtmlocks.sim.invariant.CommittedHistory;
 import io.rtmlocks.sim.invariant.InvariantViolation;
 import io.rtmlocks.sim.invariant.OneVotePerTerm;
 import io.rtmlocks.sim.runtime.Network;
 import io.rtmlocks.sim.runtime.SimulatedProcess;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
-import io.rtmlocks.version.FormatVersion;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;

@@ -4,7 +4,7 @@ package io.rtmlocks.sim.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.raft.EffectiveGroup;
+import io.rtmlocks.shard.raft.EffectiveGroup;
 import io.rtmlocks.sim.Simulation;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.runtime;
 
-import io.rtmlocks.raft.ReplicaStorage;
+import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.storage.Disk;
+import io.rtmlocks.shard.storage.DurableLog;
+import io.rtmlocks.shard.storage.LogOwner;
+import io.rtmlocks.shard.storage.LogThreads;
+import io.rtmlocks.shard.storage.SimulatedDisk;
+import io.rtmlocks.shard.storage.StorageException;
+import io.rtmlocks.shard.storage.StorageListener;
+import io.rtmlocks.shard.storage.StorageListener.StorageStatus;
+import io.rtmlocks.shard.storage.StorageSettings;
 import io.rtmlocks.sim.invariant.InvariantViolation;
-import io.rtmlocks.storage.Disk;
-import io.rtmlocks.storage.DurableLog;
-import io.rtmlocks.storage.LogOwner;
-import io.rtmlocks.storage.LogThreads;
-import io.rtmlocks.storage.SimulatedDisk;
-import io.rtmlocks.storage.StorageException;
-import io.rtmlocks.storage.StorageListener;
-import io.rtmlocks.storage.StorageListener.StorageStatus;
-import io.rtmlocks.storage.StorageSettings;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 

@@ -12,12 +12,12 @@ import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.PresentMembers;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
-import io.rtmlocks.log.ReplicaGroup;
-import io.rtmlocks.log.ReplicaStatus;
-import io.rtmlocks.raft.ReplicaStorage;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.ReplicaStatus;
+import io.rtmlocks.shard.raft.ReplicaStorage;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.invariant.InvariantViolation;
-import io.rtmlocks.version.FormatVersion;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,7 @@ public final class SimulatedMembership {
 
     /**
      * @param replicas what is on the disk of this node, empty for a node that keeps everything in memory
-     * @param versions the {@link io.rtmlocks.version.FormatVersion} that a node knows
+     * @param versions the {@link io.rtmlocks.lock.version.FormatVersion} that a node knows
      */
     public SimulatedMembership(
             SimulatedProcess process,

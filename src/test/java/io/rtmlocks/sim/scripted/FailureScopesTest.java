@@ -141,7 +141,7 @@ class FailureScopesTest {
     void loginFailsBeforeItHasAnAccount_itsConnectionEnds() {
         TestClient carol = cluster.connect(leader);
         FailurePoints points = cluster.process(leader).failurePoints();
-        points.arm(Site.FRAME, () -> FailurePoints.isIn("budget.Accounts.onConnected"));
+        points.arm(Site.FRAME, () -> FailurePoints.isIn("gateway.budget.Accounts.onConnected"));
 
         carol.send(JsonObject.of("id", 1, "op", "login", "userId", "carol"));
 

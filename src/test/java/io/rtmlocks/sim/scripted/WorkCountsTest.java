@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.sun.management.ThreadMXBean;
 import io.rtmlocks.Tags;
-import io.rtmlocks.api.ApiClient;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Future;

@@ -4,8 +4,8 @@ package io.rtmlocks.wire.binary;
 import static java.nio.file.StandardOpenOption.APPEND;
 
 import io.rtmlocks.lock.RecordedCommands;
-import io.rtmlocks.storage.FormatTest;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.shard.storage.FormatTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;

@@ -4,8 +4,8 @@ package io.rtmlocks.wire.binary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.storage.FormatTest;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.shard.storage.FormatTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.Seeds;
 import io.rtmlocks.lock.model.Command;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.wire.DecoderFuzzer;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ package io.rtmlocks.wire.binary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.version.FormatVersion;
-import io.rtmlocks.version.Since;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.lock.version.Since;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

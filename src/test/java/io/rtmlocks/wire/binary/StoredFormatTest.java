@@ -3,7 +3,7 @@ package io.rtmlocks.wire.binary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;

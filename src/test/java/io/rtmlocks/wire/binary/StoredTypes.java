@@ -4,7 +4,7 @@ package io.rtmlocks.wire.binary;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.version.FormatVersion;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.AnnotatedElement;

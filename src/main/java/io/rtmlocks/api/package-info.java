@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** The stateless HTTP API for backends, on the clients' port. {@code openapi.yaml} describes it. */
-@NullMarked
-package io.rtmlocks.api;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.api;
+
+import io.rtmlocks.auth.Authenticator.Access;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the API needs of its gateway. Called on the gateway's context, where the futures complete as well. Methods fail with a {@link
+ * Problem} or a {@link io.rtmlocks.auth.LoginRefusedException}.
+ */
+public interface Backend extends SignOutService {
+
+    /** The caller of a request. A node that runs without tokens has only one. */
+    static String userOf(Access access) {
+        return access.userId().isEmpty() ? "backend" : access.userId();
+    }
+
+    /** Checks the token of a request, as that of a login is checked. The user is empty if the node runs without tokens. */
+    Future<Access> authenticate(@Nullable String token, int bodyBytes);
+
+    /** A large response costs its user more. */
+    void onResponse(Access access, int bodyBytes);
+
+    /** @return the request as the rights and the ticket, if any, allow it */
+    Request authorize(Access access, Request request, @Nullable String ticket);
+
+    /**
+     * Sends a request to its shard, if the allowance admits it, and repeats it after a change of leader.
+     *
+     * @param access of the user who pays for it
+     * @param userId the user of its session, see {@link io.rtmlocks.lock.model.Call}
+     *
+     * @return the reply of the shard, which may be a rejection
+     */
+    Future<Reply> call(Access access, CallId id, String userId, Request request);
+
+    /** Nobody waits for the reply of this call any more. */
+    void abandon(CallId id);
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.api;
+
+import static io.rtmlocks.wire.RequestFields.FOR;
+import static io.rtmlocks.wire.RequestFields.KEEP_AFTER_LEASE;
+import static io.rtmlocks.wire.RequestFields.LEASE_ID;
+import static io.rtmlocks.wire.RequestFields.LEASE_SECONDS;
+
+import io.rtmlocks.auth.Rights;
+import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.lock.model.Commit;
+import io.rtmlocks.lock.model.Lease;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.CallFields;
+import io.rtmlocks.wire.ErrorCode;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Function;
+
+/** The operations on leases. A lease that another user has taken, or that is for another user, needs the right to delegate. */
+final class LeaseActions {
+
+    /** As the name of a lock in a check of rights: only a rule for all locks of the channel matches it. */
+    private static final List<String> ALL_LOCKS = List.of("");
+
+    /** No lease has this id. */
+    private static final String NO_LEASE = "";
+
+    private LeaseActions() {}
+
+    static Future<Response> take(ApiCall call) throws BadFrameException {
+        CallFields fields = call.fields();
+        CallId caller = call.newCaller();
+        Request.AcquireLock asked = fields.toLease(Lease.idOf(caller.caller()), call.userId());
+        String owner = fields.has(FOR) ? fields.text(FOR) : call.userId();
+        Request.AcquireLock allowed = (Request.AcquireLock) call.authorize(asked);
+        if (!owner.equals(call.userId())) {
+            checkDelegation(call, asked.channel(), asked.allLockNames());
+            // The profile is that of the backend.
+            allowed = allowed.withTerms(asked.terms());
+        }
+        return call.sendAllowed(caller, owner, allowed)
+                .map(reply -> Response.created(((Lease.View) reply).lease().id(), reply));
+    }
+
+    private static void checkDelegation(ApiCall call, ChannelKey channel, List<String> lockNames) {
+        if (!call.access().rights().allowsDelegation(channel.name(), lockNames)) {
+            throw new Problem(
+                    ErrorCode.FORBIDDEN, "your token does not grant the right to act for another user here: delegate");
+        }
+    }
+
+    static Future<Response> get(ApiCall call) throws BadFrameException {
+        ChannelKey channel = call.fields().channel();
+        return send(call, id -> new Lease.Get(channel, id)).map(Response::of);
+    }
+
+    static Future<Response> extend(ApiCall call) throws BadFrameException {
+        ChannelKey channel = call.fields().channel();
+        long seconds = call.fields().number(LEASE_SECONDS);
+        return send(call, id -> new Lease.Extend(channel, id, seconds)).map(Response::of);
+    }
+
+    static Future<Response> end(ApiCall call) throws BadFrameException {
+        ChannelKey channel = call.fields().channel();
+        long keepSeconds = call.fields().number(KEEP_AFTER_LEASE);
+        return send(call, id -> new Lease.End(channel, id, keepSeconds)).map(Response.NO_CONTENT);
+    }
+
+    static Future<Response> commit(ApiCall call) throws BadFrameException {
+        ChannelKey channel = call.fields().channel();
+        Commit commit = call.fields().commit();
+        return send(call, id -> new Lease.Finish(channel, id, commit)).map(Response::of);
+    }
+
+    /**
+     * The URL names neither the locks of the lease nor its taker. Unless the token allows the request for any of them, the lease is read
+     * first. It can only lose locks afterwards.
+     */
+    private static Future<Reply> send(ApiCall call, Function<String, Request> requestFor) throws BadFrameException {
+        String id = call.fields().text(LEASE_ID);
+        Request request = requestFor.apply(id);
+        Rights rights = call.access().rights();
+        if (rights.allowsRequest(request)
+                && rights.allowsDelegation(request.channel().name(), ALL_LOCKS)) {
+            return call.send(request);
+        }
+        if (!rights.onAllLocks().allowsRequest(request)) {
+            throw new Problem(ErrorCode.FORBIDDEN, Rights.refusalOf(request));
+        }
+        return call.read(new Lease.Get(request.channel(), id)).transform(read -> {
+            if (read.succeeded()) {
+                checkRights(call, request, (Lease.View) read.result());
+                return call.sendAllowed(call.newCaller(), call.userId(), request);
+            }
+            // An earlier attempt may have ended the lease, and the shard still has its reply. If not, the read says how
+            // it has ended.
+            return call.hasKey() && isGone(read.cause())
+                    ? call.sendAllowed(call.newCaller(), call.userId(), requestFor.apply(NO_LEASE))
+                            .recover(failure -> Future.failedFuture(isGone(failure) ? read.cause() : failure))
+                    : Future.failedFuture(read.cause());
+        });
+    }
+
+    private static boolean isGone(Throwable failure) {
+        return failure instanceof Problem problem && problem.code() == ErrorCode.NOT_OWNER;
+    }
+
+    private static void checkRights(ApiCall call, Request request, Lease.View lease) {
+        List<String> lockNames =
+                lease.locks().stream().map(Lease.Member::lockName).toList();
+        if (!lockNames.stream().allMatch(name -> call.access().rights().allowsRequest(request, name))) {
+            throw new Problem(ErrorCode.FORBIDDEN, Rights.refusalOf(request));
+        }
+        if (!lease.lease().takenBy().equals(call.userId())) {
+            checkDelegation(call, lease.channel(), lockNames);
+        }
+    }
+}

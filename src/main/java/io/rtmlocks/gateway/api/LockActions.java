@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.api;
+
+import static io.rtmlocks.wire.RequestFields.LOCK_NAME;
+import static io.rtmlocks.wire.RequestFields.NAMES_TO_READ;
+import static io.rtmlocks.wire.RequestFields.PUT_IF_EXISTS;
+
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.wire.BadFrameException;
+import io.rtmlocks.wire.ErrorCode;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The operations on locks and storage. Each is the request of the protocol with the same fields. */
+final class LockActions {
+
+    private LockActions() {}
+
+    /** A value, so that {@link HttpApi} recognizes the lists of calls that have shared a read. */
+    record Locks(List<LockView> locks) implements Described {
+
+        @Override
+        public void describe(FieldWriter out) {
+            out.list("locks", locks);
+        }
+    }
+
+    /** Each named lock is read by itself, so the cost does not depend on the size of the channel. */
+    static Future<Response> list(ApiCall call) throws BadFrameException {
+        List<String> names = call.fields().has(NAMES_TO_READ) ? call.fields().names(NAMES_TO_READ) : List.of("");
+        List<Future<List<LockView>>> reads = new ArrayList<>();
+        for (String name : names) {
+            reads.add(read(call, name));
+        }
+        return Future.all(reads).map(all -> {
+            List<LockView> locks =
+                    reads.stream().flatMap(read -> read.result().stream()).toList();
+            return Response.of(new Locks(locks));
+        });
+    }
+
+    static Future<Response> get(ApiCall call) throws BadFrameException {
+        String name = call.fields().text(LOCK_NAME);
+        return read(call, name).map(locks -> {
+            if (locks.isEmpty()) {
+                throw new Problem(ErrorCode.NO_SUCH_LOCK, "there is no lock '" + name + "' in the channel");
+            }
+            return Response.of(locks.get(0));
+        });
+    }
+
+    /** @param name empty for all locks */
+    private static Future<List<LockView>> read(ApiCall call, String name) throws BadFrameException {
+        Request.GetLock all = (Request.GetLock) call.fields().toRequest(Operation.GET_LOCK);
+        return call.read(call.authorize(new Request.GetLock(all.channel(), all.withQueue(), "", 0, name)))
+                .map(reply -> ((Reply.LockList) reply).locks());
+    }
+
+    static Future<Response> set(ApiCall call) throws BadFrameException {
+        call.fields().putDefault(PUT_IF_EXISTS);
+        return call.send(Operation.SET_LOCK).map(Response::of);
+    }
+
+    static Future<Response> remove(ApiCall call) throws BadFrameException {
+        return call.send(Operation.REMOVE_LOCK).map(Response.NO_CONTENT);
+    }
+
+    static Future<Response> revoke(ApiCall call) throws BadFrameException {
+        return call.send(Operation.REVOKE_LOCK).map(Response::of);
+    }
+
+    static Future<Response> readStorage(ApiCall call) throws BadFrameException {
+        return call.send(Operation.GET_METADATA).map(Response::of);
+    }
+
+    static Future<Response> writeStorage(ApiCall call) throws BadFrameException {
+        return write(call, Operation.SET_METADATA);
+    }
+
+    static Future<Response> removeFromStorage(ApiCall call) throws BadFrameException {
+        return write(call, Operation.REMOVE_METADATA);
+    }
+
+    /** A call owns no locks, so a guard means a grant of its user, such as one of a lease. */
+    private static Future<Response> write(ApiCall call, Operation operation) throws BadFrameException {
+        Request.WriteMetadata write = (Request.WriteMetadata) call.fields().toRequest(operation);
+        Request.LockGuard guard = write.guard();
+        if (guard.lockName().isEmpty()) {
+            return call.send(write).map(Response::of);
+        }
+        if (guard.fencingToken() == 0) {
+            throw new Problem(ErrorCode.MALFORMED, "'lockName' requires 'fencingToken'");
+        }
+        return call.send(write.inNameOf(call.userId(), guard.lockName(), guard.fencingToken()))
+                .map(Response::of);
+    }
+}

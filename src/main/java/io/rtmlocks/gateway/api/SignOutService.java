@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.api;
+
+import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.wire.ErrorCode;
+import io.vertx.core.Future;
+
+/** Ends all that a user has in the whole cluster, as an operator can. */
+public interface SignOutService {
+
+    /** For a gateway that is not part of a node. */
+    SignOutService NONE = (userId, banSeconds, revocation, remoteAddress) ->
+            Future.failedFuture(new Problem(ErrorCode.UNAVAILABLE, "this node cannot sign users out"));
+
+    /** @return fails with a {@link Problem} */
+    Future<?> signOut(String userId, long banSeconds, Revocation revocation, String remoteAddress);
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.budget;
+
+import io.netty.handler.codec.http.HttpRequest;
+
+/** Can delay the HTTP requests of one TCP connection, and is told when the buffer budget affects it. Called on its event loop. */
+public interface ConnectionGuard {
+
+    /** Slows nothing down, and reports nothing. */
+    ConnectionGuard NONE = new ConnectionGuard() {};
+
+    /** @return how long the request must wait before it is checked again; 0 if it may begin now */
+    default long delayMillis(HttpRequest head) {
+        return 0;
+    }
+
+    /**
+     * Called when the response to an unauthenticated request has ended.
+     *
+     * @param cost in units of {@link Cost}
+     */
+    default void chargeFloodLimit(int cost) {}
+
+    /** Decodes a large read of a connection without a login, now or in a later turn. */
+    default void decodeInTurn(Runnable decoding) {
+        decoding.run();
+    }
+
+    /** Called when reading from the connection is paused because the {@link BufferBudget} is tight. */
+    default void onStoppedForBudget() {}
+
+    /** The {@link BufferBudget} is about to close the connection. */
+    default void onEvicted() {}
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.node.admin;
+
+import io.vertx.core.http.HttpMethod;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Every operation of the JSON API, with its method, its path below {@link #ROOT}, and the fields that its body may have. */
+enum AdminRoute {
+    NODES(HttpMethod.GET, "nodes"),
+    SHARDS(HttpMethod.GET, "shards"),
+    CHANNELS(HttpMethod.GET, "channels"),
+    LOCKS(HttpMethod.GET, "locks"),
+    LOCK(HttpMethod.GET, "locks/{channelType}/{channel}/{lockName}"),
+    ATTENTION(HttpMethod.GET, "attention"),
+    ACTIVITY(HttpMethod.GET, "activity"),
+    USERS(HttpMethod.GET, "users"),
+    USER(HttpMethod.GET, "users/{userId}"),
+    BLOCKS(HttpMethod.GET, "blocks"),
+    ACTIONS(HttpMethod.GET, "actions"),
+    REFUSED_EVENTS(HttpMethod.GET, "webhooks/refused"),
+    REVOKE(HttpMethod.POST, "locks/{channelType}/{channel}/{lockName}/revoke", "owner", "reason", "revokedBy"),
+    REMOVE(HttpMethod.POST, "locks/{channelType}/{channel}/{lockName}/remove"),
+    DISCONNECT(HttpMethod.POST, "disconnect", "userId", "sessionId"),
+    SIGN_OUT(HttpMethod.POST, "users/{userId}/sign-out", "banSeconds", "reason", "revokedBy"),
+    UNBLOCK(HttpMethod.POST, "users/{userId}/unblock"),
+    DELETE_STORAGE(HttpMethod.POST, "channels/{channelType}/{channel}/delete-storage"),
+    SKIP_EVENT(HttpMethod.POST, "webhooks/{webhook}/events/{eventId}/skip"),
+    RESEND_EVENT(HttpMethod.POST, "webhooks/{webhook}/events/{eventId}/resend"),
+    DRAIN(HttpMethod.POST, "nodes/{node}/drain"),
+    REMOVE_NODE(HttpMethod.POST, "nodes/{node}/remove");
+
+    static final String ROOT = "/admin/api/v1/";
+
+    @SuppressWarnings("ImmutableEnumChecker") // HttpMethod is immutable
+    private final HttpMethod method;
+
+    private final String pathTemplate;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
+    private final List<String> bodyFields;
+
+    AdminRoute(HttpMethod method, String pathTemplate, String... bodyFields) {
+        this.method = method;
+        this.pathTemplate = pathTemplate;
+        this.bodyFields = List.of(bodyFields);
+    }
+
+    /** @param pathParameters the decoded parameters in the path, by name */
+    record Match(AdminRoute route, Map<String, String> pathParameters) {}
+
+    /**
+     * @param path the encoded path of the request
+     * @throws AdminException if the path or the method is unknown
+     */
+    static Match match(HttpMethod method, String path) {
+        List<String> segments = Arrays.asList(path.substring(ROOT.length()).split("/", -1));
+        String allowedMethod = "";
+        for (AdminRoute route : values()) {
+            Map<String, String> pathParameters = route.matchPath(segments);
+            if (pathParameters != null && route.method.equals(method)) {
+                return new Match(route, pathParameters);
+            }
+            allowedMethod = pathParameters == null ? allowedMethod : route.method.name();
+        }
+        throw allowedMethod.isEmpty()
+                ? new AdminException(404, "no such operation: see /admin/openapi.yaml")
+                : new AdminException(405, "this operation requires the method " + allowedMethod);
+    }
+
+    private @Nullable Map<String, String> matchPath(List<String> segments) {
+        String[] templateSegments = pathTemplate.split("/");
+        if (templateSegments.length != segments.size()) {
+            return null;
+        }
+        Map<String, String> pathParameters = new HashMap<>();
+        for (int i = 0; i < templateSegments.length; i++) {
+            if (templateSegments[i].startsWith("{")) {
+                pathParameters.put(
+                        templateSegments[i].substring(1, templateSegments[i].length() - 1), urlDecode(segments.get(i)));
+            } else if (!templateSegments[i].equals(segments.get(i))) {
+                return null;
+            }
+        }
+        return pathParameters;
+    }
+
+    /** Encodes a text as one segment of a path. */
+    static String urlEncode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    static String urlDecode(String segment) {
+        try {
+            return URLDecoder.decode(segment.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw AdminException.badRequest("the path has a % that is not followed by two hexadecimal digits");
+        }
+    }
+
+    List<String> bodyFields() {
+        return bodyFields;
+    }
+
+    boolean changesState() {
+        return method.equals(HttpMethod.POST);
+    }
+
+    /** Method and path as in {@code openapi.yaml}. */
+    String documentedName() {
+        return method.name() + " " + ROOT + pathTemplate;
+    }
+}

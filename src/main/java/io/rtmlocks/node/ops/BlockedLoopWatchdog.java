@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.node.ops;
+
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells when an event loop has been blocked for so long that only a restart helps.
+ *
+ * <p>Time counts in checks, so a suspended process counts nothing. A loop that is running counts with the processor time that it gets, so a
+ * long task on a loaded machine counts no more than on an idle one. Confined to one thread, which is no event loop.
+ */
+public final class BlockedLoopWatchdog {
+
+    /** How often {@link #check} is to be called. */
+    public static final long CHECK_INTERVAL_MILLIS = EventLoopMonitor.PROBE_INTERVAL_MILLIS;
+
+    static final long BLOCKED_MILLIS_MAX = 30_000;
+
+    private final EventLoopMonitor monitor;
+    private final ToLongFunction<Thread> cpuNanos;
+    private @Nullable Thread suspect;
+    private long suspectCpuNanos;
+    private long blockedNanos;
+
+    public BlockedLoopWatchdog(Iterable<? extends Executor> loops) {
+        this(loops, thread -> ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId()));
+    }
+
+    /** @param cpuNanos the processor time that a thread has used */
+    BlockedLoopWatchdog(Iterable<? extends Executor> loops, ToLongFunction<Thread> cpuNanos) {
+        this.monitor = new EventLoopMonitor(loops, () -> 0, lag -> {});
+        this.cpuNanos = cpuNanos;
+    }
+
+    /** @return the thread of a loop that is blocked for good, or null */
+    public @Nullable Thread check() {
+        try {
+            monitor.probeAll();
+        } catch (RejectedExecutionException stopping) {
+            return null;
+        }
+        Thread stuck = monitor.stuckThread();
+        long usedNanos = stuck == null ? 0 : cpuNanos.applyAsLong(stuck);
+        if (stuck == null || !stuck.equals(suspect)) {
+            blockedNanos = 0;
+        } else if (usedNanos > suspectCpuNanos && stuck.getState() == Thread.State.RUNNABLE) {
+            blockedNanos += usedNanos - suspectCpuNanos;
+        } else {
+            blockedNanos += TimeUnit.MILLISECONDS.toNanos(CHECK_INTERVAL_MILLIS);
+        }
+        suspect = stuck;
+        suspectCpuNanos = usedNanos;
+        return TimeUnit.NANOSECONDS.toMillis(blockedNanos) >= BLOCKED_MILLIS_MAX ? stuck : null;
+    }
+}

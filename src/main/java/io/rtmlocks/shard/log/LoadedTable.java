@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.log;
+
+import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.EncodedSnapshot;
+import io.rtmlocks.wire.binary.SnapshotCodec;
+import io.rtmlocks.wire.binary.SnapshotPart;
+import java.util.List;
+
+/**
+ * A table built from a snapshot, with the derived values that are expensive to compute. Any thread can load it and hand it to the shard's
+ * context.
+ *
+ * @param ttlSecondsMax the longest ttl of its locks
+ */
+public record LoadedTable(LockTable table, EncodedSnapshot snapshot, int ttlSecondsMax) {
+
+    /** @throws IllegalStateException if a later release wrote the snapshot */
+    public static LoadedTable of(List<SnapshotPart> parts) throws BadMessageException {
+        Snapshot snapshot = SnapshotCodec.decode(parts);
+        long bytes = parts.stream().mapToLong(part -> part.bytes().length).sum();
+        int ttlSecondsMax = snapshot.channels().stream()
+                .flatMap(channel -> channel.locks().stream())
+                .mapToInt(Snapshot.LockState::ttlSeconds)
+                .reduce(0, Math::max);
+        return new LoadedTable(
+                snapshot.toTable(), new EncodedSnapshot(parts, snapshot.lastIndex(), bytes), ttlSecondsMax);
+    }
+}

@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.log;
+
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.support.time.ShardClock;
+import io.rtmlocks.support.time.Slices;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
+
+/**
+ * The log of a shard with a single replica in memory. It applies each command at once, and pauses grants while clients may trust those
+ * of an earlier process.
+ */
+public final class LocalLog implements ShardLog {
+
+    private final Slices timers;
+    private final ShardClock clock;
+    private final ShardStateMachine stateMachine;
+    private final EarlierGrants earlierGrants;
+    private long lastIndex;
+    private int term;
+    private boolean isLeader;
+    private boolean isHalted;
+
+    public LocalLog(Slices timers, ShardClock clock, ShardStateMachine stateMachine, EarlierGrants earlierGrants) {
+        this.timers = timers;
+        this.clock = clock;
+        this.stateMachine = stateMachine;
+        this.earlierGrants = earlierGrants;
+    }
+
+    @Override
+    public void start() {
+        long trustedMillis = earlierGrants.trustedMillis();
+        if (trustedMillis > 0) {
+            stateMachine.pauseGrants(trustedMillis);
+        }
+        lead();
+    }
+
+    private void lead() {
+        if (!isHalted) {
+            isLeader = true;
+            stateMachine.onLeader(++term);
+        }
+    }
+
+    @Override
+    public void endTerm() {
+        isLeader = false;
+        timers.schedule(TERM_PAUSE_MILLIS, this::lead);
+    }
+
+    @Override
+    public void halt(Throwable failure) {
+        stop();
+        Failures.endProcess("the only replica of a shard has stopped", failure);
+    }
+
+    @Override
+    public void stop() {
+        isHalted = true;
+        isLeader = false;
+    }
+
+    @Override
+    public boolean isLeader() {
+        return isLeader;
+    }
+
+    @Override
+    public AppendResult read(String gateway, Command command) {
+        stateMachine.read(clock.now(), gateway, command);
+        return AppendResult.ACCEPTED;
+    }
+
+    @Override
+    public AppendResult append(String gateway, Command command) {
+        if (!isLeader) {
+            return AppendResult.NOT_LEADER;
+        }
+        FailureScope.REPLICA.run(
+                () -> stateMachine.apply(++lastIndex, clock.now(), gateway, command), stateMachine::onLogFailed);
+        return AppendResult.ACCEPTED;
+    }
+}

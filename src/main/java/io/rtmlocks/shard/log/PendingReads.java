@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.log;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+
+/** The reads of a log that wait for their place among its commands, see {@link ShardLog#read}. Confined to the shard's context. */
+public final class PendingReads {
+
+    /** @param commandsBefore how many commands the log had accepted when the read came */
+    private record Read(long number, long commandsBefore, String gateway, Runnable action) {}
+
+    private final Queue<Read> reads = new ArrayDeque<>();
+    private long lastNumber;
+    private long acceptedCommands;
+    private long endedCommands;
+
+    public int size() {
+        return reads.size();
+    }
+
+    /** Grows with each read that is added. */
+    public long lastNumber() {
+        return lastNumber;
+    }
+
+    public void add(String gateway, Runnable action) {
+        reads.add(new Read(++lastNumber, acceptedCommands, gateway, action));
+    }
+
+    /** Called when the replica becomes the leader, at which point no command is pending. */
+    public void reset() {
+        endedCommands = acceptedCommands;
+    }
+
+    public void onCommandAccepted() {
+        acceptedCommands++;
+    }
+
+    /** An accepted command is committed, and about to be applied. That confirms the reads that came before it, which run now. */
+    public void beforeApply() {
+        runUpTo(lastNumber);
+        endedCommands++;
+    }
+
+    /** Whether reads are waiting with no pending command whose commit would confirm them. */
+    public boolean needConfirmation() {
+        return !reads.isEmpty() && endedCommands == acceptedCommands;
+    }
+
+    /** Runs the reads up to this number, as far as the commands before them are applied. */
+    public void runUpTo(long number) {
+        while (!reads.isEmpty()
+                && reads.element().number <= number
+                && reads.element().commandsBefore <= endedCommands) {
+            reads.remove().action.run();
+        }
+    }
+
+    /**
+     * Drops all reads, together with this number of accepted commands that will not be applied.
+     *
+     * @return the gateways of the reads
+     */
+    public List<String> drop(int lostCommands) {
+        acceptedCommands -= lostCommands;
+        List<String> gateways = reads.stream().map(Read::gateway).distinct().toList();
+        reads.clear();
+        return gateways;
+    }
+}

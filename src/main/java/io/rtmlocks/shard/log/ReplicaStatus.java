@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.log;
+
+import java.util.List;
+
+/**
+ * The state of the replica of a shard on one node.
+ *
+ * @param bootstrapId the bootstrap of the replicas
+ * @param isVoter whether the replica votes
+ * @param isStopped whether it cannot load or apply its log. It keeps its files, and keeps its voter status
+ * @param isReplacement whether it has replaced a stopped or outdated replica, and so lacks what the disk had when the node started
+ * @param term the term in which it leads, 0 if it does not
+ * @param group the committed group, as far as it has applied the log
+ * @param laggingVoters see {@link ShardLog#laggingVoters}
+ */
+public record ReplicaStatus(
+        String bootstrapId,
+        boolean isVoter,
+        boolean isStopped,
+        boolean isReplacement,
+        int term,
+        ReplicaGroup group,
+        List<String> laggingVoters) {
+
+    /** A node without a replica. */
+    public static final ReplicaStatus NONE =
+            new ReplicaStatus("", false, false, false, 0, ReplicaGroup.NONE, List.of());
+}

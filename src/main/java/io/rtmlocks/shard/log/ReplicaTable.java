@@ -1,0 +1,404 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.log;
+
+import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.SkippedCommands;
+import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.SnapshotScan;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.support.time.Slices;
+import io.rtmlocks.telemetry.FailureScope;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lock table of a replica, and the policy for a command that throws. It is the same for every kind of log, and never touches the log's
+ * files.
+ *
+ * <p>A replica on which a command throws rebuilds its table without it ({@link UndoableTable}) and goes on. Replicas of different releases
+ * may disagree on whether it throws, so the leader decides, and writes {@link Command.SkipsConfirmed} into the log. A table that agrees
+ * with those decisions is settled ({@link SkippedCommands}), and clients hear only of a settled table.
+ *
+ * <pre>
+ * role     | input                                           | action
+ * ---------+-------------------------------------------------+-------------------------------------------------------------
+ * any      | a command throws                                | rebuild without it; not settled
+ * any      | the log confirms a skip of this table           | settled
+ * any      | the log confirms a skip of an applied command   | rebuild without it; out of step if the undo log begins later
+ * any      | a copy arrives                                  | go on from the copy
+ * any      | out of memory, later release, a skip throws     | the replica stops, and the error is thrown
+ * any      | the log cannot go on                            | the replica stops
+ * FOLLOWER | not settled for a second, or out of step        | ask the leader for a copy
+ * FOLLOWER | the log leads                                   | ELECTED
+ * ELECTED  | settled                                         | LEADER
+ * ELECTED  | not settled                                     | ask the voters for a copy: the last leader may have applied it
+ * ELECTED  | all refuse, or a majority does for two seconds  | confirm the own skips; if out of step, only when all refuse
+ * ELECTED  | the same, and an earlier process applied one    | the replica stops: that command may have been acknowledged
+ * any      | is asked for a copy, and lacks such a command   | stay silent, which does not count as a refusal
+ * LEADER   | not settled                                     | confirm the own skips, and withhold the effects until then
+ * LEADER   | a tick or the announcement of a session fails   | delay what would make its sender repeat it
+ * LEADER   | a step of the leader throws                     | FOLLOWER; the log ends the term
+ * any      | the log does not lead any more                  | FOLLOWER; withheld effects are dropped
+ * </pre>
+ *
+ * <p>Below version {@value SkippedCommands#SINCE} nothing is recorded and a table is always settled: each replica skips what throws on it.
+ * Confined to the shard's context.
+ */
+public final class ReplicaTable {
+
+    /** How often {@link #poll} must be called. */
+    public static final long POLL_MILLIS = 250;
+
+    static final String EARLIER_COMMAND_FAILS =
+            "a stored command that succeeded before now fails, see command-failed in the log:"
+                    + " go back to the release that wrote the folder, or let 'data restore' leave the command out";
+
+    private static final long CONFIRMATION_WAIT_MILLIS = 1_000;
+    private static final long MISSING_VOTER_WAIT_MILLIS = 2_000;
+    private static final long DELAY_MILLIS_MIN = 500;
+
+    /** Well below the time for which a gateway waits for a reply. */
+    private static final long DELAY_MILLIS_MAX = 2_000;
+
+    private static final int DELAY_PER_REBUILD_TIME = 10;
+    private static final long NONE = Long.MIN_VALUE;
+
+    private enum Role {
+        FOLLOWER,
+        ELECTED,
+        LEADER
+    }
+
+    /** The owner of the table. Called on the shard's context. */
+    public interface Host {
+
+        ShardLog log();
+
+        /** Runs long work on the shard's context. */
+        Slices slices();
+
+        /** A command was applied or skipped. After {@link #onSettledLeader}, clients may be told of these effects. */
+        void onApplied(Moment moment, String gateway, Command command, List<Effect> effects);
+
+        void onCommandFailed(Command command, Throwable failure);
+
+        /** The log leads and the table is settled. */
+        void onSettledLeader(int term);
+
+        void onNotLeader();
+
+        /** The replica cannot go on. */
+        void onStopped(Throwable failure);
+    }
+
+    private record Applied(long index, Moment moment, String gateway, Command command, List<Effect> effects) {}
+
+    private final TableLimits limits;
+    private final UndoableTable.Applier applier;
+    private final LongSupplier monotonicMillis;
+    private final Host host;
+    private final Queue<Applied> withheld = new ArrayDeque<>();
+    private final Queue<Applied> delayed = new ArrayDeque<>();
+    private final Set<String> unannouncedSessions = new HashSet<>();
+    private UndoableTable undoable;
+    private Role role = Role.FOLLOWER;
+    private int term;
+    private Command.@Nullable SkipsConfirmed appended;
+    private @Nullable TableFetch fetch;
+    private @Nullable Throwable fatalFailure;
+    private long unsettledSinceMillis = NONE;
+    private long failedAtMillis = NONE;
+    private long delayMillis = DELAY_MILLIS_MIN;
+    private long delayEndMillis;
+
+    /** @param limits the limits that apply until a leader sets its own */
+    @SuppressWarnings("NullAway.Init") // install sets the table
+    public ReplicaTable(TableLimits limits, UndoableTable.Applier applier, LongSupplier monotonicMillis, Host host) {
+        this.limits = limits;
+        this.applier = applier;
+        this.monotonicMillis = monotonicMillis;
+        this.host = host;
+        install(null);
+    }
+
+    /** The table, to read it. It is the same object until the next {@link #install}. */
+    public LockTable table() {
+        return undoable.table();
+    }
+
+    /** See {@link ShardLog.ShardStateMachine#install}. */
+    public void install(@Nullable LoadedTable loaded) {
+        undoable = new UndoableTable(
+                loaded == null ? new LockTable(limits) : loaded.table(),
+                loaded == null ? null : loaded.snapshot(),
+                (delayMillis, task) -> host.slices().schedule(delayMillis, task),
+                applier,
+                this::onFailure,
+                this::isReplayOfSingleNode);
+        fatalFailure = null;
+        endFetch();
+    }
+
+    private boolean isReplayOfSingleNode() {
+        return role == Role.FOLLOWER && host.log().bootstrapId().isEmpty();
+    }
+
+    /** See {@link ShardLog.ShardStateMachine#apply}. */
+    public void apply(long index, Moment moment, String gateway, Command command) {
+        checkRunning();
+        List<Effect> effects;
+        try {
+            effects = undoable.apply(index, moment, command);
+        } catch (RuntimeException | Error e) {
+            stop(e);
+            throw e;
+        }
+        boolean hasFailed = endRebuild();
+        if (role == Role.LEADER && causesRepeat(command, effects, hasFailed)) {
+            delay(new Applied(index, moment, gateway, command, effects));
+        } else if (role == Role.LEADER && !(withheld.isEmpty() && skipped().isSettled())) {
+            withheld.add(new Applied(index, moment, gateway, command, effects));
+        } else {
+            deliver(moment, gateway, command, effects);
+        }
+        advance();
+    }
+
+    /** See {@link ShardLog.ShardStateMachine#scan}. */
+    public SnapshotScan scan() {
+        checkRunning();
+        return table().scan();
+    }
+
+    private void checkRunning() {
+        if (fatalFailure != null) {
+            throw new IllegalStateException("the replica has stopped", fatalFailure);
+        }
+    }
+
+    private SkippedCommands skipped() {
+        return table().skipped();
+    }
+
+    /** Stops the replica, and its log, until the next {@link #install}. */
+    public void stop(Throwable failure) {
+        if (fatalFailure == null) {
+            fatalFailure = failure;
+            host.onStopped(failure);
+            host.log().halt(failure);
+            onFollower();
+        }
+    }
+
+    public boolean isStopped() {
+        return fatalFailure != null;
+    }
+
+    /** See {@link ShardLog.ShardStateMachine#lacksEarlierCommand}. */
+    public boolean lacksEarlierCommand() {
+        return !skipped().isSettled()
+                && skipped().confirmation().indexes().stream().anyMatch(host.log()::wasAppliedBeforeStart);
+    }
+
+    private void onFailure(Command command, Throwable failure) {
+        failedAtMillis = monotonicMillis.getAsLong();
+        host.onCommandFailed(command, failure);
+    }
+
+    /** @return whether a command has thrown since the last call */
+    private boolean endRebuild() {
+        if (failedAtMillis == NONE) {
+            return false;
+        }
+        long rebuildMillis = monotonicMillis.getAsLong() - failedAtMillis;
+        delayMillis = Math.min(DELAY_MILLIS_MAX, Math.max(DELAY_MILLIS_MIN, DELAY_PER_REBUILD_TIME * rebuildMillis));
+        failedAtMillis = NONE;
+        return true;
+    }
+
+    /**
+     * Whether delivering this result would trigger the same command again at once. The leader schedules another tick after each tick, and a
+     * gateway announces a session again when told that it is offline. A table in a format that records no failures cannot refuse a client's
+     * retry either.
+     */
+    private boolean causesRepeat(Command command, List<Effect> effects, boolean hasFailed) {
+        if (effects.isEmpty() && command instanceof Command.SessionOnline online) {
+            unannouncedSessions.add(online.sessionId());
+        }
+        return (hasFailed && (command instanceof Command.Tick || table().version() < SkippedCommands.SINCE))
+                || (!unannouncedSessions.isEmpty() && effects.stream().anyMatch(this::isOfUnannouncedSession));
+    }
+
+    private boolean isOfUnannouncedSession(Effect effect) {
+        return effect instanceof Effect.SessionNotOnline notOnline
+                && unannouncedSessions.contains(notOnline.caller().sessionId());
+    }
+
+    private void delay(Applied applied) {
+        if (delayed.isEmpty()) {
+            delayEndMillis = monotonicMillis.getAsLong() + delayMillis;
+        }
+        delayed.add(applied);
+    }
+
+    private void deliver(Moment moment, String gateway, Command command, List<Effect> effects) {
+        runInTerm(() -> host.onApplied(moment, gateway, command, effects));
+    }
+
+    /**
+     * Runs a step of the leader. If it fails, effects may be lost without a gap in any stream, so the term ends: every gateway then starts
+     * a new stream with the next leader. The table is intact, and goes on applying commands.
+     */
+    public void runInTerm(Runnable step) {
+        FailureScope.TERM.run(step, failure -> endTerm());
+    }
+
+    private void endTerm() {
+        if (role != Role.FOLLOWER) {
+            try {
+                onFollower();
+            } finally {
+                host.log().endTerm();
+            }
+        }
+    }
+
+    private void deliverSettled(Queue<Applied> queue) {
+        while (!queue.isEmpty() && queue.element().index < skipped().firstUnsettledIndex()) {
+            Applied next = queue.remove();
+            deliver(next.moment, next.gateway, next.command, next.effects);
+        }
+    }
+
+    /** Takes the steps that need no waiting. */
+    private void advance() {
+        deliverSettled(withheld);
+        if (skipped().isSettled()) {
+            endFetch();
+            if (role == Role.ELECTED) {
+                role = Role.LEADER;
+                runInTerm(() -> host.onSettledLeader(term));
+            }
+        } else if (role == Role.LEADER) {
+            confirm();
+        }
+    }
+
+    /** The log may apply the command before {@code append} returns. */
+    private void confirm() {
+        Command.SkipsConfirmed confirmation = skipped().confirmation();
+        if (!confirmation.equals(appended)) {
+            appended = confirmation;
+            if (host.log().append("", confirmation) != ShardLog.AppendResult.ACCEPTED) {
+                appended = null;
+            }
+        }
+    }
+
+    /**
+     * Repeats what may have been lost, ends delays, and keeps the undo log small. It waits while the log catches up, because a later entry
+     * may confirm a skip.
+     */
+    public void poll() {
+        if (fatalFailure != null || host.log().isCatchingUp()) {
+            return;
+        }
+        long nowMillis = monotonicMillis.getAsLong();
+        appended = null;
+        if (delayed.isEmpty() || nowMillis >= delayEndMillis) {
+            unannouncedSessions.clear();
+            deliverSettled(delayed);
+        }
+        if (role != Role.LEADER && !skipped().isSettled()) {
+            continueFetch(nowMillis);
+        }
+        advance();
+        if (skipped().isSettled()) {
+            host.log().onSettled();
+        }
+        undoable.compact();
+    }
+
+    private void continueFetch(long nowMillis) {
+        unsettledSinceMillis = unsettledSinceMillis == NONE ? nowMillis : unsettledSinceMillis;
+        long waitedMillis = nowMillis - unsettledSinceMillis;
+        boolean isOutOfStep = skipped().isOutOfStep();
+        if (role == Role.FOLLOWER && !isOutOfStep && waitedMillis < CONFIRMATION_WAIT_MILLIS) {
+            return;
+        }
+        fetch = fetch == null
+                ? host.log().fetchTable(table().lastIndex(), skipped().firstUnsettledIndex())
+                : fetch;
+        Snapshot copy = fetch.copy();
+        if (copy != null) {
+            adopt(copy);
+        } else if (role == Role.ELECTED
+                && (fetch.isRefusedByAll()
+                        || (!isOutOfStep
+                                && fetch.isRefusedByMajority()
+                                && waitedMillis >= MISSING_VOTER_WAIT_MILLIS))) {
+            fetch.close();
+            fetch = TableFetch.WITHOUT_PEERS;
+            if (lacksEarlierCommand()) {
+                stop(new IllegalStateException(EARLIER_COMMAND_FAILS));
+            } else {
+                confirm();
+            }
+        } else {
+            fetch.request();
+        }
+    }
+
+    /** A copy that is ahead of this replica waits until the log has caught up. */
+    private void adopt(Snapshot copy) {
+        if (copy.lastIndex() > table().lastIndex()) {
+            return;
+        }
+        endFetch();
+        if (copy.lastIndex() >= undoable.adoptableIndexMin()) {
+            try {
+                undoable.adopt(copy);
+            } catch (RuntimeException | Error e) {
+                stop(e);
+                throw e;
+            }
+        }
+    }
+
+    private void endFetch() {
+        unsettledSinceMillis = NONE;
+        if (fetch != null) {
+            fetch.close();
+            fetch = null;
+        }
+    }
+
+    /** See {@link ShardLog.ShardStateMachine#onLeader}. */
+    public void onLeader(int newTerm) {
+        onFollower();
+        role = Role.ELECTED;
+        term = newTerm;
+        if (!skipped().isSettled()) {
+            continueFetch(monotonicMillis.getAsLong());
+        }
+        advance();
+    }
+
+    /** See {@link ShardLog.ShardStateMachine#onFollower}. */
+    public void onFollower() {
+        role = Role.FOLLOWER;
+        appended = null;
+        withheld.clear();
+        delayed.clear();
+        endFetch();
+        host.onNotLeader();
+    }
+}

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.log;
+
+import io.rtmlocks.lock.Snapshot;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An attempt to copy the table of another replica: a follower asks its leader, a leader the other voters. A replica refuses unless its
+ * table is {@linkplain io.rtmlocks.lock.SkippedCommands settled} further than that of the one that asks. Called on the shard's context; it
+ * never throws.
+ */
+public interface TableFetch {
+
+    /** The fetch of a replica that has no peers. */
+    TableFetch WITHOUT_PEERS = new TableFetch() {};
+
+    /** Asks for what is still missing. Messages may be lost, so it is called periodically. */
+    default void request() {}
+
+    /** The copy, once it is complete. */
+    default @Nullable Snapshot copy() {
+        return null;
+    }
+
+    /** Whether this replica and those that have refused are a majority of the voters, and no copy is arriving. */
+    default boolean isRefusedByMajority() {
+        return true;
+    }
+
+    /** Whether all other voters have refused. */
+    default boolean isRefusedByAll() {
+        return true;
+    }
+
+    /** Frees what has arrived. */
+    default void close() {}
+}

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.model.message.AppendEntriesFailureResponse;
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.VoteRequest;
+import io.microraft.model.message.VoteResponse;
+import io.microraft.transport.Transport;
+import io.rtmlocks.telemetry.FailureScope;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Sends Raft messages to the other replicas. A message that reports a vote, a term or log entries is sent only once these are durable, so
+ * that the replica still knows after a power cut what it has promised.
+ *
+ * <p>MicroRaft tells each follower of each commit in a request of its own, which doubles the messages of an entry. Here the commit index
+ * travels with the next entry or heartbeat. Only the leader replies to clients, and a new leader first commits all that it has.
+ */
+final class DurableTransport implements Transport {
+
+    /** An omitted request lengthens the time between two heartbeats by at most this, on the clock of MicroRaft. */
+    private static final long RECENT_MILLIS = TimeUnit.SECONDS.toMillis(RaftSettings.HEARTBEAT_PERIOD_SECONDS) / 5;
+
+    private final RaftPorts.Transport transport;
+    private final Supplier<RaftInternals> raft;
+    private final Supplier<SpareFollower> spare;
+    private final HeldMessages promises;
+
+    /** The followers that were sent entries recently, and when. */
+    private final Map<RaftEndpoint, Long> entriesSentMillis = new HashMap<>();
+
+    /** @param whenDurable runs an action when everything that the replica has written is durable */
+    DurableTransport(
+            RaftPorts.Transport transport,
+            Supplier<RaftInternals> raft,
+            Supplier<SpareFollower> spare,
+            Consumer<Runnable> whenDurable) {
+        this.transport = transport;
+        this.raft = raft;
+        this.spare = spare;
+        this.promises = new HeldMessages(whenDurable);
+    }
+
+    /** Reports its own failures, which MicroRaft would swallow. */
+    @Override
+    public void send(RaftEndpoint target, RaftMessage message) {
+        FailureScope.STREAM.run(() -> sendIfNeeded(target, message));
+    }
+
+    private void sendIfNeeded(RaftEndpoint target, RaftMessage message) {
+        if (message instanceof AppendEntriesRequest request
+                && (spare.get().holdsBack(target, request) || canOmit(target, request))) {
+            return;
+        }
+        byte[] bytes = RaftMessageCodec.encode(withCommitIndex(message), transport.version());
+        if (isPromise(message)) {
+            promises.add(() -> transport.send((ReplicaEndpoint) target, bytes));
+        } else {
+            transport.send((ReplicaEndpoint) target, bytes);
+        }
+    }
+
+    private static boolean isPromise(RaftMessage message) {
+        return message instanceof AppendEntriesSuccessResponse
+                || message instanceof AppendEntriesFailureResponse
+                || message instanceof VoteRequest
+                || message instanceof VoteResponse;
+    }
+
+    /** An empty request soon after entries is omitted, unless the leader waits for its response or it commits a change of the group. */
+    private boolean canOmit(RaftEndpoint follower, AppendEntriesRequest request) {
+        long nowMillis = raft.get().clockMillis();
+        if (!request.getLogEntries().isEmpty()) {
+            entriesSentMillis.put(follower, nowMillis);
+            return false;
+        }
+        entriesSentMillis.values().removeIf(sentMillis -> nowMillis - sentMillis >= RECENT_MILLIS);
+        return entriesSentMillis.containsKey(follower)
+                && request.getFlowControlSequenceNumber() == 0
+                && request.getCommitIndex()
+                        > raft.get().node().getCommittedMembers().getLogIndex();
+    }
+
+    private RaftMessage withCommitIndex(RaftMessage message) {
+        return message instanceof AppendEntriesFailureResponse rejection
+                ? new AppendRejection(rejection, raft.get().commitIndex())
+                : message;
+    }
+
+    /** MicroRaft calls this only to fetch a snapshot from a follower, which {@link RaftSettings} turns off. */
+    @Override
+    public boolean isReachable(RaftEndpoint target) {
+        return true;
+    }
+}

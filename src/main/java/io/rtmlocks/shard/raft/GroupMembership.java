@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.report.RaftGroupMembers;
+import io.microraft.report.RaftNodeReport;
+import io.rtmlocks.shard.log.ReplicaGroup;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The members of a Raft group as one replica knows them, and the plan that {@link MembershipRepair} follows while it leads. */
+final class GroupMembership {
+
+    private final RaftInternals raft;
+    private final MembershipRepair repair;
+    private final int lagEntriesMax;
+
+    /** The latest committed group that any node has reported. */
+    private ReplicaGroup reportedGroup = ReplicaGroup.NONE;
+
+    GroupMembership(RaftInternals raft, int learnerLagEntriesMax) {
+        this.raft = raft;
+        this.lagEntriesMax = learnerLagEntriesMax;
+        this.repair = new MembershipRepair(raft, learnerLagEntriesMax);
+    }
+
+    void onReport(RaftNodeReport report) {
+        repair.onReport(report);
+    }
+
+    /** Sets the current endpoint of every reachable node. */
+    void updateEndpoints(Map<String, ReplicaEndpoint> endpointsByNode) {
+        repair.updateEndpoints(endpointsByNode);
+    }
+
+    /** Sets the nodes that should have a replica. The plan applies only to the given group, and an empty set means no change. */
+    void plan(ReplicaGroup group, Set<String> nodes) {
+        reportedGroup = group;
+        repair.plan(group, nodes);
+    }
+
+    /** @return all members known to this replica, learners included */
+    List<ReplicaEndpoint> members() {
+        return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getMembers());
+    }
+
+    List<ReplicaEndpoint> voters() {
+        return ReplicaEndpoint.listOf(raft.node().getCommittedMembers().getVotingMembers());
+    }
+
+    List<String> laggingVoters() {
+        return voters().stream()
+                .filter(this::isLagging)
+                .map(ReplicaEndpoint::node)
+                .toList();
+    }
+
+    private boolean isLagging(ReplicaEndpoint voter) {
+        RaftInternals.Follower follower = raft.follower(voter);
+        return follower != null
+                && (follower.matchIndex() < Math.max(1, raft.commitIndex() - lagEntriesMax)
+                        || !QuorumCheck.isResponding(raft, voter));
+    }
+
+    /**
+     * A promotion counts as soon as any node knows that it is committed. Otherwise a replica without a leader would never learn of the
+     * commit, and the nodes would conclude that the group has lost a voter.
+     */
+    boolean isVoter() {
+        RaftGroupMembers effective = raft.node().getEffectiveMembers();
+        RaftEndpoint self = raft.node().getLocalEndpoint();
+        return voters().contains(self)
+                || (effective.getVotingMembers().contains(self)
+                        && effectiveGroup().equals(reportedGroup));
+    }
+
+    /**
+     * Whether an uncommitted change has left this replica with a group whose majority is gone for good. It cannot be elected, and it
+     * refuses its vote to the replicas that lack the change, although they may be a majority of the committed group.
+     */
+    boolean isStranded() {
+        List<ReplicaEndpoint> effective =
+                ReplicaEndpoint.listOf(raft.node().getEffectiveMembers().getVotingMembers());
+        return !effective.equals(voters())
+                && effective.stream().filter(each -> !repair.isEarlier(each)).count() <= effective.size() / 2;
+    }
+
+    /** The last group in the log, committed or not. Elections and commits need its majority. */
+    ReplicaGroup effectiveGroup() {
+        return ReplicaEndpoint.groupOf(raft.node().getEffectiveMembers());
+    }
+
+    ReplicaGroup group() {
+        return ReplicaEndpoint.groupOf(raft.node().getCommittedMembers());
+    }
+}

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+/**
+ * Lets the log grow until {@link LogCompaction} takes a snapshot.
+ *
+ * <p>MicroRaft 0.9 keeps the entries in a ring of a fixed size, and demands a snapshot, within one call, at each multiple of a fixed number
+ * of entries. Both follow from one setting, and a large value would cost every replica megabytes. So this class replaces the ring when it
+ * fills up, and keeps the next multiple out of reach. The library has no setter for either.
+ */
+record LogCapacity(RaftInternals raft, int uncommittedEntriesMax) {
+
+    /** More entries than a heap can hold. */
+    private static final int UNREACHABLE_ENTRIES = 1 << 26;
+
+    private static final int PERIOD_STEP = 65_537;
+
+    /** Call it before the first entry is applied, and whenever the log has another snapshot. */
+    void onSnapshot() {
+        raft.setSnapshotPeriod(periodAfter(raft.snapshotIndex()));
+    }
+
+    /** @return a number whose next multiple is far beyond the index */
+    static int periodAfter(long snapshotIndex) {
+        int period = Integer.MAX_VALUE;
+        while (period - snapshotIndex % period < UNREACHABLE_ENTRIES) {
+            period -= PERIOD_STEP;
+        }
+        return period;
+    }
+
+    /** Keeps room for the maximum number of uncommitted entries. Call it after each commit. */
+    void onCommit() {
+        if (raft.freeCapacity() + raft.lastIndex() - raft.commitIndex() <= uncommittedEntriesMax) {
+            raft.doubleCapacity();
+        }
+    }
+}

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.model.message.PreVoteRequest;
+import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.VoteRequest;
+import io.rtmlocks.bus.NodePulses;
+import io.rtmlocks.lock.model.Times;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Keeps load from causing elections: counts the {@link NodePulses pulses} of a node as heartbeats of its replica, or as its responses.
+ *
+ * <pre>
+ * the other replica, leader or follower                     | is given up
+ * ----------------------------------------------------------+------------------------------------------------
+ * sends nothing, and its node sends no pulses               | after the heartbeat timeout
+ * sends nothing, but its node sends pulses                  | after {@link Times#BUSY_REPLICA_MILLIS}
+ * last wrote in another term, as it does to ask for votes   | after the heartbeat timeout
+ * leads, and its node has refused a connection              | at once
+ * </pre>
+ *
+ * <p>The second limit is in real time, which includes pauses of this process. It bounds how long a leader that has been replaced can go
+ * on acknowledging messages of gateways. Confined to the shard's context.
+ */
+final class PeerLiveness {
+
+    /** Matches no request, so the leader keeps waiting for the real response. */
+    private static final long NO_REQUEST = -1;
+
+    /** All followers notice a dead leader at about the same moment. They ask for votes this far apart, to avoid a split vote. */
+    private static final long CANDIDACY_STEP_MILLIS = 80;
+
+    private static final int NO_TERM = -1;
+
+    private final RaftInternals raft;
+    private final RaftPorts ports;
+    private final ScaledExecutor executor;
+    private final long timeoutMillis;
+    private final Map<RaftEndpoint, LastMessage> lastMessages = new HashMap<>();
+    private int termOfGoneLeader = NO_TERM;
+
+    private record LastMessage(int term, long atMillis) {}
+
+    PeerLiveness(RaftInternals raft, RaftPorts ports, RaftSettings settings, ScaledExecutor executor) {
+        this.raft = raft;
+        this.ports = ports;
+        this.executor = executor;
+        this.timeoutMillis = settings.heartbeatTimeoutMillis();
+    }
+
+    void onMessage(RaftMessage message) {
+        lastMessages.put(
+                message.getSender(),
+                new LastMessage(message.getTerm(), ports.monotonicMillis().getAsLong()));
+    }
+
+    /** Brings MicroRaft's times of the last heartbeat and the last responses up to date. Call it before MicroRaft judges them. */
+    void refresh() {
+        long nowMillis = ports.monotonicMillis().getAsLong();
+        lastMessages.values().removeIf(last -> nowMillis - last.atMillis >= Times.BUSY_REPLICA_MILLIS);
+        lastMessages.forEach((peer, last) -> {
+            long overdueMillis = nowMillis - last.atMillis - (Times.BUSY_REPLICA_MILLIS - timeoutMillis);
+            long silentMillis = Math.max(overdueMillis, ports.transport().silentMillis((ReplicaEndpoint) peer));
+            if (silentMillis < timeoutMillis && last.term == raft.term()) {
+                executor.runBackdated(silentMillis, () -> markHeard(peer));
+            }
+        });
+    }
+
+    /**
+     * Starts an election if the leader's node refuses connections. The other voters must agree, and a message from the leader cancels it.
+     */
+    void onNodeGone() {
+        if (!raft.isFollower()
+                || !(raft.leaderEndpoint() instanceof ReplicaEndpoint leader)
+                || !ports.transport().isGone(leader)) {
+            return;
+        }
+        raft.forgetLeader();
+        termOfGoneLeader = raft.term();
+        ports.executor()
+                .schedule(
+                        rankBeside(leader) * CANDIDACY_STEP_MILLIS, () -> executor.runUnlessStopped(this::askForVotes));
+    }
+
+    /** The place of this replica among the other voters. It depends on the shard, so that the new leaders spread over the nodes. */
+    private int rankBeside(ReplicaEndpoint leader) {
+        List<String> voters = ReplicaEndpoint.listOf(
+                        raft.node().getEffectiveMembers().getVotingMembers())
+                .stream()
+                .filter(each -> !each.equals(leader))
+                .map(ReplicaEndpoint::node)
+                .sorted()
+                .toList();
+        int place = voters.indexOf(((ReplicaEndpoint) raft.node().getLocalEndpoint()).node());
+        return Math.floorMod(place + raft.node().getGroupId().hashCode(), Math.max(1, voters.size()));
+    }
+
+    private void askForVotes() {
+        if (isLeaderGone() && raft.isFollower()) {
+            raft.startPreVote();
+        }
+    }
+
+    private boolean isLeaderGone() {
+        return termOfGoneLeader == raft.term() && raft.leaderEndpoint() == null;
+    }
+
+    /** MicroRaft refuses a candidate for as long as the leader's latest heartbeat is recent, even if that leader is gone. */
+    void onCandidate(RaftMessage request) {
+        refresh();
+        if (!isLeaderGone()) {
+            raft.node().handle(request);
+        } else if (request instanceof VoteRequest vote) {
+            raft.node()
+                    .handle(RaftInternals.MODEL
+                            .createVoteRequestBuilder()
+                            .setGroupId(vote.getGroupId())
+                            .setSender(vote.getSender())
+                            .setTerm(vote.getTerm())
+                            .setLastLogTerm(vote.getLastLogTerm())
+                            .setLastLogIndex(vote.getLastLogIndex())
+                            .setSticky(false)
+                            .build());
+        } else {
+            executor.runBackdated(-timeoutMillis, () -> raft.handleNow((PreVoteRequest) request));
+        }
+    }
+
+    private void markHeard(RaftEndpoint peer) {
+        RaftInternals.Follower follower = raft.follower(peer);
+        if (follower != null) {
+            follower.onResponse(NO_REQUEST);
+        } else if (peer.equals(raft.leaderEndpoint()) && raft.isMember(peer)) {
+            raft.onLeaderHeard();
+        }
+    }
+}

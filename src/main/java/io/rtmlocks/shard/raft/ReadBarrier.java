@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+import io.rtmlocks.shard.log.PendingReads;
+import java.util.function.Consumer;
+
+/**
+ * Confirms leadership for reads that no later commit confirms, with a round of heartbeats (Raft's read index).
+ *
+ * <p>One round is under way at a time. MicroRaft would let a query join a round whose responses were sent before the query came.
+ */
+final class ReadBarrier {
+
+    private final RaftInternals raft;
+    private final ScaledExecutor tasks;
+    private final PendingReads reads;
+    private final Consumer<String> onDropped;
+    private boolean isUnderWay;
+
+    /** @param onDropped gets each gateway whose reads could not be confirmed */
+    ReadBarrier(RaftInternals raft, ScaledExecutor tasks, PendingReads reads, Consumer<String> onDropped) {
+        this.raft = raft;
+        this.tasks = tasks;
+        this.reads = reads;
+        this.onDropped = onDropped;
+    }
+
+    /** Starts a round at the end of this turn, if the reads need one then. */
+    void request() {
+        if (!isUnderWay && reads.needConfirmation()) {
+            isUnderWay = true;
+            raft.execute(this::start);
+        }
+    }
+
+    private void start() {
+        if (!reads.needConfirmation()) {
+            isUnderWay = false;
+            return;
+        }
+        long lastNumber = reads.lastNumber();
+        tasks.whenComplete(raft.confirmLeadership(), failure -> {
+            isUnderWay = false;
+            if (failure == null) {
+                reads.runUpTo(lastNumber);
+                request();
+            } else {
+                reads.drop(0).forEach(onDropped);
+            }
+        });
+    }
+}

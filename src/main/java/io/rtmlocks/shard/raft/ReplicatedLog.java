@@ -1,0 +1,442 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+import io.microraft.RaftNodeStatus;
+import io.microraft.RaftRole;
+import io.microraft.model.message.RaftMessage;
+import io.microraft.persistence.RestoredRaftState;
+import io.microraft.report.RaftNodeReport;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.shard.log.AppliedMark;
+import io.rtmlocks.shard.log.PendingReads;
+import io.rtmlocks.shard.log.ShardLog;
+import io.rtmlocks.shard.log.ShardLog.AppendResult;
+import io.rtmlocks.shard.log.ShardLog.ShardStateMachine;
+import io.rtmlocks.shard.log.ShardLogEntry;
+import io.rtmlocks.shard.log.ShardLogEntry.Proposal;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.SnapshotPart;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One endpoint of a shard's Raft group, which {@link ReplicaSupervisor} runs. Every replica applies the committed commands in the same
+ * order. Commands that {@link EntryBatcher} puts into one log entry share a moment. Confined to the shard's context.
+ *
+ * <pre>
+ * state    | input                               | next state | effect
+ * ---------+-------------------------------------+------------+------------------------------------------------------
+ * FOLLOWER | append                              | FOLLOWER   | NOT_LEADER
+ * FOLLOWER | a majority votes for this replica   | ELECTED    | appends LeaderChanged
+ * ELECTED  | append                              | ELECTED    | NOT_LEADER
+ * ELECTED  | its LeaderChanged is applied        | LEADER     | onLeader
+ * ELECTED  | a later term, or no quorum responds | FOLLOWER   |
+ * LEADER   | append                              | LEADER     | ACCEPTED, or BUSY when too many commands are pending
+ * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
+ * LEADER   | endTerm                             | FOLLOWER   | after a transfer of leadership, or a second
+ * any      | an entry is committed               | the same   | applies its commands
+ * any      | the group removes this endpoint     | (ended)    | onRemoved
+ * any      | it lacks what it has acknowledged   | (ended)    | onOutdated
+ * any      | it cannot start, store or apply     | (ended)    | as for a later term, then onFailed
+ * </pre>
+ */
+public final class ReplicatedLog {
+
+    private static final long TRANSFER_MILLIS_MAX = 1_000;
+
+    private enum State {
+        FOLLOWER,
+        ELECTED,
+        LEADER
+    }
+
+    /** Notified when the endpoint has terminated. Called on the shard's context. */
+    public interface Host {
+
+        /** The group has committed the removal of this endpoint. */
+        void onRemoved();
+
+        /** The endpoint's disk has gone back in time, and a leader has all that the endpoint has lost. */
+        void onOutdated();
+
+        /** The endpoint cannot go on. Its files may be among the last copies of acknowledged entries. */
+        void onFailed(Throwable failure);
+    }
+
+    private final ReplicaEndpoint self;
+    private final RaftSettings settings;
+    private final RaftPorts ports;
+    private final @Nullable ReplicaStorage storage;
+    private final ShardStateMachine stateMachine;
+    private final Host host;
+    private final ScaledExecutor executor;
+    private final RaftInternals raft;
+    private final RaftMessageHandler messageHandler;
+    private final GroupMembership membership;
+    private final EntryBatcher batcher;
+    private final SpareFollower spare;
+    private final PeerLiveness liveness;
+    private final QuorumCheck quorumCheck;
+    private final AppliedMark mark;
+    private final EntryApplier applier;
+    private final PendingReads reads = new PendingReads();
+    private final ReadBarrier readBarrier;
+    private final long lastIndexAtStart;
+    private State state = State.FOLLOWER;
+    private @Nullable ShardLogEntry firstBatchOfTerm;
+    private List<Long> followerLags = List.of();
+
+    /**
+     * @param shard number of the shard, which is also the id of its Raft group
+     * @param self the endpoint of this replica, used once unless its state is restored
+     * @param initialMembers members with which the group began: the same on every replica, also on one that joins later
+     * @param storage persistent state of this endpoint; null to keep everything in memory
+     * @param stateMachine clients hear only of commands that it applies while {@link #isLeader}
+     */
+    ReplicatedLog(
+            int shard,
+            ReplicaEndpoint self,
+            List<ReplicaEndpoint> initialMembers,
+            RaftSettings settings,
+            RaftPorts ports,
+            @Nullable ReplicaStorage storage,
+            ShardStateMachine stateMachine,
+            Host host) {
+        this.self = self;
+        this.settings = settings;
+        this.ports = ports;
+        this.storage = storage;
+        this.stateMachine = stateMachine;
+        this.host = host;
+        this.executor = new ScaledExecutor(
+                ports.executor(),
+                settings.timeScale(),
+                this::flush,
+                () -> liveness().refresh(),
+                this::halt);
+        RaftStateStore store = storage == null ? null : new RaftStateStore(storage);
+        BatchStateMachine entries = new BatchStateMachine();
+        RestoredRaftState restored = storage == null ? null : storage.restore(self);
+        this.raft = new RaftInternals(settings.nodeBuilder(self, initialMembers, store, restored)
+                .setGroupId(shard)
+                .setExecutor(executor)
+                .setTransport(new DurableTransport(ports.transport(), this::raft, this::spare, this::whenDurable))
+                .setStateMachine(entries)
+                .setRaftNodeReportListener(report -> executor.runOrHalt(() -> onReport(report)))
+                .setRandom(ports.random())
+                .setClock(executor.clock(ports.monotonicMillis()))
+                .build());
+        this.batcher = new EntryBatcher(raft.node(), settings, ports, executor, this::complete);
+        this.spare = new SpareFollower(raft, settings, ports, executor);
+        this.liveness = new PeerLiveness(raft, ports, settings, executor);
+        Candidacy candidacy = new Candidacy(raft, ports, settings, liveness);
+        this.messageHandler = new RaftMessageHandler(
+                raft,
+                candidacy,
+                spare,
+                this::takesEntries,
+                () -> store == null || store.takesSnapshot(),
+                this::onOutdated,
+                this::onRemoved);
+        this.lastIndexAtStart = raft.lastIndex();
+        this.readBarrier = new ReadBarrier(raft, executor, reads, stateMachine::onCommandsDropped);
+        this.quorumCheck = new QuorumCheck(raft);
+        this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());
+        this.mark = storage == null ? AppliedMark.none() : storage.onRestored(stateMachine.release());
+        this.applier = new EntryApplier(raft, settings, ports.executor(), executor, stateMachine, store, mark, entries);
+    }
+
+    /** Marks the leader's own entries as replicated once they are durable. The leader may have sent them before. */
+    private void flush() {
+        RaftInternals.Leader leader = raft.asLeader();
+        if (leader == null) {
+            return;
+        }
+        leader.onFlushStarted();
+        long lastIndex = raft.lastIndex();
+        whenDurable(() -> raft.onFlushed(leader, lastIndex));
+    }
+
+    private RaftInternals raft() {
+        return raft;
+    }
+
+    private SpareFollower spare() {
+        return spare;
+    }
+
+    private PeerLiveness liveness() {
+        return liveness;
+    }
+
+    /** Runs an action when everything this replica has written is durable. Does nothing once the replica has stopped. */
+    private void whenDurable(Runnable action) {
+        if (storage == null) {
+            action.run();
+        } else {
+            storage.whenDurable(() -> executor.runUnlessStopped(action));
+        }
+    }
+
+    private boolean takesEntries() {
+        return storage == null || storage.takesCommands();
+    }
+
+    void start() {
+        executor.whenComplete(raft.node().start(), failure -> {
+            if (failure != null) {
+                halt(failure);
+            }
+        });
+    }
+
+    /** Stops at once. To the other replicas it looks like a crash. */
+    void stop() {
+        executor.stop();
+        batcher.stop();
+    }
+
+    AppendResult append(String gateway, Command command) {
+        if (state != State.LEADER) {
+            return AppendResult.NOT_LEADER;
+        }
+        if (pendingCommands() >= settings.pendingCommandsMax() || !takesEntries()) {
+            return AppendResult.BUSY;
+        }
+        batcher.add(gateway, command, stateMachine.version());
+        reads.onCommandAccepted();
+        return AppendResult.ACCEPTED;
+    }
+
+    AppendResult read(String gateway, Command command) {
+        if (state != State.LEADER || reads.size() >= settings.pendingCommandsMax()) {
+            return state == State.LEADER ? AppendResult.BUSY : AppendResult.NOT_LEADER;
+        }
+        reads.add(gateway, () -> stateMachine.read(ports.clock().now(), gateway, command));
+        readBarrier.request();
+        return AppendResult.ACCEPTED;
+    }
+
+    int room() {
+        return settings.pendingCommandsMax() / 2 - pendingCommands() - reads.size();
+    }
+
+    /** Called when the commands have been applied, or when this leader cannot commit them. */
+    private void complete(List<Proposal> proposals, boolean isApplied) {
+        if (isApplied) {
+            spare.onCommitted();
+            readBarrier.request();
+        } else {
+            reads.drop(proposals.size()).forEach(stateMachine::onCommandsDropped);
+            Proposal.gatewaysOf(proposals).forEach(stateMachine::onCommandsDropped);
+        }
+    }
+
+    /** @return false for a message that cannot be decoded or belongs to another shard */
+    boolean onMessage(byte[] bytes) {
+        try {
+            RaftMessage message = RaftMessageCodec.decode(bytes);
+            boolean isOfShard = message.getGroupId().equals(raft.node().getGroupId());
+            if (isOfShard) {
+                liveness.onMessage(message);
+                executor.execute(() -> messageHandler.handle(message));
+            }
+            return isOfShard;
+        } catch (BadMessageException e) {
+            return false;
+        }
+    }
+
+    void onNodeGone() {
+        executor.execute(liveness::onNodeGone);
+    }
+
+    /** Whether this replica is the leader, and the follower has responded within the heartbeat timeout. */
+    boolean isResponding(ReplicaEndpoint follower) {
+        return QuorumCheck.isResponding(raft, follower);
+    }
+
+    /** Transfers leadership to another voter, if possible. Commands are dropped during the transfer. */
+    void transferLeadership(ReplicaEndpoint target) {
+        raft.transferLeadership(target);
+    }
+
+    /**
+     * Ends the present term of this leader. A transfer takes one round trip, whereas followers wait for a leader that has merely stepped
+     * down.
+     *
+     * @param transfer starts a transfer of leadership, if another voter can lead
+     */
+    void endTerm(Runnable transfer) {
+        int term = term();
+        whileLeading(term, ShardLog.TERM_PAUSE_MILLIS, transfer);
+        whileLeading(term, TRANSFER_MILLIS_MAX, () -> raft.toFollower(term));
+    }
+
+    private void whileLeading(int term, long delayMillis, Runnable task) {
+        ports.executor()
+                .schedule(
+                        delayMillis,
+                        () -> executor.execute(() -> {
+                            if (isLeader() && term() == term) {
+                                task.run();
+                            }
+                        }));
+    }
+
+    private void onReport(RaftNodeReport report) {
+        if (report.getReason() == RaftNodeReportReason.FATAL_FAILURE) {
+            halt(new IllegalStateException("Raft has terminated, for the reason that io.microraft has logged"));
+            return;
+        }
+        if (report.getStatus() == RaftNodeStatus.TERMINATED) {
+            onRemoved();
+        }
+        boolean isElected = report.getRole() == RaftRole.LEADER;
+        if (isElected && state == State.FOLLOWER) {
+            state = State.ELECTED;
+        } else if (!isElected && state != State.FOLLOWER) {
+            stepDown();
+        }
+        long commitIndex = report.getLog().getCommitIndex();
+        followerLags = report.getLog().getFollowerMatchIndices().values().stream()
+                .map(matchIndex -> commitIndex - matchIndex)
+                .filter(lag -> lag > 0)
+                .toList();
+        membership.onReport(report);
+        quorumCheck.onReport(report);
+    }
+
+    private void onRemoved() {
+        stop();
+        host.onRemoved();
+    }
+
+    private void onOutdated() {
+        stop();
+        host.onOutdated();
+    }
+
+    void halt(Throwable failure) {
+        if (!executor.isStopped()) {
+            stop();
+            stepDown();
+            host.onFailed(failure);
+        }
+    }
+
+    private void stepDown() {
+        boolean wasLeading = state == State.LEADER;
+        state = State.FOLLOWER;
+        firstBatchOfTerm = null;
+        batcher.dropUnproposed();
+        if (wasLeading) {
+            stateMachine.onFollower();
+        }
+    }
+
+    boolean isLeader() {
+        return state != State.FOLLOWER;
+    }
+
+    boolean isCatchingUp() {
+        return applier.isCatchingUp();
+    }
+
+    /** Whether the replica has found a leader, and has applied all that it keeps of the entries with which it started. */
+    boolean hasReplayed() {
+        return raft.leaderEndpoint() != null
+                && !isCatchingUp()
+                && raft.commitIndex() >= Math.min(lastIndexAtStart, raft.lastIndex());
+    }
+
+    int term() {
+        return raft.node().getTerm().getTerm();
+    }
+
+    /** @return the other voters for a leader, and the leader for a follower that knows it */
+    List<ReplicaEndpoint> peers() {
+        if (isLeader()) {
+            return membership.voters().stream()
+                    .filter(each -> !each.equals(self))
+                    .toList();
+        }
+        return raft.node().getTerm().getLeaderEndpoint() instanceof ReplicaEndpoint leader
+                ? List.of(leader)
+                : List.of();
+    }
+
+    AppliedMark mark() {
+        return mark;
+    }
+
+    GroupMembership membership() {
+        return membership;
+    }
+
+    int pendingCommands() {
+        return batcher.pendingCommands();
+    }
+
+    /** How many committed entries each follower lacks, of those that lack any. Only a leader knows it. */
+    List<Long> followerLags() {
+        return followerLags;
+    }
+
+    /** Receives the committed entries in order. */
+    private final class BatchStateMachine implements RaftInternals.StateMachineOfAllEntries, EntryApplier.Host {
+        @Override
+        public @Nullable Object runOperation(long commitIndex, Object operation) {
+            applier.onCommitted(commitIndex, (ShardLogEntry) operation);
+            return null;
+        }
+
+        @Override
+        public void onInternalCommit(long commitIndex) {
+            applier.onCommitted(commitIndex, null);
+        }
+
+        @Override
+        public void takeSnapshot(long commitIndex, Consumer<Object> chunks) {
+            throw new IllegalStateException("only LogCompaction takes snapshots");
+        }
+
+        @Override
+        public void installSnapshot(long commitIndex, List<Object> chunks) {
+            applier.onSnapshot(
+                    commitIndex, chunks.stream().map(SnapshotPart.class::cast).toList());
+        }
+
+        @Override
+        public boolean isServing() {
+            return state == State.LEADER;
+        }
+
+        @Override
+        public void beforeCommand() {
+            if (state == State.LEADER) {
+                reads.beforeApply();
+            }
+        }
+
+        @Override
+        public void onApplied(ShardLogEntry entry) {
+            if (entry == firstBatchOfTerm && state == State.ELECTED) {
+                state = State.LEADER;
+                reads.reset();
+                stateMachine.onLeader(term());
+            }
+        }
+
+        @Override
+        public Object getNewTermOperation() {
+            ShardLogEntry.Builder builder = new ShardLogEntry.Builder();
+            builder.add("", new Command.LeaderChanged(stateMachine.limits()), stateMachine.version());
+            firstBatchOfTerm = builder.build(ports.clock().now());
+            return Objects.requireNonNull(firstBatchOfTerm);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the leaders on one event loop replicate in step, so that their entries share messages and syncs. In a <i>round</i>, each leader
+ * that has commands proposes one entry. Commands that arrive meanwhile wait for the next round, so entries grow with the load, and a lone
+ * command never waits.
+ *
+ * <p>A round ends when all its entries are committed or lost. A shard that is slow or has no quorum delays the others by at most
+ * {@link #WAIT_MILLIS_MAX}. Confined to the event loop.
+ */
+final class ReplicationRounds {
+
+    static final long WAIT_MILLIS_MAX = 10;
+
+    private final Map<String, String> fasterNodes = new HashMap<>();
+    private List<Participant> waiting = new ArrayList<>();
+    private int round;
+    private int unfinished;
+
+    /** @param turn gets the number of the round, for {@link #onFinished} */
+    private record Participant(RaftPorts.ShardExecutor executor, IntConsumer turn) {}
+
+    /** Runs the turn in the next round, on the executor. The caller must then report {@link #onFinished} or {@link #onReplicaStopped}. */
+    void join(RaftPorts.ShardExecutor executor, IntConsumer turn) {
+        waiting.add(new Participant(executor, turn));
+        if (waiting.size() > 1) {
+            return;
+        }
+        int current = round;
+        if (unfinished == 0) {
+            executor.execute(() -> startAfter(current));
+        } else {
+            executor.schedule(WAIT_MILLIS_MAX, () -> startAfter(current));
+        }
+    }
+
+    void onFinished(int finishedRound) {
+        if (finishedRound == round && --unfinished == 0 && !waiting.isEmpty()) {
+            waiting.get(0).executor.execute(() -> startAfter(finishedRound));
+        }
+    }
+
+    /** Starts the next round at once: a stopped replica may never finish its turn, and its timers no longer fire. */
+    void onReplicaStopped() {
+        startAfter(round);
+    }
+
+    /** Starts the round after this one, unless it has started already. */
+    private void startAfter(int previousRound) {
+        if (round != previousRound) {
+            return;
+        }
+        List<Participant> participants = waiting;
+        int started = ++round;
+        waiting = new ArrayList<>();
+        unfinished = participants.size();
+        participants.forEach(each -> each.executor.execute(() -> each.turn.accept(started)));
+    }
+
+    /**
+     * The node of this pair that acknowledged first most recently. Leaders with followers on the same two nodes share the answer, so that
+     * they all wait for the same one, see {@link SpareFollower}.
+     *
+     * @param pair names both nodes
+     */
+    @Nullable
+    String fasterOf(String pair) {
+        return fasterNodes.get(pair);
+    }
+
+    void setFaster(String pair, String node) {
+        fasterNodes.put(pair, node);
+    }
+}

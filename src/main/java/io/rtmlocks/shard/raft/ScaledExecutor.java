@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+import io.microraft.executor.RaftNodeExecutor;
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Failures;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks of a replica on its shard's context, with delays divided by the time scale. MicroRaft gives periods in
+ * seconds and single delays in milliseconds.
+ */
+final class ScaledExecutor implements RaftNodeExecutor {
+
+    private static final int TASKS_PER_TURN_MAX = 1_000;
+
+    /** This many attempts of an election use the configured timeout. Later ones wait longer, in case voters are slow to respond. */
+    private static final int QUICK_ELECTION_ATTEMPTS = 2;
+
+    private static final int ELECTION_TIMEOUT_FACTOR_MAX = 6;
+
+    private final RaftPorts.ShardExecutor executor;
+    private final int timeScale;
+    private final Runnable flushTask;
+    private final Runnable beforePeriodicTask;
+    private final Consumer<Throwable> halt;
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private boolean isRunScheduled;
+    private boolean isStopped;
+    private long backdatedMillis;
+    private int failedElections;
+
+    /**
+     * @param flushTask replaces MicroRaft's flush task, which assumes that everything written is durable
+     * @param beforePeriodicTask runs before each of the tasks in which MicroRaft judges timeouts
+     * @param halt stops the replica when a task fails. It may have been the one that schedules the next heartbeat or election
+     */
+    ScaledExecutor(
+            RaftPorts.ShardExecutor executor,
+            int timeScale,
+            Runnable flushTask,
+            Runnable beforePeriodicTask,
+            Consumer<Throwable> halt) {
+        this.executor = executor;
+        this.timeScale = timeScale;
+        this.flushTask = flushTask;
+        this.beforePeriodicTask = beforePeriodicTask;
+        this.halt = halt;
+    }
+
+    /** A clock that is sped up by the same factor as the tasks. It does not tell the time of day. */
+    Clock clock(LongSupplier monotonicMillis) {
+        long startMillis = monotonicMillis.getAsLong();
+        InstantSource source =
+                () -> Instant.ofEpochMilli((monotonicMillis.getAsLong() - backdatedMillis - startMillis) * timeScale);
+        return source.withZone(ZoneOffset.UTC);
+    }
+
+    /** Runs a task with the {@link #clock} set back by this many real milliseconds, or forward if the number is negative. */
+    void runBackdated(long millis, Runnable task) {
+        backdatedMillis = millis;
+        try {
+            task.run();
+        } finally {
+            backdatedMillis = 0;
+        }
+    }
+
+    /** Drops all tasks from now on. */
+    void stop() {
+        isStopped = true;
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    /** Tasks that belong together share one turn of the event loop. */
+    @Override
+    public void execute(Runnable task) {
+        tasks.add(task);
+        if (!isRunScheduled) {
+            isRunScheduled = true;
+            executor.execute(this::runAll);
+        }
+    }
+
+    private void runAll() {
+        try {
+            for (int i = 0; i < TASKS_PER_TURN_MAX && !tasks.isEmpty(); i++) {
+                runUnlessStopped(tasks.remove());
+            }
+        } finally {
+            isRunScheduled = !tasks.isEmpty();
+            if (isRunScheduled) {
+                executor.execute(this::runAll);
+            }
+        }
+    }
+
+    @Override
+    public void submit(Runnable task) {
+        execute(RaftInternals.isFlush(task) ? flushTask : task);
+    }
+
+    @Override
+    public void schedule(Runnable task, long delay, TimeUnit timeUnit) {
+        long delayMillis = timeUnit.toMillis(delay) / timeScale;
+        if (timeUnit == TimeUnit.SECONDS) {
+            executor.scheduleAligned(delayMillis, () -> {
+                runUnlessStopped(beforePeriodicTask);
+                runUnlessStopped(task);
+            });
+        } else if (RaftInternals.isElectionTimeout(task)) {
+            scheduleElectionTimeout(task, delayMillis);
+        } else {
+            executor.schedule(delayMillis, () -> runUnlessStopped(task));
+        }
+    }
+
+    /** The task starts the next attempt, and so schedules its successor, unless the election is over. */
+    private void scheduleElectionTimeout(Runnable task, long delayMillis) {
+        int attempt = failedElections + 1;
+        int factor = Math.min(ELECTION_TIMEOUT_FACTOR_MAX, 1 + Math.max(0, attempt - QUICK_ELECTION_ATTEMPTS));
+        executor.schedule(factor * delayMillis, () -> {
+            failedElections = attempt;
+            runUnlessStopped(task);
+            failedElections = 0;
+        });
+    }
+
+    void runUnlessStopped(Runnable task) {
+        if (!isStopped) {
+            runOrHalt(task);
+        }
+    }
+
+    /**
+     * Runs a task when MicroRaft completes a future, which would swallow what the task throws.
+     *
+     * @param task gets the failure of the future, or null
+     */
+    void whenComplete(CompletableFuture<?> future, Consumer<@Nullable Throwable> task) {
+        Failures.reportIfFailed(future.handle((result, failure) -> {
+            runOrHalt(() -> {
+                task.accept(failure);
+                RaftInternals.throwIfUnexpected(failure);
+            });
+            return null;
+        }));
+    }
+
+    /** Runs a task at once, and stops the replica if it fails. */
+    void runOrHalt(Runnable task) {
+        FailureScope.REPLICA.run(() -> RaftInternals.run(task), halt);
+    }
+}

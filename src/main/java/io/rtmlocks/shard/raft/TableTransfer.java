@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.raft;
+
+import io.rtmlocks.lock.SkippedCommands;
+import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.SnapshotScan;
+import io.rtmlocks.shard.log.SnapshotTask;
+import io.rtmlocks.shard.log.StoredTable;
+import io.rtmlocks.shard.log.TableFetch;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryCodec;
+import io.rtmlocks.wire.binary.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.BinaryWriter;
+import io.rtmlocks.wire.binary.SnapshotCodec;
+import io.rtmlocks.wire.binary.SnapshotPart;
+import io.rtmlocks.wire.binary.TaggedCodec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Both ends of a {@link TableFetch}. It runs beside Raft, so the replica that fetches goes on voting and storing entries.
+ *
+ * <p>The receiver asks for one part after the other, and stays with the first replica that sends one. Confined to the shard's context.
+ */
+final class TableTransfer {
+
+    /** The first byte of each message. No message of {@link RaftMessageCodec} begins with it. */
+    private static final byte MARK = 0;
+
+    private static final long OFFER_IDLE_MILLIS = 5_000;
+
+    /** The receiver gives up on a source after this many unanswered requests in a row. */
+    private static final int UNANSWERED_REQUESTS_MAX = 8;
+
+    private static final BinaryCodec<PartRequest> REQUEST = BinaryCodecs.of(PartRequest.class);
+    private static final BinaryCodec<Part> PART = BinaryCodecs.of(Part.class);
+    private static final TaggedCodec<Object> MESSAGES =
+            new TaggedCodec<>().with(1, PartRequest.class, REQUEST, REQUEST).with(2, Part.class, PART, PART);
+
+    /** See {@link io.rtmlocks.shard.log.ShardLog#fetchTable} for the indexes. */
+    record PartRequest(long indexMin, long unsettledIndex, int number) {}
+
+    /**
+     * @param progress of the sender's table
+     * @param count of all parts; 0 if the sender refuses
+     */
+    @SuppressWarnings("ArrayRecordComponent") // sent, and never compared
+    record Part(Progress progress, int number, int count, byte[] bytes) {}
+
+    /** How far a table has applied the log, and how far it is settled. */
+    record Progress(long lastIndex, long unsettledIndex) {
+
+        static Progress of(Snapshot.Header header) {
+            SkippedCommands.State skipped = header.skipped();
+            return new Progress(header.lastIndex(), skipped == null ? Long.MAX_VALUE : skipped.firstUnsettledIndex());
+        }
+
+        boolean satisfies(PartRequest request) {
+            return lastIndex >= request.indexMin && unsettledIndex > request.unsettledIndex;
+        }
+    }
+
+    private record Offer(Progress progress, List<SnapshotPart> parts) {}
+
+    private final RaftPorts ports;
+    private final Supplier<SnapshotScan> table;
+    private final BooleanSupplier mayRefuse;
+    private final SnapshotTask snapshots;
+    private @Nullable Offer offer;
+    private long partsSent;
+    private @Nullable Fetch fetch;
+
+    /** @param mayRefuse false while this replica must not refuse, because a refusal counts as a vote to skip the command */
+    TableTransfer(RaftPorts ports, Supplier<SnapshotScan> table, BooleanSupplier mayRefuse, int partBytes) {
+        this.mayRefuse = mayRefuse;
+        this.ports = ports;
+        this.table = table;
+        this.snapshots = new SnapshotTask(ports.executor()::schedule, partBytes);
+    }
+
+    /** @param sources the replicas to ask, which may change meanwhile */
+    TableFetch fetch(long indexMin, long unsettledIndex, Supplier<List<ReplicaEndpoint>> sources) {
+        fetch = new Fetch(indexMin, unsettledIndex, sources);
+        return fetch;
+    }
+
+    /** Whether the content of a {@link ReplicaEnvelope} is meant for this class, not for Raft. */
+    static boolean isMessage(byte[] content) {
+        return content.length > 1 && content[0] == MARK;
+    }
+
+    /** @return false for a message that cannot be decoded */
+    boolean onMessage(ReplicaEndpoint sender, byte[] bytes) {
+        try {
+            BinaryReader in = new BinaryReader(bytes);
+            long unused = in.number();
+            Object message = MESSAGES.decode(in);
+            in.end();
+            if (message instanceof PartRequest request) {
+                serve(sender, request);
+            } else if (fetch != null) {
+                fetch.onPart(sender, (Part) message);
+            }
+            return true;
+        } catch (BadMessageException e) {
+            return false;
+        }
+    }
+
+    private void send(ReplicaEndpoint target, Object message) {
+        BinaryWriter out = new BinaryWriter(ports.transport().version()).number(MARK);
+        ports.transport().send(target, out.value(message, MESSAGES).toBytes());
+    }
+
+    /** A request that comes while a snapshot is being written gets no response, and is repeated. */
+    private void serve(ReplicaEndpoint receiver, PartRequest request) {
+        if (offer != null && offer.progress.satisfies(request)) {
+            sendPart(offer, receiver, request);
+        } else if (!snapshots.isRunning()) {
+            SnapshotScan scan = table.get();
+            Progress progress = Progress.of(scan.header());
+            if (progress.satisfies(request)) {
+                snapshots.start(scan, written -> sendPart(new Offer(progress, written.parts()), receiver, request));
+            } else {
+                scan.close();
+                if (mayRefuse.getAsBoolean()) {
+                    send(receiver, new Part(progress, 0, 0, new byte[0]));
+                }
+            }
+        }
+    }
+
+    private void sendPart(Offer current, ReplicaEndpoint receiver, PartRequest request) {
+        offer = current;
+        int count = current.parts.size();
+        int number = request.number >= 0 && request.number < count ? request.number : 0;
+        send(
+                receiver,
+                new Part(
+                        current.progress,
+                        number,
+                        count,
+                        current.parts.get(number).bytes()));
+        long sent = ++partsSent;
+        ports.executor().schedule(OFFER_IDLE_MILLIS, () -> offer = sent == partsSent ? null : offer);
+    }
+
+    private final class Fetch implements TableFetch {
+        private final long indexMin;
+        private final long unsettledIndex;
+        private final Supplier<List<ReplicaEndpoint>> sources;
+        private final Set<ReplicaEndpoint> refusing = new HashSet<>();
+        private final List<byte[]> parts = new ArrayList<>();
+        private @Nullable ReplicaEndpoint source;
+        private @Nullable Progress progress;
+        private int unansweredRequests;
+        private @Nullable Snapshot copy;
+
+        Fetch(long indexMin, long unsettledIndex, Supplier<List<ReplicaEndpoint>> sources) {
+            this.unsettledIndex = unsettledIndex;
+            this.indexMin = indexMin;
+            this.sources = sources;
+        }
+
+        @Override
+        public void request() {
+            if (++unansweredRequests > UNANSWERED_REQUESTS_MAX) {
+                restart();
+            }
+            List<ReplicaEndpoint> targets = source == null ? sources.get() : List.of(source);
+            targets.forEach(target -> send(target, nextRequest()));
+        }
+
+        private PartRequest nextRequest() {
+            return new PartRequest(indexMin, unsettledIndex, parts.size());
+        }
+
+        private void restart() {
+            source = null;
+            parts.clear();
+        }
+
+        /** The refusal of a replica that is behind does not count: it is asked again. */
+        void onPart(ReplicaEndpoint sender, Part part) throws BadMessageException {
+            if (part.progress.lastIndex < indexMin || copy != null) {
+                return;
+            }
+            if (!part.progress.satisfies(nextRequest())) {
+                refusing.add(sender);
+                return;
+            }
+            refusing.remove(sender);
+            if (source == null && part.number == 0 && part.count > 0) {
+                source = sender;
+                progress = part.progress;
+            }
+            if (sender.equals(source) && part.progress.equals(progress) && part.number == parts.size()) {
+                add(sender, part);
+            }
+        }
+
+        private void add(ReplicaEndpoint sender, Part part) throws BadMessageException {
+            unansweredRequests = 0;
+            parts.add(part.bytes);
+            if (parts.size() < part.count) {
+                send(sender, nextRequest());
+            } else {
+                List<SnapshotPart> complete = StoredTable.partsOf(parts);
+                restart();
+                copy = SnapshotCodec.decode(complete);
+            }
+        }
+
+        @Override
+        public @Nullable Snapshot copy() {
+            return copy;
+        }
+
+        @Override
+        public boolean isRefusedByMajority() {
+            List<ReplicaEndpoint> others = sources.get();
+            long refusals = others.stream().filter(refusing::contains).count();
+            return source == null && 2 * (refusals + 1) > others.size() + 1;
+        }
+
+        @Override
+        public boolean isRefusedByAll() {
+            return refusing.containsAll(sources.get());
+        }
+
+        @Override
+        public void close() {
+            fetch = fetch == this ? null : fetch;
+        }
+    }
+}

@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.webhook;
+
+import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.lock.journal.JournalEntry;
+import io.rtmlocks.lock.journal.WebhookBacklog;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Described;
+import io.rtmlocks.support.time.Slices;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Delivers the {@link WebhookBacklog} of one webhook in one shard, for one term of the shard's leader.
+ *
+ * <p>Each channel with undelivered entries has a <em>lane</em>, a queue that sends one entry at a time and retries it until the receiver
+ * accepts it. That keeps the order within a channel, and an entry that the receiver keeps refusing blocks only its own lane. For a receiver
+ * that takes batches, all channels share one lane. A gap notice is sent independently of the lanes.
+ *
+ * <pre>
+ * input                          | action
+ * -------------------------------+---------------------------------------------------------------------------------
+ * entries while a lane is free   | each joins the lane of its channel, or opens one
+ * the receiver takes a request   | the lane sends the next one, or closes; a batch may be twice as large
+ * an attempt fails               | it is repeated after a backoff, without the entries that were dropped or skipped
+ *                                |   meanwhile; a batch is halved, so that a refused entry ends up alone
+ * sweep                          | sends the notice of a new gap; writes to the log how far all lanes have got
+ * the table is not settled       | nothing is sent: the command that added an entry may yet be taken back
+ * </pre>
+ *
+ * <p>The next leader continues from the last position in the log, so it may deliver some entries again. Confined to the shard's context.
+ */
+public final class WebhookDelivery {
+
+    static final int LANES_MAX = 4;
+
+    private static final int READS_PER_TURN_MAX = 1_000;
+    private static final long UNSETTLED_RETRY_MILLIS = 250;
+
+    /**
+     * What a delivery needs of the shard.
+     *
+     * @param log appends a command, without a guarantee that it is committed
+     * @param context runs a task on the shard's context; called on any thread
+     */
+    public record Shard(int number, LockTable table, Consumer<Command> log, Executor context, Slices timers) {}
+
+    /** An entry that the receiver has refused, and that blocks its lane. */
+    public record Refusal(String webhook, int shard, JournalEntry entry, int failures, String problem, int waiting)
+            implements Described {
+
+        @Override
+        public void describe(FieldWriter out) {
+            out.text("webhook", webhook)
+                    .text("id", WebhookMessage.idOf(shard, entry))
+                    .number("attempts", failures)
+                    .text("problem", problem)
+                    .number("waiting", waiting)
+                    .object("event", entry.hold().asEvent());
+        }
+    }
+
+    private final String name;
+    private final WebhookEndpoint endpoint;
+    private final Shard shard;
+    private final Webhooks webhooks;
+    private final int batchSizeMax;
+
+    /** The lanes by channel. With batches there is only one, whose key is the webhook's name. */
+    private final Map<Object, WebhookLane> lanes = new HashMap<>();
+
+    /** The entries up to this one are delivered, dropped, or in a lane. */
+    private long readSeq;
+
+    private long toldGapSeq;
+    private long countedDrops;
+    private boolean isTellingGap;
+    private boolean isReadScheduled;
+    private boolean isClosed;
+
+    WebhookDelivery(String name, WebhookEndpoint endpoint, Shard shard, Webhooks webhooks) {
+        this.name = name;
+        this.endpoint = endpoint;
+        this.shard = shard;
+        this.webhooks = webhooks;
+        this.batchSizeMax = endpoint.batchSize();
+    }
+
+    /** @return null while nothing may be sent */
+    private @Nullable WebhookBacklog backlog() {
+        return isClosed || !shard.table.skipped().isSettled()
+                ? null
+                : shard.table.journal().backlogOf(name);
+    }
+
+    /** Starts to send any new entries. Call it after each command. */
+    public void onApplied() {
+        WebhookBacklog backlog = backlog();
+        if (backlog != null) {
+            countDrops(backlog.gap());
+
+            read(backlog);
+        }
+    }
+
+    /** Updates the metric of dropped events. A new leader may count a pending gap's events again, which is better than missing them. */
+    private void countDrops(WebhookBacklog.@Nullable Gap gap) {
+        long drops = gap == null ? 0 : gap.dropped();
+        if (drops > countedDrops) {
+            webhooks.onDropped(name, shard.number, drops - countedDrops);
+        }
+        countedDrops = drops;
+    }
+
+    private void read(WebhookBacklog backlog) {
+        for (int reads = 0; lanes.size() < LANES_MAX && !isReadScheduled; reads++) {
+            JournalEntry entry = backlog.entryAfter(readSeq);
+            if (entry == null) {
+                return;
+            }
+            readSeq = entry.seq();
+            if (!backlog.needs(readSeq)) {
+                continue;
+            }
+            Object key = batchSizeMax > 1 ? name : entry.hold().channel();
+            boolean isNew = !lanes.containsKey(key);
+            WebhookLane lane = lanes.computeIfAbsent(key, any -> new WebhookLane(batchSizeMax));
+            lane.entries.add(entry);
+            if (isNew) {
+                send(key, lane);
+            }
+            if (reads >= READS_PER_TURN_MAX) {
+                isReadScheduled = true;
+                later(Slices.PAUSE_MILLIS, () -> {
+                    isReadScheduled = false;
+                    onApplied();
+                });
+            }
+        }
+    }
+
+    private void send(Object key, WebhookLane lane) {
+        lane.backoff = null;
+        WebhookBacklog backlog = backlog();
+        if (backlog == null) {
+            later(UNSETTLED_RETRY_MILLIS, () -> send(key, lane));
+            return;
+        }
+        while (!lane.entries.isEmpty() && !backlog.needs(lane.entries.element().seq())) {
+            lane.entries.remove();
+        }
+        if (lane.entries.isEmpty()) {
+            lanes.remove(key);
+            read(backlog);
+            return;
+        }
+        List<JournalEntry> batch = lane.entries.stream()
+                .limit(lane.batchSize)
+                .takeWhile(entry -> backlog.needs(entry.seq()))
+                .toList();
+        post(messageOf(batch), outcome -> {
+            if (outcome.isDelivered()) {
+                onDelivered(key, lane, batch.size());
+            } else {
+                onFailed(key, lane, batch.size(), outcome);
+            }
+        });
+    }
+
+    private WebhookMessage messageOf(List<JournalEntry> batch) {
+        return batchSizeMax > 1
+                ? WebhookMessage.ofBatch(shard.number, batch)
+                : WebhookMessage.of(shard.number, batch.get(0));
+    }
+
+    private void onDelivered(Object key, WebhookLane lane, int count) {
+        for (int i = 0; i < count; i++) {
+            lane.entries.remove();
+        }
+        lane.failures = 0;
+        lane.batchSize = Math.min(batchSizeMax, 2 * lane.batchSize);
+        send(key, lane);
+    }
+
+    private void onFailed(Object key, WebhookLane lane, int count, WebhookEndpoint.Outcome outcome) {
+        Object backoff = new Object();
+        lane.backoff = backoff;
+        lane.problem = outcome.problem();
+        lane.batchSize = Math.max(1, count / 2);
+        later(webhooks.backoffMillis(lane.failures++, outcome), () -> {
+            if (backoff.equals(lane.backoff)) {
+                send(key, lane);
+            }
+        });
+    }
+
+    private void tellGap(int failures) {
+        WebhookBacklog backlog = backlog();
+        WebhookBacklog.Gap gap = backlog == null ? null : backlog.gap();
+        isTellingGap = gap != null && gap.seq() != toldGapSeq;
+        if (gap != null && isTellingGap) {
+            post(WebhookMessage.of(shard.number, gap), outcome -> {
+                if (outcome.isDelivered()) {
+                    toldGapSeq = gap.seq();
+                    isTellingGap = false;
+                } else {
+                    later(webhooks.backoffMillis(failures, outcome), () -> tellGap(failures + 1));
+                }
+            });
+        }
+    }
+
+    private void post(WebhookMessage message, Consumer<WebhookEndpoint.Outcome> onOutcome) {
+        endpoint.post(
+                message,
+                outcome -> shard.context.execute(() -> {
+                    webhooks.onOutcome(name, message.id(), outcome);
+                    onOutcome.accept(outcome);
+                }));
+    }
+
+    private void later(long millis, Runnable task) {
+        if (!isClosed) {
+            shard.timers.schedule(millis, task);
+        }
+    }
+
+    /** Sends a pending gap notice, and records any progress in the shard's log. Call it about once a second. */
+    public void sweep() {
+        onApplied();
+        if (!isTellingGap) {
+            tellGap(0);
+        }
+        WebhookBacklog backlog = backlog();
+        if (backlog == null) {
+            return;
+        }
+        long deliveredSeq = lanes.values().stream()
+                .flatMap(lane -> Stream.ofNullable(lane.entries.peek()))
+                .mapToLong(first -> first.seq() - 1)
+                .reduce(readSeq, Math::min);
+        JournalEntry oldest = backlog.entryAfter(0);
+        WebhookBacklog.Gap gap = backlog.gap();
+        if ((oldest != null && oldest.seq() <= deliveredSeq) || (gap != null && gap.seq() == toldGapSeq)) {
+            shard.log.accept(new Command.WebhookDelivered(name, deliveredSeq, toldGapSeq));
+        }
+    }
+
+    // Requests of operators
+
+    public String name() {
+        return name;
+    }
+
+    /** The entries whose last attempt has failed. */
+    public List<Refusal> refusals() {
+        return lanes.values().stream()
+                .filter(lane -> lane.failures > 0)
+                .map(lane -> new Refusal(
+                        name,
+                        shard.number,
+                        lane.entries.element(),
+                        lane.failures,
+                        lane.problem,
+                        lane.entries.size() - 1))
+                .toList();
+    }
+
+    public boolean wants(JournalEntry entry) {
+        WebhookBacklog backlog = backlog();
+        return backlog != null && backlog.webhook().wants(entry.hold());
+    }
+
+    /** Whether the receiver has yet to get this entry. */
+    public boolean isPending(JournalEntry entry) {
+        WebhookBacklog backlog = backlog();
+        return backlog != null
+                && backlog.needs(entry.seq())
+                && (entry.seq() > readSeq || lanes.values().stream().anyMatch(lane -> lane.entries.contains(entry)));
+    }
+
+    /** Call it after an entry has been skipped, so that its lane need not wait for the end of its backoff. */
+    public void onSkipped() {
+        WebhookBacklog backlog = backlog();
+        for (Object key : List.copyOf(lanes.keySet())) {
+            WebhookLane lane = lanes.get(key);
+            if (backlog != null
+                    && lane != null
+                    && lane.backoff != null
+                    && !backlog.needs(lane.entries.element().seq())) {
+                lane.failures = 0;
+                send(key, lane);
+            }
+        }
+    }
+
+    /** Sends an entry once, even if it was already delivered or skipped. If that succeeds, a lane that the entry has blocked continues. */
+    public void resend(JournalEntry entry, Consumer<WebhookEndpoint.Outcome> onOutcome) {
+        post(messageOf(List.of(entry)), outcome -> {
+            Map.copyOf(lanes).forEach((key, lane) -> {
+                if (outcome.isDelivered() && lane.backoff != null && entry.equals(lane.entries.peek())) {
+                    onDelivered(key, lane, 1);
+                }
+            });
+            onOutcome.accept(outcome);
+        });
+    }
+
+    /** Stops delivering, because the replica is no longer the leader. */
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.support.reload;
+
+import io.rtmlocks.telemetry.FailureScope;
+import io.rtmlocks.telemetry.Label;
+import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.telemetry.Meters;
+import io.rtmlocks.telemetry.Metric;
+import io.vertx.core.Vertx;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reloads the files of a node every {@value #CHECK_INTERVAL_MILLIS} ms on a worker thread, until its {@link Vertx} is closed. A certificate
+ * that expires soon is logged once a day. Thread-safe.
+ */
+public final class FileWatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(FileWatcher.class);
+    private static final long CHECK_INTERVAL_MILLIS = 2_000;
+    private static final Duration WARNING_PERIOD = Duration.ofDays(7);
+    private static final Duration WARNING_INTERVAL = Duration.ofDays(1);
+
+    private final Vertx vertx;
+    private final List<WatchedFile<?>> files = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean isStarted = new AtomicBoolean();
+    private final AtomicBoolean isChecking = new AtomicBoolean();
+
+    /** Needs no lock, because only one check runs at a time. */
+    private final Map<WatchedFile<?>, Instant> nextWarnings = new HashMap<>();
+
+    public FileWatcher(Vertx vertx, Meters meters) {
+        this.vertx = vertx;
+        meters.observe(
+                Metric.STALE_FILES,
+                () -> files.stream().filter(WatchedFile::isStale).count());
+        meters.observe(Metric.CERTIFICATE_END, () -> endSeconds(WatchedFile.Kind.HTTP_CERTIFICATE), Label.HTTP);
+        meters.observe(Metric.CERTIFICATE_END, () -> endSeconds(WatchedFile.Kind.CLUSTER_CERTIFICATE), Label.CLUSTER);
+        meters.observe(Metric.CERTIFICATE_END, () -> endSeconds(WatchedFile.Kind.OUTBOUND_AUTHORITY), Label.OUTBOUND);
+    }
+
+    /** Starts the timer with the first file, so a node that watches no files has no timer. */
+    public void watch(WatchedFile<?> file) {
+        if (!file.hasFiles()) {
+            return;
+        }
+        files.add(file);
+        if (!isStarted.getAndSet(true)) {
+            vertx.setPeriodic(CHECK_INTERVAL_MILLIS, id -> startCheck());
+        }
+    }
+
+    /** Skips the check if the previous one is still running, so that a disk that hangs blocks only one thread. */
+    private void startCheck() {
+        if (!isChecking.getAndSet(true)) {
+            vertx.executeBlocking(
+                            () -> {
+                                try {
+                                    check(Instant.now());
+                                    return true;
+                                } finally {
+                                    isChecking.set(false);
+                                }
+                            },
+                            false)
+                    .onFailure(FailureScope.TASK::report);
+        }
+    }
+
+    void check(Instant now) {
+        for (WatchedFile<?> file : files) {
+            if (file.reload()) {
+                nextWarnings.remove(file);
+            }
+            file.firstToExpire().ifPresent(certificate -> warnIfExpiring(file, certificate, now));
+        }
+    }
+
+    private void warnIfExpiring(WatchedFile<?> file, X509Certificate certificate, Instant now) {
+        Instant end = WatchedFile.endOf(certificate);
+        if (end.isBefore(now.plus(WARNING_PERIOD)) && !now.isBefore(nextWarnings.getOrDefault(file, Instant.MIN))) {
+            nextWarnings.put(file, now.plus(WARNING_INTERVAL));
+            LogEvent.CERTIFICATE_ENDS
+                    .on(LOG)
+                    .addKeyValue("file", file.toString())
+                    .addKeyValue(
+                            "subject", certificate.getSubjectX500Principal().getName())
+                    .addKeyValue("end", end)
+                    .log();
+        }
+    }
+
+    private long endSeconds(WatchedFile.Kind kind) {
+        return files.stream()
+                .filter(file -> file.kind() == kind)
+                .flatMap(file -> file.firstToExpire().stream())
+                .mapToLong(certificate -> WatchedFile.endOf(certificate).getEpochSecond())
+                .min()
+                .orElse(0);
+    }
+}

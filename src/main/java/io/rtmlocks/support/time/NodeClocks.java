@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.support.time;
+
+import java.lang.management.ManagementFactory;
+import java.security.SecureRandom;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The clocks and the random source of a node. A simulation replaces them.
+ *
+ * @param utcMillis the wall clock
+ * @param nanos a monotonic clock; its values are meaningless on other machines
+ * @param cpuNanos the CPU time of the calling thread
+ * @param random a thread-safe source
+ */
+public record NodeClocks(LongSupplier utcMillis, LongSupplier nanos, LongSupplier cpuNanos, Random random) {
+
+    /** The clocks of this machine. */
+    public static final NodeClocks SYSTEM = new NodeClocks(
+            System::currentTimeMillis,
+            BootClock.SYSTEM,
+            ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime,
+            new SecureRandom());
+
+    /** A process that has not run for so long counts as suspended. */
+    private static final long PROCESS_PAUSE_MILLIS = 3_000;
+
+    /** Clocks by which work takes no CPU time. */
+    public NodeClocks(LongSupplier utcMillis, LongSupplier nanos, Random random) {
+        this(utcMillis, nanos, () -> 0, random);
+    }
+
+    /** Monotonic milliseconds. They include the time for which the process or the machine is suspended. */
+    public long monotonicMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
+    }
+
+    /** Creates a clock for one context; see {@link ShardClock} for the argument. */
+    public ShardClock clock(long graceMillis) {
+        return new ShardClock(utcMillis, nanos, PROCESS_PAUSE_MILLIS, graceMillis);
+    }
+}

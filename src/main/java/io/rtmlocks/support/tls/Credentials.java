@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.support.tls;
+
+import io.rtmlocks.support.text.TextFile;
+import io.rtmlocks.telemetry.LogEvent;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.JksOptions;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The certificate and private key of one end of a TLS connection.
+ *
+ * @param certificateChain the certificate, followed by those of the authorities that signed it
+ */
+public record Credentials(PrivateKey privateKey, List<X509Certificate> certificateChain) {
+
+    /** The format of the key store requires a password. The store never leaves memory. */
+    private static final String PASSWORD = "in-memory";
+
+    private static final long VALIDITY_CHECK_MILLIS = 500;
+    private static final Logger LOG = LoggerFactory.getLogger(Credentials.class);
+
+    private static final Map<String, String> SIGNATURE_ALGORITHMS =
+            Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
+
+    public Credentials {
+        certificateChain = List.copyOf(certificateChain);
+    }
+
+    /**
+     * Reads both files. Blocks.
+     *
+     * @param certificateFile the certificate; its chain may follow in the same file
+     * @throws UnusablePemException if a file is unreadable, the key does not match the certificate, or the certificate is not valid now
+     */
+    public static Credentials read(Path certificateFile, Path privateKeyFile) throws UnusablePemException {
+        return of(
+                certificateFile,
+                PemFiles.read(certificateFile),
+                privateKeyFile,
+                PemFiles.read(privateKeyFile),
+                Instant.now());
+    }
+
+    /**
+     * Blocks until the certificate's validity period has begun. The clock of a machine that has just booted can be behind, and a new
+     * certificate can come from a machine whose clock is ahead. Returns at once if the files are unusable for another reason.
+     */
+    public static void awaitValid(Path certificateFile, Path privateKeyFile) throws InterruptedException {
+        for (boolean isLogged = false; ; isLogged = true) {
+            try {
+                Credentials unused = read(certificateFile, privateKeyFile);
+                return;
+            } catch (UnusablePemException e) {
+                if (!e.isTooEarly()) {
+                    return;
+                }
+                if (!isLogged) {
+                    LogEvent.CERTIFICATE_AWAITED.log(LOG, "file", certificateFile, "why", e.getMessage());
+                }
+                TimeUnit.MILLISECONDS.sleep(VALIDITY_CHECK_MILLIS);
+            }
+        }
+    }
+
+    static Credentials of(
+            Path certificateFile, TextFile certificateText, Path privateKeyFile, TextFile privateKeyText, Instant now)
+            throws UnusablePemException {
+        List<X509Certificate> chain = PemFiles.parseCertificates(certificateFile, certificateText);
+        Credentials credentials = new Credentials(PemFiles.parsePrivateKey(privateKeyFile, privateKeyText), chain);
+        if (!credentials.isKeyOfCertificate()) {
+            throw new UnusablePemException(
+                    privateKeyFile, "the key does not match the certificate in " + certificateFile);
+        }
+        if (now.isAfter(credentials.expiresAt())) {
+            throw new UnusablePemException(
+                    certificateFile, "the certificate expired at " + credentials.expiresAt() + ": renew it");
+        }
+        Instant validFrom = chain.get(0).getNotBefore().toInstant();
+        if (now.isBefore(validFrom)) {
+            throw new UnusablePemException(
+                    certificateFile,
+                    "the certificate is not valid before " + validFrom + ", but the clock of this machine says " + now
+                            + ": use another certificate, or set the clock",
+                    true);
+        }
+        return credentials;
+    }
+
+    /** The expiry of the certificate, not of its chain. */
+    Instant expiresAt() {
+        return certificateChain.get(0).getNotAfter().toInstant();
+    }
+
+    /** @throws UnusablePemException if the file contains no readable certificate */
+    public static List<X509Certificate> readTrustAnchors(Path file) throws UnusablePemException {
+        return PemFiles.parseCertificates(file, PemFiles.read(file));
+    }
+
+    private boolean isKeyOfCertificate() {
+        try {
+            Signature signature =
+                    Signature.getInstance(SIGNATURE_ALGORITHMS.getOrDefault(privateKey.getAlgorithm(), "EdDSA"));
+            byte[] testData = {1};
+            signature.initSign(privateKey);
+            signature.update(testData);
+            byte[] signatureBytes = signature.sign();
+            signature.initVerify(certificateChain.get(0).getPublicKey());
+            signature.update(testData);
+            return signature.verify(signatureBytes);
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    /** Options that present these credentials to the peer. */
+    public JksOptions keyStoreOptions() {
+        return jksOptions(store -> store.setKeyEntry(
+                "own", privateKey, PASSWORD.toCharArray(), certificateChain.toArray(X509Certificate[]::new)));
+    }
+
+    /** Options that trust these certificates, and those that they have signed. */
+    public static JksOptions trustStoreOptions(List<X509Certificate> certificates) {
+        return jksOptions(store -> {
+            for (int i = 0; i < certificates.size(); i++) {
+                store.setCertificateEntry("trusted-" + i, certificates.get(i));
+            }
+        });
+    }
+
+    /** Uses the JKS format, because PKCS12 would spend a fifth of a cluster's startup time on deriving keys from the password. */
+    private static JksOptions jksOptions(KeyStoreFiller filler) {
+        try {
+            KeyStore store = KeyStore.getInstance("JKS");
+            store.load(null, PASSWORD.toCharArray());
+            filler.fill(store);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            store.store(bytes, PASSWORD.toCharArray());
+            return new JksOptions().setPassword(PASSWORD).setValue(Buffer.buffer(bytes.toByteArray()));
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("a key store in memory failed", e);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "Credentials[" + certificateChain.get(0).getSubjectX500Principal() + ']';
+    }
+
+    private interface KeyStoreFiller {
+        void fill(KeyStore store) throws GeneralSecurityException;
+    }
+}

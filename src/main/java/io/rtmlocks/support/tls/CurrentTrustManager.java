@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.support.tls;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies each new TLS connection with Java's standard checks, against the current certificate authorities. Existing connections stay open
+ * after a change. Thread-safe.
+ */
+public final class CurrentTrustManager extends X509ExtendedTrustManager {
+    private final List<X509Certificate> fixed;
+    private final Supplier<List<X509Certificate>> current;
+    private List<X509Certificate> authorities = List.of();
+    private @Nullable X509ExtendedTrustManager delegate;
+
+    public CurrentTrustManager(Supplier<List<X509Certificate>> current) {
+        this(List.of(), current);
+    }
+
+    /** @param fixed further authorities, which never change */
+    public CurrentTrustManager(List<X509Certificate> fixed, Supplier<List<X509Certificate>> current) {
+        this.fixed = fixed;
+        this.current = current;
+    }
+
+    private List<X509Certificate> withFixed(List<X509Certificate> others) {
+        return Stream.concat(fixed.stream(), others.stream()).toList();
+    }
+
+    private synchronized X509ExtendedTrustManager delegate() throws CertificateException {
+        List<X509Certificate> latest = current.get();
+        if (delegate == null || !latest.equals(authorities)) {
+            try {
+                delegate = (X509ExtendedTrustManager)
+                        TrustedAuthorities.trustManagers(withFixed(latest)).getTrustManagers()[0];
+            } catch (GeneralSecurityException | IOException e) {
+                throw new CertificateException("a key store in memory failed", e);
+            }
+            authorities = latest;
+        }
+        return delegate;
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        delegate().checkClientTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        delegate().checkClientTrusted(chain, authType, socket);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        delegate().checkClientTrusted(chain, authType, engine);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        delegate().checkServerTrusted(chain, authType);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        delegate().checkServerTrusted(chain, authType, socket);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        delegate().checkServerTrusted(chain, authType, engine);
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return withFixed(current.get()).toArray(X509Certificate[]::new);
+    }
+}

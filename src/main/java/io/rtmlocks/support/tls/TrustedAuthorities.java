@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.support.tls;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * The certificate authorities that this program trusts when it connects to a server: those of Java and those of the operating system. The
+ * latter are added because the Java runtime in the archive does not know them. A trust store in {@code javax.net.ssl.trustStore} replaces
+ * both. All methods block while they read files.
+ */
+public final class TrustedAuthorities {
+
+    private static final String TRUST_STORE = "javax.net.ssl.trustStore";
+
+    /** The paths of the system bundle on Debian, Red Hat, SUSE and macOS. Other systems also use one of these paths. */
+    private static final List<String> BUNDLES = List.of(
+            "/etc/ssl/certs/ca-certificates.crt",
+            "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
+            "/etc/ssl/ca-bundle.pem",
+            "/etc/ssl/cert.pem");
+
+    private TrustedAuthorities() {}
+
+    /** @throws java.security.KeyStoreException if Java cannot open its trust store */
+    public static List<X509Certificate> read() throws GeneralSecurityException {
+        TrustManagerFactory java = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        java.init((KeyStore) null);
+        List<X509Certificate> authorities =
+                new ArrayList<>(List.of(((X509TrustManager) java.getTrustManagers()[0]).getAcceptedIssuers()));
+        if (System.getProperty(TRUST_STORE) == null) {
+            Stream.concat(Stream.ofNullable(System.getenv("SSL_CERT_FILE")), BUNDLES.stream())
+                    .map(Path::of)
+                    .filter(Files::isRegularFile)
+                    .findFirst()
+                    .ifPresent(bundle -> authorities.addAll(PemFiles.usableCertificates(bundle)));
+        }
+        return authorities;
+    }
+
+    /** Trusts exactly these authorities. */
+    public static TrustManagerFactory trustManagers(List<X509Certificate> authorities)
+            throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (X509Certificate authority : authorities) {
+            store.setCertificateEntry(String.valueOf(store.size()), authority);
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        factory.init(store);
+        return factory;
+    }
+
+    /**
+     * If the URL needs TLS, makes the JDK's clients in this process trust these authorities. Does nothing if the user has set a trust store
+     * or a key store, because only Java's default context reads those stores.
+     */
+    public static void installFor(String url) {
+        if (!url.matches("(?i)(https|wss):.*")
+                || System.getProperty(TRUST_STORE) != null
+                || System.getProperty("javax.net.ssl.keyStore") != null) {
+            return;
+        }
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trustManagers(read()).getTrustManagers(), null);
+            SSLContext.setDefault(context);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("Java cannot read its own trust store", e);
+        }
+    }
+}

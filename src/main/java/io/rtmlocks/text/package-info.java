@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Reads the text files that users supply: the configuration, secrets, tokens, keys and certificates. */
-@NullMarked
-package io.rtmlocks.text;
-
-import org.jspecify.annotations.NullMarked;

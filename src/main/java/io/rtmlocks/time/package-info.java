@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Clocks and timers. Other packages get the time as an argument. */
-@NullMarked
-package io.rtmlocks.time;
-
-import org.jspecify.annotations.NullMarked;

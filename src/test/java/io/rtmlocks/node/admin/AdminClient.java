@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.node.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** A client for the administration API of a node. It validates every reply against the OpenAPI description. */
+public final class AdminClient {
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final OpenApi OPEN_API = new OpenApi();
+
+    private final String root;
+    private final String[] headers;
+    private final Set<AdminRoute> calledRoutes = EnumSet.noneOf(AdminRoute.class);
+
+    /** @param headers alternating names and values of headers for every request */
+    public AdminClient(int port, String... headers) {
+        this.root = "http://127.0.0.1:" + port;
+        this.headers = headers;
+    }
+
+    record Reply(int status, JsonObject body) {
+        String error() {
+            return body.getString("error");
+        }
+    }
+
+    Set<AdminRoute> calledRoutes() {
+        return calledRoutes;
+    }
+
+    public JsonObject get(String path) {
+        return bodyOfSuccess(send("GET", path, null));
+    }
+
+    public JsonObject post(String path, JsonObject body) {
+        return bodyOfSuccess(send("POST", path, body.encode(), "Content-Type", "application/json"));
+    }
+
+    private static JsonObject bodyOfSuccess(Reply reply) {
+        assertThat(reply.status()).as(reply.body().encode()).isEqualTo(200);
+        return reply.body();
+    }
+
+    Reply send(String method, String path, String body, String... extraHeaders) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(root + AdminRoute.ROOT + path))
+                .timeout(Duration.ofSeconds(60))
+                .method(method, body == null ? BodyPublishers.noBody() : BodyPublishers.ofString(body));
+        for (String[] pairs : new String[][] {headers, extraHeaders}) {
+            if (pairs.length > 0) {
+                request.headers(pairs);
+            }
+        }
+        HttpResponse<String> response = send(request.build());
+        JsonObject responseBody = new JsonObject(response.body());
+        AdminRoute route = route(method, path);
+        if (route != null) {
+            calledRoutes.add(route);
+            OPEN_API.validateReply(route, response.statusCode(), responseBody);
+        }
+        return new Reply(response.statusCode(), responseBody);
+    }
+
+    HttpResponse<String> getPage(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(root + path));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        return send(request.build());
+    }
+
+    static HttpResponse<String> send(HttpRequest request) {
+        try {
+            return HTTP.send(request, BodyHandlers.ofString());
+        } catch (IOException e) {
+            throw new AssertionError(request + ": " + e, e);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static AdminRoute route(String method, String path) {
+        try {
+            return AdminRoute.match(HttpMethod.valueOf(method), AdminRoute.ROOT + path.split("\\?")[0])
+                    .route();
+        } catch (AdminException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.shard.storage;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A folder on a disk that a test fills, so that files cannot grow, lets hang, so that no sync returns, or breaks. */
+public final class SmallDisk extends ForwardingDisk {
+    private volatile boolean isFull;
+    private final AtomicInteger syncsLeft = new AtomicInteger(Integer.MAX_VALUE);
+    private boolean hangs;
+
+    public SmallDisk(Path folder) throws StorageException {
+        super(FolderDisk.create(folder));
+    }
+
+    public void setFull(boolean isFull) {
+        this.isFull = isFull;
+    }
+
+    /** All syncs fail after so many more. */
+    public void breakAfter(int syncs) {
+        syncsLeft.set(syncs);
+    }
+
+    public synchronized void setHanging(boolean hangs) {
+        this.hangs = hangs;
+        notifyAll();
+    }
+
+    private synchronized void awaitAnswer() throws IOException {
+        try {
+            while (hangs) {
+                wait();
+            }
+        } catch (InterruptedException e) {
+            throw new InterruptedIOException();
+        }
+    }
+
+    @Override
+    public void syncFolder() throws IOException {
+        awaitAnswer();
+        disk.syncFolder();
+    }
+
+    @Override
+    File wrap(File file) {
+        return new SmallFile(file);
+    }
+
+    private final class SmallFile extends ForwardingFile {
+
+        SmallFile(File file) {
+            super(file);
+        }
+
+        @Override
+        public void write(ByteBuffer from, long position) throws IOException {
+            if (isFull && position + from.remaining() > file.size()) {
+                throw new NoSpaceException("the test has filled the disk");
+            }
+            file.write(from, position);
+        }
+
+        @Override
+        public void sync() throws IOException {
+            awaitAnswer();
+            if (syncsLeft.getAndDecrement() <= 0) {
+                syncsLeft.set(0);
+                throw new IOException("the test has broken the disk");
+            }
+            file.sync();
+        }
+    }
+}
