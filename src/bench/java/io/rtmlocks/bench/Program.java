@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.PackagedJar;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.PackagedJar;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bench;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.LiveHeap;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.LiveHeap;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ReducedMotion;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

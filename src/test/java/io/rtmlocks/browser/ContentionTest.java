@@ -4,7 +4,7 @@ package io.rtmlocks.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.options.AriaRole;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

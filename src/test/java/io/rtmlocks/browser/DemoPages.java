@@ -5,7 +5,7 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ReducedMotion;
-import io.rtmlocks.DevCluster;
+import io.rtmlocks.harness.DevCluster;
 import io.rtmlocks.harness.RunningNode;
 import java.util.ArrayList;
 import java.util.Arrays;

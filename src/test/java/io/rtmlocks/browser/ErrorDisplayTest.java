@@ -8,7 +8,7 @@ import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;

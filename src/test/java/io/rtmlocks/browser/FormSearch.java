@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.PlaywrightException;
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
 import io.rtmlocks.browser.StoredRecord.Outcome;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -10,7 +10,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ReducedMotion;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;

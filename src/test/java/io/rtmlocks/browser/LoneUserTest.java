@@ -9,7 +9,7 @@ import com.microsoft.playwright.Mouse;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.FilePayload;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -4,7 +4,7 @@ package io.rtmlocks.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Page;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

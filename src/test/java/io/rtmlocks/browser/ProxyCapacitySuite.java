@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.js.NodeRuntime;
 import io.rtmlocks.support.tls.TestCertificate;
 import java.nio.file.Path;

@@ -6,10 +6,10 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;

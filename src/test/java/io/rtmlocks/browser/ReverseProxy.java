@@ -4,9 +4,9 @@ package io.rtmlocks.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Programs;
 import io.rtmlocks.gateway.api.ApiClient;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.support.tls.TestCertificate;
 import java.io.IOException;

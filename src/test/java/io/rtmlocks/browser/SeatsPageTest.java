@@ -11,7 +11,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -6,7 +6,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.rtmlocks.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.TestSize;
 import io.rtmlocks.auth.Rights;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.TestSize;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;

@@ -4,8 +4,8 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Main;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.rtmlocks.Tags;
 import io.rtmlocks.auth.ClaimRules;
 import io.rtmlocks.auth.KeyPairs;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.auth.TokenVerifier;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.node.ops.ManagementVerticle;
 import io.rtmlocks.support.tls.TestCertificate;

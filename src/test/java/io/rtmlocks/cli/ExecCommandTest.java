@@ -3,13 +3,13 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FreePorts;
 import io.rtmlocks.Main;
-import io.rtmlocks.OwnThread;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.FaultyProxy;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.OwnThread;
+import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.support.text.SavedForm;
 import io.rtmlocks.wire.CloseCode;

@@ -3,16 +3,16 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.RealTime;
-import io.rtmlocks.Tags;
 import io.rtmlocks.cli.process.InheritedDescriptors;
 import io.rtmlocks.cli.process.NativeCommand;
 import io.rtmlocks.cli.process.NativeText;
 import io.rtmlocks.cli.process.ProcessSignals;
 import io.rtmlocks.cli.process.ProcessStatus;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.RealTime;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -3,13 +3,13 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
 import io.rtmlocks.cli.ExecMachine.State;
 import io.rtmlocks.cli.process.ProcessSignals.Kind;
 import io.rtmlocks.cli.process.ProcessSignals.Received;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.testing.MemoryNode;
 import java.time.Duration;
 import java.util.ArrayList;

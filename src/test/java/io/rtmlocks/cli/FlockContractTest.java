@@ -4,9 +4,9 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Main;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.DistantService;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Tags;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -3,15 +3,15 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.OwnThread;
-import io.rtmlocks.Tags;
 import io.rtmlocks.cli.process.ChildProcess;
 import io.rtmlocks.cli.process.ProcessSignals;
 import io.rtmlocks.cli.process.Watchdog;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.OwnThread;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.support.time.BootClock;
 import java.time.Duration;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.rtmlocks.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Tags;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.api.ApiClient;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.LaterRelease;
 import java.io.BufferedReader;
 import java.io.IOException;

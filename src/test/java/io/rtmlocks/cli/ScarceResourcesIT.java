@@ -4,12 +4,12 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.api.ApiClient;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.webhook.Receiver;
 import io.vertx.core.json.JsonArray;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.concurrent.RtmLock;
+import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;

@@ -4,8 +4,8 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Proxy;

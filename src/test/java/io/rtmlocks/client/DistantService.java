@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
-import io.rtmlocks.cluster.DelayProxy;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.system.DelayProxy;
 import io.vertx.core.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,8 +4,8 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.ScriptedNode.Connected;
+import io.rtmlocks.harness.Tags;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -4,10 +4,10 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Stopwatch;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Stopwatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Stopwatch;
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Stopwatch;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.testing.MemoryNode;
 import java.net.http.HttpClient;
 import java.time.Duration;

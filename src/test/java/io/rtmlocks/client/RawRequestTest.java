@@ -4,7 +4,7 @@ package io.rtmlocks.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.RequestFields;

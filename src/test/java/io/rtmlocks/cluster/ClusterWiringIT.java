@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.MemberMessage;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;

@@ -4,9 +4,9 @@ package io.rtmlocks.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.rtmlocks.OwnThread;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.ClusterSettings;
+import io.rtmlocks.harness.OwnThread;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

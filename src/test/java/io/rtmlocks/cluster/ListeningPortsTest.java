@@ -3,10 +3,10 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import java.net.DatagramSocket;

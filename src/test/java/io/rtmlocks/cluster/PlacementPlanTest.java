@@ -3,8 +3,8 @@ package io.rtmlocks.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
 import io.rtmlocks.cluster.ClusterMap.ClusterNode;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Rejection;

@@ -7,12 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Programs;
 import io.rtmlocks.browser.Browsers;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
 import java.io.IOException;
 import java.net.URI;

@@ -3,9 +3,9 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.js.NodeRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;

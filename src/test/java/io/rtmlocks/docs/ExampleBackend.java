@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.docs;
 
-import io.rtmlocks.Programs;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,9 +3,9 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.wire.RequestFields;

@@ -3,9 +3,9 @@ package io.rtmlocks.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
-import io.rtmlocks.Seeds;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Seeds;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,10 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.MetadataItems;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.admin.AdminClient;
 import io.vertx.core.json.JsonArray;

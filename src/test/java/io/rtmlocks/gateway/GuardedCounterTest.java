@@ -3,8 +3,8 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -3,11 +3,11 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
-import io.rtmlocks.TestSize;
 import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSize;
 import io.rtmlocks.telemetry.UnexpectedFailures;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;

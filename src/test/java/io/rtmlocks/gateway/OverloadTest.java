@@ -4,9 +4,9 @@ package io.rtmlocks.gateway;
 import static io.rtmlocks.harness.RawClient.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.ops.Scrape;
 import io.vertx.core.json.JsonObject;

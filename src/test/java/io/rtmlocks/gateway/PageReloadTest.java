@@ -3,8 +3,8 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Stopwatch;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Stopwatch;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Times;
 import io.vertx.core.json.JsonObject;

@@ -4,15 +4,15 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.OwnThread;
-import io.rtmlocks.Tags;
 import io.rtmlocks.auth.FakeProvider;
 import io.rtmlocks.auth.KeyPairs;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.gateway.api.ApiClient;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.OwnThread;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.ops.Scrape;
 import io.vertx.core.json.JsonObject;

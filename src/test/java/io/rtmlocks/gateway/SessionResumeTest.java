@@ -3,10 +3,10 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.session.FrameDelivery;
 import io.rtmlocks.harness.RawClient;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;

@@ -1,3 +1,3 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What most tests begin with: a node or a cluster in this process, and clients that speak the protocol frame by frame. */
+/** Fixtures: a node or a cluster in this process, clients that speak the protocol frame by frame, and the seeds, sizes and tags. */
 package io.rtmlocks.harness;

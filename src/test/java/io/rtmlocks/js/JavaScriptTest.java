@@ -3,7 +3,7 @@ package io.rtmlocks.js;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

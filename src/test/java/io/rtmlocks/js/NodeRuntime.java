@@ -2,8 +2,8 @@
 package io.rtmlocks.js;
 
 import com.microsoft.playwright.impl.driver.Driver;
-import io.rtmlocks.Programs;
-import io.rtmlocks.TestSize;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.TestSize;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

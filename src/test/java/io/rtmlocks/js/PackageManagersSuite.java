@@ -3,11 +3,11 @@ package io.rtmlocks.js;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
 import io.rtmlocks.docs.JavaExamples;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.rtmlocks.js;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URI;

@@ -7,7 +7,7 @@ import static io.rtmlocks.lock.RecordedCommands.MOMENT;
 import static io.rtmlocks.lock.RecordedCommands.RUNS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;

@@ -3,7 +3,7 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.RandomRun.Check;
 import io.rtmlocks.lock.RandomRun.Failure;
 import io.rtmlocks.lock.RandomRun.TestSubject;

@@ -3,8 +3,8 @@ package io.rtmlocks.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.journal.JournalEntry;
 import io.rtmlocks.lock.journal.WebhookBacklog;
 import io.rtmlocks.lock.model.ChannelKey;

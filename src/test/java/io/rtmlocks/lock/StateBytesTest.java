@@ -7,9 +7,9 @@ import static io.rtmlocks.lock.TableFiller.setLock;
 import static io.rtmlocks.lock.TableFiller.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.GrantTerms;
 import io.rtmlocks.lock.model.Lease;

@@ -4,12 +4,12 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.shard.storage.FolderBackup;
 import io.rtmlocks.shard.storage.StorageException;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.shard.storage.FolderBackup;
 import io.rtmlocks.shard.storage.StorageException;

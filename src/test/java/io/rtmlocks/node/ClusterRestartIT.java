@@ -4,9 +4,9 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.shard.storage.Disk;
 import io.rtmlocks.shard.storage.FolderDisk;

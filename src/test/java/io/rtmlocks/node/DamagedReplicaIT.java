@@ -3,9 +3,9 @@ package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.storage.StorageException;
 import java.io.IOException;

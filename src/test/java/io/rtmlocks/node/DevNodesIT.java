@@ -3,9 +3,9 @@ package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.DevCluster;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.DevCluster;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;

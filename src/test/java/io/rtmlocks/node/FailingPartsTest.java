@@ -4,13 +4,13 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Tags;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.shard.log.EarlierGrants;

@@ -3,9 +3,9 @@ package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.shard.storage.SmallDisk;
 import io.rtmlocks.shard.storage.StorageException;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.cli.Commands;
 import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.admin.AdminClient;
 import io.rtmlocks.node.ops.Scrape;

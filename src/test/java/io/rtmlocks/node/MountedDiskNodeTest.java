@@ -4,10 +4,10 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.shard.storage.Disk;
 import io.rtmlocks.shard.storage.FolderBackup;

@@ -3,9 +3,9 @@ package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;

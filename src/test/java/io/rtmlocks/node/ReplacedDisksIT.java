@@ -4,8 +4,8 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -4,9 +4,9 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.admin.AdminClient;
 import io.vertx.core.json.JsonObject;

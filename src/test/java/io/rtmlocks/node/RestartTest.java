@@ -4,8 +4,8 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Stopwatch;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Stopwatch;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Times;
 import io.vertx.core.json.JsonArray;

@@ -4,9 +4,9 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.storage.SmallDisk;

@@ -4,7 +4,7 @@ package io.rtmlocks.release;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.PackagedJar;
+import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.js.SdkComparison;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;

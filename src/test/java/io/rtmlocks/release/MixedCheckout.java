@@ -4,8 +4,8 @@ package io.rtmlocks.release;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.js.NodeRuntime;
 import io.rtmlocks.js.TypeScriptCompiler;
 import java.io.ByteArrayOutputStream;

@@ -4,8 +4,8 @@ package io.rtmlocks.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

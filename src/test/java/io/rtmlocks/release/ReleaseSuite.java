@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Programs;
 import io.rtmlocks.docs.JavaExamples;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.js.NodeRuntime;
 import io.vertx.core.json.JsonObject;
 import java.io.File;

@@ -4,9 +4,9 @@ package io.rtmlocks.release;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.rtmlocks.Main;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
 import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.node.ops.ManagementVerticle;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.Metric;

@@ -3,7 +3,7 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.fail;
 
-import io.rtmlocks.Seeds;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.sim.invariant.InvariantViolation;
 import java.util.Map;
 import java.util.TreeMap;

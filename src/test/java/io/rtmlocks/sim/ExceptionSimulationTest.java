@@ -3,8 +3,8 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.sim.runtime.FailurePoints.Site;
 import java.util.Map;
 import java.util.TreeMap;

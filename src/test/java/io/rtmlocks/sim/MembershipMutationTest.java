@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.sim.replica.GroupSimulation;
 import java.util.Set;
 import java.util.TreeSet;

@@ -3,7 +3,7 @@ package io.rtmlocks.sim;
 
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockEvent;

@@ -3,10 +3,10 @@ package io.rtmlocks.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.sim.client.ProtocolFields;
 import io.rtmlocks.sim.invariant.CommittedHistory;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.rtmlocks.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.Seeds;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;

@@ -3,8 +3,8 @@ package io.rtmlocks.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.TestSize;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.TestSize;
 import io.rtmlocks.lock.ChangedLimits;
 import io.rtmlocks.lock.model.TableLimits;
 import java.time.Duration;

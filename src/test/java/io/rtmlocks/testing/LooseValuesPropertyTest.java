@@ -5,13 +5,13 @@ import static io.rtmlocks.client.AcquireOptions.CREATE;
 import static io.rtmlocks.client.AcquireOptions.EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.Frame;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.SeededClients;
 import io.rtmlocks.client.Subscription;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.testing;
 
-import io.rtmlocks.TestSize;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.GrantList;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.TestSize;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.rtmlocks.Main;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.rtmlocks.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.wire.binary.BadMessageException;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;

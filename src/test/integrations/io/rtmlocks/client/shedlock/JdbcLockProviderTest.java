@@ -3,7 +3,7 @@ package io.rtmlocks.client.shedlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.util.UUID;

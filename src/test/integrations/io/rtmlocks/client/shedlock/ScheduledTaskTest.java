@@ -3,9 +3,9 @@ package io.rtmlocks.client.shedlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.testing.MemoryNode;
 import java.time.Clock;
 import java.time.Duration;

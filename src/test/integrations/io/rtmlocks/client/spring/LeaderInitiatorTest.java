@@ -4,12 +4,12 @@ package io.rtmlocks.client.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import java.io.BufferedReader;
 import java.time.Duration;
 import java.util.ArrayList;

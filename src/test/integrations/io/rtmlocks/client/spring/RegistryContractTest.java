@@ -4,9 +4,9 @@ package io.rtmlocks.client.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.DistantService;
 import io.rtmlocks.client.concurrent.LockContract;
+import io.rtmlocks.harness.Tags;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser.lifecycle;
 
-import io.rtmlocks.RealTime;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.ClientBuilder;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.RealTime;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;

@@ -3,8 +3,8 @@ package io.rtmlocks.browser.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

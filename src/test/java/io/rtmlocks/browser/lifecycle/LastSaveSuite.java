@@ -3,7 +3,7 @@ package io.rtmlocks.browser.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Programs;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.js.ExampleApp;
 import io.vertx.core.http.HttpMethod;

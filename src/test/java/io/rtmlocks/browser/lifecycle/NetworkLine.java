@@ -3,7 +3,7 @@ package io.rtmlocks.browser.lifecycle;
 
 import static io.rtmlocks.harness.RunningNode.await;
 
-import io.rtmlocks.FreePorts;
+import io.rtmlocks.harness.FreePorts;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;

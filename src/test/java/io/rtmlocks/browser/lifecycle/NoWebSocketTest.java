@@ -3,13 +3,13 @@ package io.rtmlocks.browser.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.QueuePlace;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Times;
 import io.vertx.core.Vertx;
 import java.io.IOException;

@@ -3,12 +3,12 @@ package io.rtmlocks.browser.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.QueuePlace;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser.lifecycle;
 
-import io.rtmlocks.FreePorts;
 import io.rtmlocks.browser.Browsers;
+import io.rtmlocks.harness.FreePorts;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;

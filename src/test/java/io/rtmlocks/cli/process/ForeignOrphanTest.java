@@ -4,9 +4,9 @@ package io.rtmlocks.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,10 +4,10 @@ package io.rtmlocks.client.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.testing.MemoryNode;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,10 +4,10 @@ package io.rtmlocks.client.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.OwnThread;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.LocksException;
+import io.rtmlocks.harness.OwnThread;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
 import java.net.InetAddress;

@@ -3,8 +3,8 @@ package io.rtmlocks.gateway.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.js.NodeRuntime;
 import java.io.InputStream;
 import java.net.URI;

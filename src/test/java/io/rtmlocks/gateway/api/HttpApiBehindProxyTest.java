@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.browser.ReverseProxy;
 import io.rtmlocks.gateway.api.ApiClient.Answer;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;

@@ -3,9 +3,9 @@ package io.rtmlocks.gateway.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.js.NodeRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;

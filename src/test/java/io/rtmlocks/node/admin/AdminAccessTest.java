@@ -4,8 +4,8 @@ package io.rtmlocks.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.Socket;

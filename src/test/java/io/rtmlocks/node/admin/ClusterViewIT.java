@@ -4,13 +4,13 @@ package io.rtmlocks.node.admin;
 import static io.rtmlocks.node.admin.AdminTest.fieldValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.shard.HostedShards;

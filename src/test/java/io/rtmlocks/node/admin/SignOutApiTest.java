@@ -4,10 +4,10 @@ package io.rtmlocks.node.admin;
 import static io.rtmlocks.node.admin.AdminTest.fieldValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.rtmlocks.node.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ package io.rtmlocks.node.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.rtmlocks.PackagedJar;
-import io.rtmlocks.Programs;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.rtmlocks.node.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Stopwatch;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Stopwatch;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;

@@ -4,7 +4,7 @@ package io.rtmlocks.shard.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.model.Caller;

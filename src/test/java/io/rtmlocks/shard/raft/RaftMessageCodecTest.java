@@ -4,7 +4,7 @@ package io.rtmlocks.shard.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.microraft.model.message.RaftMessage;
-import io.rtmlocks.Seeds;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.wire.DecoderFuzzer;
 import io.rtmlocks.wire.binary.BadMessageException;

@@ -5,7 +5,7 @@ import static io.rtmlocks.shard.storage.TestLog.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.TestSize;
+import io.rtmlocks.harness.TestSize;
 import io.rtmlocks.shard.storage.Segment.SegmentScan;
 import io.rtmlocks.shard.storage.StorageException.DamagedShardException;
 import java.nio.ByteBuffer;

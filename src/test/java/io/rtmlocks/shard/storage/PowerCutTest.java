@@ -4,7 +4,7 @@ package io.rtmlocks.shard.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.rtmlocks.Seeds;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.shard.storage.StorageListener.StorageStatus;
 import java.util.List;
 import java.util.Random;

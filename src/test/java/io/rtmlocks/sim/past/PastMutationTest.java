@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.past;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.ReplicaMessage;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.raft.ReplicaTampering;
 import io.rtmlocks.sim.Defect;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.past;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.runtime.InjectedFailure;
 import java.util.List;

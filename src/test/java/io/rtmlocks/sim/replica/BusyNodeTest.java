@@ -3,8 +3,8 @@ package io.rtmlocks.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodePulses;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.sim.Simulation;

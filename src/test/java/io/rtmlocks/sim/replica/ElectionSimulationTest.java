@@ -3,9 +3,9 @@ package io.rtmlocks.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodePulses;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.runtime.Latencies;

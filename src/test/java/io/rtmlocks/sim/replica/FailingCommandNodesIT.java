@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.replica;
 
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Tags;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;

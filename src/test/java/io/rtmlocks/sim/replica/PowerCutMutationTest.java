@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.replica;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.shard.raft.Vote;
 import io.rtmlocks.shard.storage.Disk;
 import io.rtmlocks.shard.storage.LyingDisk;

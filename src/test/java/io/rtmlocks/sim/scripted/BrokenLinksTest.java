@@ -3,9 +3,9 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.upstream.ShardHealth;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;

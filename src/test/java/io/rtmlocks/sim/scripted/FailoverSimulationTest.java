@@ -3,12 +3,12 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LinkState;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.DefectSearch;
 import java.util.ArrayList;

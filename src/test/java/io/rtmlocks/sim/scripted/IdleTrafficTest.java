@@ -3,13 +3,13 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.ClusterState;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.ShardMeters;

@@ -5,8 +5,8 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.harness.MetadataItems;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.client.Frames;
 import io.rtmlocks.sim.runtime.SimulatedConnection;

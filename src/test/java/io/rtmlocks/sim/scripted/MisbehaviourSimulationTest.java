@@ -3,8 +3,8 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.harness.Tags;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;

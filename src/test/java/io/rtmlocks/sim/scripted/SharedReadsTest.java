@@ -3,7 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;

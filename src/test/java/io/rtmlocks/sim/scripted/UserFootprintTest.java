@@ -4,10 +4,10 @@ package io.rtmlocks.sim.scripted;
 import static io.rtmlocks.gateway.MisbehaviourScenario.tokenOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Tags;
 import io.rtmlocks.gateway.MisbehaviourScenario;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.sun.management.ThreadMXBean;
-import io.rtmlocks.Tags;
 import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Future;
 import io.vertx.core.internal.VertxInternal;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.util.NetUtil;
-import io.rtmlocks.FreePorts;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.support.tls.Credentials;
 import io.rtmlocks.support.tls.TestCertificate;
 import io.rtmlocks.telemetry.RecordedExit;

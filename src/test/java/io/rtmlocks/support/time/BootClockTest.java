@@ -3,7 +3,7 @@ package io.rtmlocks.support.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Stopwatch;
+import io.rtmlocks.harness.Stopwatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -4,9 +4,9 @@ package io.rtmlocks.support.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
 import io.rtmlocks.auth.KeyFile;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Tags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

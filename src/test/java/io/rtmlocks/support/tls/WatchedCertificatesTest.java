@@ -4,8 +4,8 @@ package io.rtmlocks.support.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.Programs;
-import io.rtmlocks.Tags;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Tags;
 import io.rtmlocks.support.reload.WatchedFile;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ package io.rtmlocks.wire.binary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.rtmlocks.Seeds;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.wire.DecoderFuzzer;

@@ -3,7 +3,7 @@ package io.rtmlocks.wire.binary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.Seeds;
+import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.hazelcast.core.Hazelcast;
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Programs;
+import io.rtmlocks.harness.Tags;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.File;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The packaged jar starts on its own, and contains everything it serves and no developer files. */
+class JarIT {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void helpOption_printsOnlyUsage() throws Exception {
+        String output = Programs.run(PackagedJar.JAVA, "-jar", PackagedJar.PATH.toString(), "--help");
+
+        assertThat(output).containsIgnoringCase("usage: ").contains("rtm-locks");
+    }
+
+    @Test
+    void manifest_hasTheVersionOfTheSdkAndIsMultiRelease() throws Exception {
+        try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
+            Attributes manifest = jar.getManifest().getMainAttributes();
+            assertThat(manifest.getValue(Attributes.Name.IMPLEMENTATION_VERSION))
+                    .as("the version in pom.xml, which must be that in package.json")
+                    .isEqualTo(new JsonObject(Files.readString(Path.of("package.json"))).getString("version"));
+            assertThat(manifest.getValue(Attributes.Name.MULTI_RELEASE)).isEqualTo("true");
+        }
+    }
+
+    /** The bill of materials is inside the jar and beside it. An offline build does not create it. */
+    @Test
+    @Tag(Tags.EXTERNAL)
+    void sbom_listsRuntimeLibraries() throws Exception {
+        try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
+            JsonObject packagedSbom =
+                    new JsonObject(Buffer.buffer(jar.getInputStream(jar.getEntry("META-INF/sbom/application.cdx.json"))
+                            .readAllBytes()));
+            JsonObject separateSbom = new JsonObject(Files.readString(Path.of("target/rtm-locks-sbom.json")));
+            for (JsonObject sbom : List.of(packagedSbom, separateSbom)) {
+                assertThat(sbom.getString("bomFormat")).isEqualTo("CycloneDX");
+                assertThat(sbom.getJsonArray("components").stream()
+                                .map(component -> ((JsonObject) component).getString("name")))
+                        .contains("vertx-core", "netty-handler", "hazelcast", "microraft", "logback-classic")
+                        .doesNotContain("junit-jupiter");
+            }
+        }
+    }
+
+    /** Scanners read the bill of materials, or the files pom.properties in the jar. */
+    @Test
+    @Tag(Tags.EXTERNAL)
+    void librariesThatHazelcastEmbeds_areInTheSbomAndHaveTheirMetadata() throws Exception {
+        String sbom = Files.readString(Path.of("target/rtm-locks-sbom.json"));
+        URI hazelcast = Hazelcast.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI();
+        try (JarFile jar = new JarFile(PackagedJar.PATH.toFile());
+                JarFile original = new JarFile(Path.of(hazelcast).toFile())) {
+            assertThat(original.stream().filter(entry -> entry.getName().endsWith("/pom.properties")))
+                    .anyMatch(entry -> entry.getName().contains("jackson-databind"))
+                    .allSatisfy(entry -> {
+                        Properties pom = new Properties();
+                        pom.load(jar.getInputStream(jar.getEntry("META-INF/libraries/hazelcast/" + entry.getName())));
+                        assertThat(sbom)
+                                .contains("pkg:maven/%s/%s@%s?"
+                                        .formatted(pom.get("groupId"), pom.get("artifactId"), pom.get("version")));
+                    });
+        }
+    }
+
+    @Test
+    void testingJar_grantsALock_withOnlyItsDependencies() throws Exception {
+        Path program = Files.writeString(directory.resolve("InMemory.java"), """
+                class InMemory {
+                    public static void main(String... args) throws Exception {
+                        try (var node = new io.rtmlocks.testing.MemoryNode()) {
+                            var grant = node.connect("alice").acquire("room", "seat", io.rtmlocks.client.AcquireOptions.CREATE);
+                            System.out.println("granted " + grant.lockName());
+                        }
+                    }
+                }
+                """);
+        Path jackson = Path.of(JsonFactory.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        String classPath = String.join(
+                File.pathSeparator, "target/rtm-locks-testing.jar", "target/rtm-locks-client.jar", jackson.toString());
+
+        assertThat(Programs.run(PackagedJar.JAVA, "-cp", classPath, program.toString()))
+                .contains("granted seat");
+    }
+
+    @Test
+    void jar_containsNoDeveloperFiles() throws Exception {
+        try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
+            List<String> names = jar.stream().map(entry -> entry.getName()).toList();
+            assertThat(names).doesNotContain("sdk/tsconfig.json").noneMatch(name -> name.contains("node_modules"));
+            assertThat(names).contains("META-INF/LICENSE", "META-INF/NOTICE");
+        }
+    }
+
+    /** An upgrade of a library could bring back what pom.xml excludes. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "io/netty/handler/codec/socks",
+                "io/vertx/ext/web/common/",
+                "io/vertx/ext/bridge/",
+                "io/vertx/eventbusbridge/",
+                "io/micrometer/observation/",
+                "io/prometheus/metrics/shaded/",
+                "org/HdrHistogram/"
+            })
+    void jar_containsNoUnusedLibrary(String prefix) throws Exception {
+        try (JarFile jar = new JarFile(PackagedJar.PATH.toFile())) {
+            assertThat(jar.stream().map(entry -> entry.getName())).noneMatch(name -> name.startsWith(prefix));
+        }
+    }
+
+    /** The client needs none of the libraries of the service, so a jar without them is all that a program gets. */
+    @Test
+    void clientJar_startsAProgramAlone() throws Exception {
+        Path program = Files.writeString(directory.resolve("Program.java"), """
+                import io.rtmlocks.client.*;
+                class Program {
+                    public static void main(String... args) {
+                        try {
+                            LocksClient.builder(args[0], "alice").connectTimeout(java.time.Duration.ofSeconds(1)).connect();
+                        } catch (LocksException e) {
+                            System.out.println(e.getMessage());
+                        }
+                    }
+                }
+                """);
+        String output;
+        // It accepts connections and says nothing.
+        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String url = "ws://127.0.0.1:" + silent.getLocalPort();
+            output = Programs.run(PackagedJar.JAVA, "-cp", "target/rtm-locks-client.jar", program.toString(), url);
+        }
+        assertThat(output).contains("could not log in within 1000 ms");
+        try (JarFile jar = new JarFile("target/rtm-locks-client.jar")) {
+            assertThat(jar.stream().map(entry -> entry.getName()).filter(name -> name.endsWith(".class")))
+                    .allMatch(name ->
+                            name.startsWith("io/rtmlocks/client/") || name.equals("io/rtmlocks/support/time/BootClock.class"));
+        }
+    }
+}

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSize;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three processes are upgraded one after another while a client keeps its locks. Nodes of both releases serve every operation and lead
+ * shards in turn.
+ *
+ * <p>The earlier release is built from the Git history, or is the jar that {@code -Drtm.earlier.jar=FILE} names (releasing.md). Without
+ * either, the test is skipped, except in the deep run, where it fails. The two releases may have the same format.
+ */
+@Tag(Tags.PROCESS)
+class RollingUpgradeIT {
+
+    private static final int CHANNELS = 12;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void nodesUpgradedInTurn_locksAreKept() throws Exception {
+        assumeTrue(
+                TestSize.CURRENT == TestSize.DEEP
+                        || PackagedJar.findPreviousRelease().isPresent(),
+                PackagedJar.NO_PREVIOUS_RELEASE);
+        Path data = directory.resolve("data");
+        Map<String, String> settings =
+                new TreeMap<>(Map.of("RTM_DATA_DIR", data.toString(), "RTM_LIMITS_ACQUIRE_PER_SECOND", "0"));
+        settings.put(ProcessCluster.JAR, PackagedJar.previousRelease().toString());
+        try (ProcessCluster cluster = new ProcessCluster(3, directory, settings)) {
+            TestClient alice = cluster.login(1, "alice");
+            Map<String, Long> tokens = new TreeMap<>();
+            for (int i = 0; i < CHANNELS; i++) {
+                tokens.put("held" + i, acquire(alice, "held" + i));
+            }
+            for (int node = 0; node < cluster.size(); node++) {
+                cluster.drain(node);
+                cluster.configure(node, ProcessCluster.JAR, "");
+                cluster.restart(node);
+                cluster.awaitReady(node);
+
+                alice = resume(cluster, node, alice, tokens);
+                for (int other = 0; other < cluster.size(); other++) {
+                    useEveryOperation(cluster.login(other, "u" + other), "after" + node + "at" + other);
+                }
+            }
+            for (Map.Entry<String, Long> held : tokens.entrySet()) {
+                alice.callSuccessfully(
+                        "releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
+            }
+        }
+    }
+
+    /** The client goes on at the node that has just been upgraded, and still owns all its locks. */
+    private static TestClient resume(ProcessCluster cluster, int node, TestClient former, Map<String, Long> tokens) {
+        TestClient client = cluster.resume(node, former);
+        JsonArray held = client.loginReply.getJsonArray("held");
+
+        assertThat(held).hasSize(tokens.size());
+        held.stream()
+                .map(JsonObject.class::cast)
+                .forEach(lock ->
+                        assertThat(lock.getLong("fencingToken")).isEqualTo(tokens.get(lock.getString("channel"))));
+        return client;
+    }
+
+    private static void useEveryOperation(TestClient client, String channel) {
+        client.callSuccessfully("subscribe", "channel", channel, "withStorage", true, "withQueue", true);
+        client.callSuccessfully("setLock", "channel", channel, "lockName", "l", "ttl", 30);
+        long token = acquire(client, channel);
+        JsonArray item = new JsonArray().add(new JsonObject().put("key", "k").put("value", channel));
+        client.callSuccessfully(
+                "setChannelMetadata", "channel", channel, "data", item, "lockName", "l", "fencingToken", token);
+        client.callSuccessfully("updateChannelMetadata", "channel", channel, "data", item);
+        assertThat(client.callSuccessfully("getChannelMetadata", "channel", channel)
+                        .encode())
+                .contains(channel);
+        client.callSuccessfully("removeChannelMetadata", "channel", channel);
+        client.callSuccessfully("cancelAcquire", "channel", channel, "lockName", "l");
+        assertThat(client.callSuccessfully("getLock", "channel", channel)
+                        .getJsonArray("locks")
+                        .getJsonObject(0)
+                        .getString("owner"))
+                .isNotEmpty();
+        client.callSuccessfully("releaseLock", "channel", channel, "lockName", "l");
+        acquire(client, channel);
+        client.callSuccessfully("revokeLock", "channel", channel, "lockName", "l");
+        client.callSuccessfully("removeLock", "channel", channel, "lockName", "l");
+        client.callSuccessfully("unsubscribe", "channel", channel);
+    }
+
+    private static long acquire(TestClient client, String channel) {
+        return client.callSuccessfully("acquireLock", "channel", channel, "lockName", "l", "create", true, "ttl", 30)
+                .getLong("fencingToken");
+    }
+}
