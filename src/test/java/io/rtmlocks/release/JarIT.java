@@ -167,8 +167,8 @@ class JarIT {
         assertThat(output).contains("could not log in within 1000 ms");
         try (JarFile jar = new JarFile("target/rtm-locks-client.jar")) {
             assertThat(jar.stream().map(entry -> entry.getName()).filter(name -> name.endsWith(".class")))
-                    .allMatch(name ->
-                            name.startsWith("io/rtmlocks/client/") || name.equals("io/rtmlocks/support/time/BootClock.class"));
+                    .allMatch(name -> name.startsWith("io/rtmlocks/client/")
+                            || name.equals("io/rtmlocks/support/time/BootClock.class"));
         }
     }
 }

@@ -91,7 +91,12 @@ class ArchitectureTest {
 
     /** Package of a library → the only package of the project that may use it. */
     private static final Map<String, String> LIBRARY_PACKAGES = Map.of(
-            "io.microraft..", "shard.raft", "com.hazelcast..", "cluster", "io.vertx.spi.cluster.hazelcast..", "cluster");
+            "io.microraft..",
+            "shard.raft",
+            "com.hazelcast..",
+            "cluster",
+            "io.vertx.spi.cluster.hazelcast..",
+            "cluster");
 
     private static final Set<String> CLOCKS_AND_RANDOMNESS = Set.of(
             "java.lang.System.currentTimeMillis",
@@ -264,8 +269,7 @@ class ArchitectureTest {
                 .resideInAPackage(withSubpackages("lock"))
                 .should()
                 .onlyDependOnClassesThat()
-                .resideInAnyPackage(
-                        "java..", withSubpackages("lock"), "org.jspecify.annotations")
+                .resideInAnyPackage("java..", withSubpackages("lock"), "org.jspecify.annotations")
                 .because("the lock table is a pure state machine: use the library in the package shard")
                 .check(MAIN);
     }
