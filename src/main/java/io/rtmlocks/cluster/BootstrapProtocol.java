@@ -85,6 +85,7 @@ final class BootstrapProtocol {
         private ReplicaGroup group = ReplicaGroup.NONE;
         private boolean isRestoring;
         private boolean isCopyOutdated;
+        private boolean hasHeardOthers;
         private long restoringSinceMillis = NEVER;
         private long quorumLostSinceMillis = NEVER;
 
@@ -176,18 +177,43 @@ final class BootstrapProtocol {
     }
 
     /**
-     * Whether this group has one voter, although another node votes in a later group. A disk that has gone back to the time of the first
-     * voter elects itself. It must not count as the leader, or it would add the real voters as learners and overwrite their copies.
+     * Whether this group has one voter, although some node knows a later group with other voters. A disk that has gone back to the time of
+     * the first voter elects itself. It must not count as the leader, or it would spread its old data and overwrite the real copies.
      */
     private boolean hasMissedGrowth(@Nullable ReplicaGroup group) {
-        ShardBootstrap current = bootstrap();
-        if (current == null || group == null || group.voters().size() != 1) {
+        if (group == null || group.voters().size() != 1) {
             return false;
         }
-        return votersIn(current)
-                .filter(each -> !group.voters().contains(each.name()))
-                .map(this::groupKnownTo)
-                .anyMatch(known -> known.index() > group.index());
+        return Stream.concat(Stream.of(adoption.group), reportedGroupsOf(bootstrap()))
+                .filter(known -> known.index() > group.index())
+                .flatMap(known -> known.voters().stream())
+                .anyMatch(node -> !group.voters().contains(node) && mayVote(node));
+    }
+
+    /** True unless the node itself says that it does not vote. Only that refutes a stale group from release 1.1.0. */
+    private boolean mayVote(String node) {
+        return node.equals(self.name())
+                ? adoption.isVoter()
+                : statusByMember.entrySet().stream()
+                        .filter(each -> each.getKey().name().equals(node))
+                        .allMatch(each -> each.getValue().isVoter());
+    }
+
+    private Stream<ReplicaGroup> reportedGroupsOf(@Nullable ShardBootstrap wanted) {
+        return statusByMember.values().stream()
+                .filter(each -> Objects.equals(wanted, each.bootstrap()))
+                .map(ShardStatus::group)
+                .filter(Objects::nonNull);
+    }
+
+    /** Whether this node's replica may serve if it is the only voter, and so has no majority that would notice an outdated disk. */
+    boolean mayServeAlone() {
+        return adoption.hasHeardOthers && !hasMissedGrowth(adoption.replica.group());
+    }
+
+    /** Whether the disk shows that the cluster has other nodes. A group that has not changed since a recovery is about to grow. */
+    private boolean expectsOthers(ShardBootstrap current) {
+        return adoption.group.nodes().size() > 1 || (current.isRecovered() && adoption.group.index() == 0);
     }
 
     private ReplicaGroup groupKnownTo(Member member) {
@@ -234,6 +260,7 @@ final class BootstrapProtocol {
         }
         if (next != null) {
             adoption.group = groupOf(next);
+            adoption.hasHeardOthers |= haveAllReported() && (members.size() > 1 || !expectsOthers(next));
         }
     }
 
@@ -257,13 +284,7 @@ final class BootstrapProtocol {
             }
             latest = latest.latest(adoption.group);
         }
-        for (ShardStatus each : statusByMember.values()) {
-            ReplicaGroup known = each.group();
-            if (known != null && wanted.equals(each.bootstrap())) {
-                latest = latest.latest(known);
-            }
-        }
-        return latest;
+        return reportedGroupsOf(wanted).reduce(latest, ReplicaGroup::latest);
     }
 
     private @Nullable ShardBootstrap findOrCreate() {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param nextNodes the nodes that should have one, according to the placement plan
  * @param leaders the leader of each shard that has one
  * @param unfitNodes the nodes that should not lead: they drain, leave, or have a full disk
+ * @param unconfirmedShards the shards that this node must not serve as their only voter, see {@link ShardLog#setMayServeAlone}
  */
 public record ClusterMap(
         List<ClusterNode> nodes,
@@ -30,7 +31,8 @@ public record ClusterMap(
         SortedMap<Integer, ReplicaGroup> groups,
         SortedMap<Integer, Set<String>> nextNodes,
         SortedMap<Integer, String> leaders,
-        Set<String> unfitNodes) {
+        Set<String> unfitNodes,
+        Set<Integer> unconfirmedShards) {
 
     /** Leadership moves to a voter that leads at least this many fewer shards. */
     private static final int LEADERS_DIFFERENCE = 2;
@@ -41,6 +43,7 @@ public record ClusterMap(
             Collections.emptySortedMap(),
             Collections.emptySortedMap(),
             Collections.emptySortedMap(),
+            Set.of(),
             Set.of());
 
     /**
@@ -70,6 +73,7 @@ public record ClusterMap(
     public void passPlanTo(int shard, ShardLog replica) {
         ShardBootstrap bootstrap = bootstraps.get(shard);
         if (bootstrap != null && bootstrap.id().equals(replica.bootstrapId())) {
+            replica.setMayServeAlone(!unconfirmedShards.contains(shard));
             replica.onPlan(groupOf(shard), nextNodesOf(shard), leaders.containsKey(shard));
         }
     }

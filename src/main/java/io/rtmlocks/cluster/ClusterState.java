@@ -162,6 +162,7 @@ public final class ClusterState {
         SortedMap<Integer, String> leaders = new TreeMap<>();
         Map<Integer, Set<String>> stopped = new HashMap<>();
         Set<String> replicaNodes = new HashSet<>();
+        Set<Integer> unconfirmedShards = new HashSet<>();
         for (int shard = 0; shard < protocols.size(); shard++) {
             BootstrapProtocol protocol = protocols.get(shard);
             protocol.onTick(nowMillis, replicas.getOrDefault(shard, ReplicaStatus.NONE), conditions);
@@ -170,6 +171,9 @@ public final class ClusterState {
                 bootstraps.put(shard, bootstrap);
                 groups.put(shard, protocol.group());
                 replicaNodes.addAll(protocol.group().nodes());
+            }
+            if (!protocol.mayServeAlone()) {
+                unconfirmedShards.add(shard);
             }
             Member leader = protocol.leader();
             if (leader != null) {
@@ -180,7 +184,7 @@ public final class ClusterState {
         roster.onTick(nowMillis, replicaNodes);
         boolean mayMove = roster.hasQuorum() && protocols.stream().allMatch(BootstrapProtocol::mayChangeGroup);
         updatePlan(new PlanInput(roster.nodes(), groups, stopped, mayMove));
-        map = new ClusterMap(roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes());
+        map = new ClusterMap(roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes(), unconfirmedShards);
         health = healthExchange.onTick(nowMillis, self.name(), map, replicas.values());
         return map;
     }

@@ -28,6 +28,7 @@ class HealthRulesTest {
                     new ReplicaGroup(1, NODES.subList(2, 5), List.of()))),
             new TreeMap<>(),
             new TreeMap<>(Map.of(0, "a", 1, "e")),
+            Set.of(),
             Set.of());
 
     private final Map<String, Health> reports = new TreeMap<>(NODES.stream()

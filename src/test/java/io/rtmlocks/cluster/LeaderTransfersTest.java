@@ -26,7 +26,7 @@ class LeaderTransfersTest {
         List<ClusterMap.ClusterNode> nodes = NODES.stream()
                 .map(name -> new ClusterMap.ClusterNode(name, "", !name.equals(missingNode), false, false))
                 .toList();
-        return new ClusterMap(nodes, Map.of(), groups, new TreeMap<>(), leaders, Set.of());
+        return new ClusterMap(nodes, Map.of(), groups, new TreeMap<>(), leaders, Set.of(), Set.of());
     }
 
     @Test

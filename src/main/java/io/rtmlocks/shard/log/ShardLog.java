@@ -108,6 +108,12 @@ public interface ShardLog {
      */
     default void onPlan(ReplicaGroup latest, Set<String> nextNodes, boolean hasLeader) {}
 
+    /**
+     * Sets whether this replica may serve while it is the only voter of its group. A replica that starts from stored data waits for this
+     * permission, because its disk may have gone back to a time before the group grew.
+     */
+    default void setMayServeAlone(boolean mayServe) {}
+
     /** The bootstrap of the shard's replicas, an empty string for a single replica. */
     default String bootstrapId() {
         return "";

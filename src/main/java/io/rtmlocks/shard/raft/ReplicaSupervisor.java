@@ -369,6 +369,13 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         exitIfNeeded(latest, hasLeader);
     }
 
+    @Override
+    public void setMayServeAlone(boolean mayServe) {
+        if (log != null && storage != null) {
+            log.setMayServeAlone(mayServe);
+        }
+    }
+
     private List<ReplicaEndpoint> initialMembers() {
         return ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
     }

@@ -32,10 +32,11 @@ import org.jspecify.annotations.Nullable;
  * FOLLOWER | append                              | FOLLOWER   | NOT_LEADER
  * FOLLOWER | a majority votes for this replica   | ELECTED    | appends LeaderChanged
  * ELECTED  | append                              | ELECTED    | NOT_LEADER
- * ELECTED  | its LeaderChanged is applied        | LEADER     | onLeader
+ * ELECTED  | its LeaderChanged is applied        | LEADER     | onLeader; an only voter first needs setMayServeAlone
  * ELECTED  | a later term, or no quorum responds | FOLLOWER   |
  * LEADER   | append                              | LEADER     | ACCEPTED, or BUSY when too many commands are pending
  * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
+ * LEADER   | it may no longer serve alone        | FOLLOWER   | as for a later term
  * LEADER   | endTerm                             | FOLLOWER   | after a transfer of leadership, or a second
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
@@ -87,6 +88,8 @@ public final class ReplicatedLog {
     private final long lastIndexAtStart;
     private State state = State.FOLLOWER;
     private @Nullable ShardLogEntry firstBatchOfTerm;
+    private boolean isFirstBatchApplied;
+    private boolean mayServeAlone;
     private List<Long> followerLags = List.of();
 
     /**
@@ -142,6 +145,7 @@ public final class ReplicatedLog {
                 this::onOutdated,
                 this::onRemoved);
         this.lastIndexAtStart = raft.lastIndex();
+        this.mayServeAlone = lastIndexAtStart == 0;
         this.readBarrier = new ReadBarrier(raft, executor, reads, stateMachine::onCommandsDropped);
         this.quorumCheck = new QuorumCheck(raft);
         this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());
@@ -287,6 +291,22 @@ public final class ReplicatedLog {
                         }));
     }
 
+    void setMayServeAlone(boolean mayServe) {
+        mayServeAlone = mayServe;
+        executor.runUnlessStopped(this::updateServing);
+    }
+
+    private void updateServing() {
+        boolean mayServe = mayServeAlone || raft.voters().size() > 1;
+        if (state == State.ELECTED && isFirstBatchApplied && mayServe) {
+            state = State.LEADER;
+            reads.reset();
+            stateMachine.onLeader(term());
+        } else if (state == State.LEADER && !mayServe) {
+            raft.toFollower(term());
+        }
+    }
+
     private void onReport(RaftNodeReport report) {
         if (report.getReason() == RaftNodeReportReason.FATAL_FAILURE) {
             halt(new IllegalStateException("Raft has terminated, for the reason that io.microraft has logged"));
@@ -332,6 +352,7 @@ public final class ReplicatedLog {
         boolean wasLeading = state == State.LEADER;
         state = State.FOLLOWER;
         firstBatchOfTerm = null;
+        isFirstBatchApplied = false;
         batcher.dropUnproposed();
         if (wasLeading) {
             stateMachine.onFollower();
@@ -425,9 +446,8 @@ public final class ReplicatedLog {
         @Override
         public void onApplied(ShardLogEntry entry) {
             if (entry == firstBatchOfTerm && state == State.ELECTED) {
-                state = State.LEADER;
-                reads.reset();
-                stateMachine.onLeader(term());
+                isFirstBatchApplied = true;
+                updateServing();
             }
         }
 

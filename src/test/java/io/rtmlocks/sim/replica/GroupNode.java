@@ -92,6 +92,7 @@ final class GroupNode {
             log().onMembershipChange(membership.stateIds());
             ClusterMap map = membership.cluster().map();
             Set<String> planned = simulation.defect().plan(map.nextNodesOf(ReplicaNode.SHARD));
+            log().setMayServeAlone(!map.unconfirmedShards().contains(ReplicaNode.SHARD));
             log().onPlan(map.groupOf(ReplicaNode.SHARD), planned, map.leaders().containsKey(ReplicaNode.SHARD));
         });
     }
