@@ -71,7 +71,8 @@ groups:
 
   node:
     tests:
-      admin.AdminTest api.HttpApiTest api.JournalApiTest cli.CommandLineTest cli.LocksCommandTest gateway.LockEventsTest
+      node.admin.AdminTest gateway.api.HttpApiTest gateway.api.JournalApiTest
+      cli.CommandLineTest cli.LocksCommandTest gateway.LockEventsTest
       gateway.LockOperationsTest gateway.StorageTest gateway.TicketTest
     excluded:
       configDefault_printsShippedFile: Compares the comments in the configuration file.

@@ -34,6 +34,19 @@ final class MixedCheckout {
             ln -s "$PWD"/target/{classes,node,npm} "$0/target"
             """;
 
+    /** Up to 1.1.0, these internal packages were at the top level. The release's fixtures import them, and some tests are in them. */
+    private static final String NEST_PACKAGES = """
+            cd "$0/src/test/java/io/rtmlocks"
+            for new in lock/version shard/{log,raft,storage,webhook} gateway/{api,budget} node/{admin,ops} \
+                support/{text,time,tls,reload,outbound}; do
+              old=${new#*/}
+              mkdir -p "${new%/*}"
+              [ ! -d "$old" ] || mv "$old" "$new"
+              renames+="s/io[.]rtmlocks[.]$old([.;])/io.rtmlocks.${new%/*}.$old\\1/g;"
+            done
+            find "$0/src/test" -name '*.java' -exec sed -Ei "$renames" {} +
+            """;
+
     /** The classes that only the configuration of JUnit or Logback refers to. */
     private static final List<String> LOADED_BY_NAME = List.of("PatientWaits", "ConsensusFailures");
 
@@ -50,6 +63,7 @@ final class MixedCheckout {
         MixedCheckout checkout = new MixedCheckout(group);
         checkout.runShell(CREATE);
         checkout.applyReplacements();
+        checkout.runShell(NEST_PACKAGES);
         List<TestResult> results = new ArrayList<>(checkout.runJavaTests());
         results.addAll(checkout.runTypeTests());
         // Must come last, because it replaces the current type declarations.

@@ -7,16 +7,16 @@ import io.rtmlocks.Main;
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
-import io.rtmlocks.node.ops.ManagementVerticle;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.Metric;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import picocli.CommandLine;
 
 /**
@@ -31,7 +31,7 @@ final class Vocabulary {
 
     static List<String> of(Path jar) throws IOException, InterruptedException {
         String classPath = jar + File.pathSeparator + "target/test-classes";
-        return Programs.run(PackagedJar.JAVA, "-cp", classPath, Vocabulary.class.getName())
+        return Programs.run(PackagedJar.JAVA, "-cp", classPath, Vocabulary.class.getName(), jar.toString())
                 .lines()
                 .toList();
     }
@@ -50,8 +50,13 @@ final class Vocabulary {
         for (LogEvent event : LogEvent.values()) {
             System.out.println("log event " + event.eventName());
         }
-        try (InputStream code = ManagementVerticle.class.getResourceAsStream("ManagementVerticle.class")) {
-            ROUTE.matcher(new String(code.readAllBytes(), ISO_8859_1))
+        // Found by its simple name, because its package differs between releases.
+        try (ZipFile jar = new ZipFile(arguments[0])) {
+            ZipEntry code = jar.stream()
+                    .filter(each -> each.getName().endsWith("/ManagementVerticle.class"))
+                    .findAny()
+                    .orElseThrow();
+            ROUTE.matcher(new String(jar.getInputStream(code).readAllBytes(), ISO_8859_1))
                     .results()
                     .forEach(route -> System.out.println("route " + route.group(1)));
         }

@@ -178,6 +178,11 @@ class ArchitectureTest {
         slices().matching(ROOT_PACKAGE + ".(**)").should().beFreeOfCycles().check(MAIN);
     }
 
+    @Test
+    void topLevelPackages_haveNoCycle() {
+        slices().matching(ROOT_PACKAGE + ".(*)..").should().beFreeOfCycles().check(MAIN);
+    }
+
     /** A nested class counts as part of its outermost class. */
     @ParameterizedTest
     @ValueSource(strings = {"shard.storage", "wire", "wire.binary"})
