@@ -23,7 +23,6 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.ServerWebSocketHandshake;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.KeyCertOptions;
 import java.util.List;
 import java.util.Objects;
@@ -252,8 +251,7 @@ public final class ClientServer {
     private void onWebSocket(ServerWebSocket webSocket) {
         String address = nodeLimits.proxies().clientOf(webSocket.remoteAddress(), webSocket.headers());
         handshakeGuard.onUpgraded(webSocket, address);
-        FrameTransport transport = new WebSocketTransport(
-                webSocket, address, writeCoalescer, task -> ((ContextInternal) context).dispatch(task));
+        FrameTransport transport = new WebSocketTransport(webSocket, address, writeCoalescer);
         open(transport, isOriginAllowed(webSocket.headers(), webSocket.isSsl(), address));
         // Vert.x keeps the handshake for as long as the WebSocket is open.
         webSocket.headers().clear();

@@ -14,41 +14,32 @@ import io.vertx.core.http.WebSocketFrame;
 import io.vertx.core.http.WebSocketFrameType;
 import io.vertx.core.internal.http.WebSocketInternal;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A WebSocket. For speed, whole texts go past Vert.x: see {@link InboundFrameHandler}, {@link WriteCoalescer} and {@link TextFrame}. */
+/** A WebSocket. For speed, outgoing texts bypass Vert.x: see {@link WriteCoalescer} and {@link TextFrame}. */
 final class WebSocketTransport implements FrameTransport {
 
     private final ServerWebSocket webSocket;
     private final String remoteAddress;
     private final WriteCoalescer.SocketWriter writer;
-    private final Consumer<Runnable> dispatcher;
+    private final InboundFrameHandler inboundFrames = new InboundFrameHandler();
 
     /** Null if the connection has ended already. */
     private final @Nullable ConnectionBuffers buffers;
 
     private Receiver receiver;
-    private InboundFrameHandler inboundFrames;
 
-    /** @param dispatcher runs a task at once, as a turn of the gateway's context */
     @SuppressWarnings("NullAway.Init")
-    WebSocketTransport(
-            ServerWebSocket webSocket,
-            String remoteAddress,
-            WriteCoalescer writeCoalescer,
-            Consumer<Runnable> dispatcher) {
+    WebSocketTransport(ServerWebSocket webSocket, String remoteAddress, WriteCoalescer writeCoalescer) {
         this.webSocket = webSocket;
         this.remoteAddress = remoteAddress;
         this.writer = writeCoalescer.new SocketWriter();
-        this.dispatcher = dispatcher;
         this.buffers = channelContext().pipeline().get(ConnectionBuffers.class);
     }
 
     @Override
     public void open(Receiver newReceiver, int queuedBytesMax) {
         receiver = newReceiver;
-        inboundFrames = new InboundFrameHandler(dispatcher, receiver);
         for (ChannelHandler handler : List.of(writer, inboundFrames)) {
             channelContext().pipeline().addBefore(channelContext().name(), null, handler);
         }
@@ -162,13 +153,13 @@ final class WebSocketTransport implements FrameTransport {
 
     @Override
     public void pauseReading() {
-        inboundFrames.pauseReading();
+
         webSocket.pause();
     }
 
     @Override
     public void resumeReading() {
-        inboundFrames.resumeReading();
+
         webSocket.resume();
     }
 
