@@ -2,7 +2,6 @@
 package io.rtmlocks;
 
 import io.rtmlocks.cli.RootCommand;
-import io.rtmlocks.cli.UnsafeWarning;
 import io.rtmlocks.cli.process.NativeText;
 import io.rtmlocks.config.LogSettings;
 import java.io.FileDescriptor;
@@ -27,7 +26,6 @@ public final class Main {
         // For the libraries, some of which format numbers and change case in the default locale.
         Locale.setDefault(Locale.ROOT);
         LogSettings.initialize(System.getenv());
-        UnsafeWarning.suppress();
         ensureCommonPoolThreads();
         String[] arguments = NativeText.arguments(args);
         System.exit(RootCommand.ofThisProcess()

@@ -133,7 +133,7 @@ public final class NodePulses {
     /** A probe is never relayed, because it tests the direct link. */
     private void sendProbe(String node, long number, int paddingBytes) {
         int version = bus.liveNodes().versionFor(node);
-        if (!bus.isLocal(node) && version >= Probe.SINCE) {
+        if (!bus.isLocal(node)) {
             Probe probe = new Probe(bus.nodeAddress(), number, new byte[paddingBytes]);
             Outbox.send(eventBus, node, NodeMessageCodec.encode(List.of(probe), version), () -> onRefused(node));
         }
@@ -157,7 +157,7 @@ public final class NodePulses {
     private void sendThroughOthers(String node, LiveNodes nodes, long nowMillis) {
         for (String relay : nodes.addresses()) {
             int version = Math.min(nodes.versionFor(node), nodes.versionFor(relay));
-            if (!relay.equals(node) && version >= RelayedBundle.SINCE && links.canCarryDetour(relay, nowMillis)) {
+            if (!relay.equals(node) && links.canCarryDetour(relay, nowMillis)) {
                 byte[] pulse = NodeMessageCodec.encode(List.of(new Pulse(bus.nodeAddress(), false, relay)), version);
                 send(relay, new RelayedBundle(addressOf(node), pulse).encode());
             }

@@ -10,11 +10,9 @@ import io.rtmlocks.lock.version.Since;
  * @param number counts the sender's probes
  * @param padding makes the probe fill whole packets, or is empty
  */
-@Since(Probe.SINCE)
+@Since(18)
 @SuppressWarnings("ArrayRecordComponent") // never read or compared
 public record Probe(String node, long number, byte[] padding) implements NodeMessage {
-
-    static final int SINCE = 18;
 
     /** Larger than a jumbo frame, so that a padded probe fills at least one packet of the maximum size. */
     static final int PADDING_BYTES = 10_000;

@@ -88,10 +88,6 @@ final class AcquireCall {
         this.isWaiting = isWaiting;
     }
 
-    boolean isWaiting() {
-        return isWaiting;
-    }
-
     /** Whether the caller has given up, and the call keeps its turns only until the service has replied. */
     boolean isCancelling() {
         return state == State.CANCELLING;

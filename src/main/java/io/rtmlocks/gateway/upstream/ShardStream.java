@@ -144,11 +144,6 @@ public final class ShardStream {
         return leader != null && isStateFull;
     }
 
-    /** The format version of the shard, 0 before its first leader. */
-    int version() {
-        return version;
-    }
-
     /** Whether the leader has acknowledged a message that was sent a short time ago, and all that it has announced has arrived. */
     boolean isAcknowledged(long nowMillis) {
         return leader != null

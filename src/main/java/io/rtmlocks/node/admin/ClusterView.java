@@ -100,20 +100,6 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return differences;
     }
 
-    /** Whether a node is serving and can be stopped. Empty for a node of an earlier release, which does not report these fields. */
-    private static JsonObject healthOf(JsonObject reply) {
-        String whyNeeded = reply.getString("whyNeeded");
-        return whyNeeded == null
-                ? JsonObject.of()
-                : JsonObject.of(
-                        "serving",
-                        reply.getBoolean("serving"),
-                        "stoppable",
-                        whyNeeded.isEmpty(),
-                        "whyNeeded",
-                        whyNeeded);
-    }
-
     private static JsonObject respondingNode(String address, JsonObject reply) {
         JsonObject service = reply.getJsonObject("service");
         String notReadyReason = reply.getString("whyNotReady");
@@ -123,7 +109,9 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
                 .put("answers", true)
                 .put("ready", notReadyReason.isEmpty())
                 .put("why", notReadyReason)
-                .mergeIn(healthOf(reply))
+                .put("serving", reply.getBoolean("serving"))
+                .put("stoppable", reply.getString("whyNeeded").isEmpty())
+                .put("whyNeeded", reply.getString("whyNeeded"))
                 .put("status", service.getString("status"))
                 .put("problems", service.getJsonArray("problems", new JsonArray()))
                 .mergeIn(select(reply, "release", "clientsUrl", "managementUrl"))

@@ -18,17 +18,12 @@ public record Gaps(boolean isComplete, List<Integer> missingShards, List<String>
 
     public static final Gaps NONE = new Gaps(true, List.of(), List.of());
 
-    /**
-     * Reads the gaps from a response. A node of an earlier release reports only the number of missing shards, and only in the lists of
-     * locks and channels.
-     */
+    /** Reads the gaps from a response. One without these fields is complete. */
     public static Gaps of(JsonObject body) {
-        List<String> silentNodes = listOf(body, "silentNodes", String.class);
-        Integer missingCount = body.getInteger("shardsWithoutLeader");
         return new Gaps(
-                body.getBoolean("complete", missingCount == null ? silentNodes.isEmpty() : missingCount == 0),
+                body.getBoolean("complete", true),
                 listOf(body, "missingShards", Integer.class),
-                silentNodes);
+                listOf(body, "silentNodes", String.class));
     }
 
     private static <T> List<T> listOf(JsonObject body, String field, Class<T> type) {
