@@ -43,10 +43,10 @@ public final class Cluster extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final long REPORT_PERIOD_MILLIS = 500;
 
-    /** An election needs the replies of a majority, and starts again after a quarter of a second. */
+    /** The longest supported round trip between nodes. An election needs the replies of a majority within a quarter of a second. */
     private static final int ROUND_TRIP_MILLIS_MAX = 100;
 
-    /** The reply of a node at the maximum distance can take longer while the node starts. */
+    /** A slower handshake reply is reported as a network problem. This exceeds the round-trip limit, because a starting node is slower. */
     private static final int REPLY_MILLIS_MAX = 150;
 
     private final Member self;
@@ -133,7 +133,7 @@ public final class Cluster extends VerticleBase {
         context.runOnContext(v -> state.setService(isReady, servedShards));
     }
 
-    /** The names of the nodes that this one reaches only through a third. */
+    /** The names of the nodes that this node can reach only by relaying messages through a third node. */
     public Set<String> relayedNodes() {
         return namesOf(bus.pulses()::needsRelay);
     }
@@ -214,8 +214,8 @@ public final class Cluster extends VerticleBase {
     }
 
     /**
-     * Names the nodes or data whose format is too old for this node; empty if there are none. The handshake normally keeps such nodes
-     * apart, but a member of the previous release admits both, and this node then stays inactive.
+     * Names the nodes or data whose format is too old for this node; empty if there are none. The handshake normally refuses such nodes,
+     * but a member that runs the previous release admits both them and this node. This node then stays inactive.
      */
     public String olderFormat() {
         List<String> older = olderNodes.isEmpty() ? membership.authenticator().olderPeers() : olderNodes;

@@ -69,7 +69,7 @@ public record ClusterMap(
         return nextNodes.getOrDefault(shard, Set.of());
     }
 
-    /** Tells a replica the plan for its shard, unless the replica is of another bootstrap, as it is until the node has replaced it. */
+    /** Passes the placement plan to a shard's replica. Skips a replica from an earlier bootstrap, which the node has yet to replace. */
     public void passPlanTo(int shard, ShardLog replica) {
         ShardBootstrap bootstrap = bootstraps.get(shard);
         if (bootstrap != null && bootstrap.id().equals(replica.bootstrapId())) {
@@ -116,7 +116,7 @@ public record ClusterMap(
         return shards;
     }
 
-    /** The nodes that have replicas and are not there. */
+    /** The nodes that have replicas but are down or unreachable. */
     public Set<String> missingNodes() {
         Set<String> missing = new TreeSet<>();
         groups.values().forEach(group -> missing.addAll(group.nodes()));

@@ -111,7 +111,7 @@ final class HazelcastConfig {
         join.getAutoDetectionConfig().setEnabled(false);
         join.getMulticastConfig().setEnabled(false);
         TcpIpConfig search = new TcpIpConfig() {
-            /** Hazelcast asks before each search for other nodes, so it follows changes in the DNS. */
+            /** Hazelcast calls this before each search for other nodes, so resolving the names here picks up DNS changes. */
             @Override
             public List<String> getMembers() {
                 return new MemberAddresses(settings).toTry();

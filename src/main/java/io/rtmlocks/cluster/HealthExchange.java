@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Keeps the {@link Health} that this node reports, and the recent one of each other node. Pure; confined to one context. */
+/** Keeps the {@link Health} that this node reports, and what each other node has recently reported. Pure; confined to one context. */
 final class HealthExchange {
 
-    /** Three periods of the reports. */
+    /** A node's reported health expires after this time, which is three report intervals. */
     private static final long RECENT_MILLIS = 1_500;
 
     private final Map<Member, Received> byMember = new HashMap<>();
@@ -36,7 +36,8 @@ final class HealthExchange {
     /**
      * A node whose release reports no health counts as ready. A node that is draining or has a disk problem never does.
      *
-     * @param hearsThisNode whether the report proves that; only then does it keep its sender's health from expiring
+     * @param hearsThisNode whether the report proves that its sender receives this node's reports. Only such a report keeps its sender's
+     *     health from expiring
      */
     void onReport(MemberReport report, boolean hearsThisNode) {
         Health reported = Objects.requireNonNullElse(report.health(), new Health(true, 0, List.of()));

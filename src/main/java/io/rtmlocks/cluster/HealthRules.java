@@ -64,7 +64,7 @@ final class HealthRules {
                 : "shards " + endangered + " would have no quorum of up-to-date replicas without this node";
     }
 
-    /** According to the shard's leader; none if no leader reports. */
+    /** The voters that are present and up to date, according to the shard's leader. Empty if there is no recent report from a leader. */
     private List<String> votersInSync(int shard) {
         Health leader = byNode.get(map.leaders().getOrDefault(shard, ""));
         return map.groupOf(shard).voters().stream()

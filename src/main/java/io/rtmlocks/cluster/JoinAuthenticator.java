@@ -59,7 +59,7 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
         return List.copyOf(olderPeers);
     }
 
-    /** Refuses nodes that know only earlier versions from now on. */
+    /** From now on, refuses nodes that do not support this format version. */
     void requireVersion(int version) {
         requiredVersion = version;
     }
@@ -122,7 +122,7 @@ final class JoinAuthenticator implements MemberSocketInterceptor {
         }
     }
 
-    /** @param entry tells this line from others with the same event and address, for throttling */
+    /** @param entry an extra part of the throttling key, which distinguishes lines with the same event and address */
     private void logOnce(LogEvent event, String key, String address, String entry, @Nullable String reason) {
         if (logThrottle.shouldLog(event + address + entry)) {
             event.log(LOG, key, address, "why", reason);

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  *                                  ←    WELCOME, proof                   (or REFUSED)
  * </pre>
  *
- * <p>A greeting has the name, size and number of shards of the cluster, two format versions, and a nonce. The connector proves its own key.
- * While the secret is changed the acceptor may know that key as its second one, and then replies with it.
+ * <p>A greeting has the name, size and number of shards of the cluster, two format versions, and a nonce. The connector computes its proof
+ * with its primary key. While the secret is being rotated, that may be the acceptor's second key, which the acceptor then uses for its own
+ * proof.
  *
  * <p>A proof is a MAC over the role of its sender, the address at which the connector reached the acceptor, and all previous messages. It
  * is valid only for this connection and this direction, so nobody can pass it on to another node. Behind NAT the address is the
@@ -69,7 +70,7 @@ final class JoinHandshake {
     private boolean isOtherTooOld;
 
     /**
-     * @param keys that of this node, and others that it accepts
+     * @param keys this node's own key, followed by any other key that it accepts
      * @param requiredVersion the {@link FormatVersion} that the cluster uses, as far as this node knows
      * @param timeoutMs the time for the whole handshake
      */
@@ -201,7 +202,7 @@ final class JoinHandshake {
     /** @return why the other node cannot share a cluster with this one, null if it can */
     private @Nullable String receiveGreeting() throws IOException {
         String name = new String(receive(receive(1)[0] & 0xff), StandardCharsets.US_ASCII);
-        // The size of the cluster may differ: it matters only when a cluster begins.
+        // Skip cluster.size. It may differ between nodes, because it matters only when a new cluster forms.
         ByteBuffer rest = ByteBuffer.wrap(receive(BYTES_AFTER_NAME)).position(Integer.BYTES);
         int shards = rest.getInt();
         int otherVersion = rest.getInt();
@@ -225,7 +226,10 @@ final class JoinHandshake {
                 : null;
     }
 
-    /** The acceptor's proof if the connector's is valid at one of the addresses of {@code host:port}. May look up a name. */
+    /**
+     * Checks the connector's proof against each address of {@code host:port}, and returns the acceptor's proof for the address that
+     * matches, if any. May block on a DNS lookup.
+     */
     private Optional<byte[]> ownProof(byte[] proof, String hostAndPort) {
         return new MemberAddresses(cluster)
                 .addressesOf(hostAndPort).stream()

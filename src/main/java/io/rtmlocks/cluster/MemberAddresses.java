@@ -69,7 +69,10 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
         return Math.max(Math.max(2, entries), Math.max(ipv4Count, listed.size() - ipv4Count));
     }
 
-    /** Whether the entry names this node and another one. Only that shows that the addresses of a name are different machines. */
+    /**
+     * Whether an entry of {@code cluster.members} resolves to both this node and another one. Only then is it known that a name's addresses
+     * belong to different machines.
+     */
     private boolean isSharedWithOthers(String member) {
         List<InetSocketAddress> addresses = addressesOf(member);
         boolean isOnlyEntry = cluster.members().size() == 1;
@@ -102,7 +105,10 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
                         + ", which other machines cannot reach: set it to the machine's IP address, or correct /etc/hosts";
     }
 
-    /** The first IPv4 and the first IPv6 address of its host are the node's. Further ones may belong to other machines. */
+    /**
+     * Whether the address is this node's. If {@code cluster.host} has several addresses, the first IPv4 and the first IPv6 address count.
+     * Further ones count only if this machine has them.
+     */
     private boolean isOwn(InetSocketAddress address) {
         InetAddress ip = address.getAddress();
         int position = resolver.apply(cluster.host()).stream()
@@ -112,7 +118,10 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
         return address.getPort() == cluster.port() && (position == 0 || (position > 0 && isOfThisMachine(ip)));
     }
 
-    /** Whether this machine has the address, and it is of another kind than the node's, as {@code ::1} is beside {@code 127.0.0.1}. */
+    /**
+     * Whether the address is just another way to reach this machine: it is local, but differs from the node's addresses in IP version or in
+     * being a loopback address. An example is {@code ::1} for a node at {@code 127.0.0.1}.
+     */
     private boolean isAlias(InetAddress address) {
         return (address.isLoopbackAddress() || isOfThisMachine(address))
                 && resolver.apply(cluster.host()).stream()

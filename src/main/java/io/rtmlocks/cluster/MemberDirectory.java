@@ -107,7 +107,10 @@ final class MemberDirectory extends HazelcastClusterManager {
                         () -> found.fail("node " + nodeId + " is not a member"));
     }
 
-    /** A node that stops still sends messages after Vert.x has shut its worker threads down. */
+    /**
+     * Resolves a member's address on a worker thread. That can be rejected, because a stopping node still sends messages after Vert.x has
+     * shut its worker threads down.
+     */
     private static Future<NodeInfo> lookUp(com.hazelcast.cluster.Member member, Context context) {
         try {
             return context.executeBlocking(() -> nodeInfoOf(member), false);
@@ -155,7 +158,7 @@ final class MemberDirectory extends HazelcastClusterManager {
                 .or(() -> listed().stream().filter(filter).findAny());
     }
 
-    /** A node that stops still sends messages after Hazelcast has shut down. They have no receiver. */
+    /** Hazelcast's current members, or none once Hazelcast has shut down. A stopping node still tries to send messages at that point. */
     private Set<com.hazelcast.cluster.Member> listed() {
         try {
             return getHazelcastInstance().getCluster().getMembers();
@@ -224,8 +227,8 @@ final class MemberDirectory extends HazelcastClusterManager {
     }
 
     /**
-     * Also shuts down the given Hazelcast instance. The superclass does that only for an instance of its own. It first removes a listener
-     * from all members, which can block for minutes if one of them leaves at the same moment, so that step has a time limit.
+     * Also shuts down the given Hazelcast instance. The superclass does that only for an instance of its own. The superclass first removes
+     * a listener from all members, which can block for minutes if one of them leaves at the same moment, so that step has a time limit.
      */
     @Override
     public void leave(Completable<Void> left) {

@@ -111,7 +111,7 @@ record MemberReport(
         }
     }
 
-    /** @param version one that the receiver knows */
+    /** @param version a format version that the receiver can read */
     byte[] encode(int version) {
         return MessageHeader.writerFor(KIND, version).value(this, CODEC).toBytes();
     }

@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * The members of the cluster as the failure detector sees them. A missing member may still run on the other side of a partition, so this
  * view only decides where to send messages and when to give up.
  *
- * <p>If Hazelcast shuts itself down, the process ends. The node would go on serving, but could never meet a node that starts later.
+ * <p>If Hazelcast shuts itself down, the process ends. Otherwise the node would go on serving, but could never discover a node that starts
+ * later.
  */
 public final class Membership {
 
@@ -161,9 +162,10 @@ public final class Membership {
     }
 
     /**
-     * A connection that a partition has broken must close soon, or TCP's backoff would delay new messages after the partition. The kernel
-     * detects that however busy the nodes are. Pongs and TLS handshakes wait for event loops, and timing them out only adds more handshakes
-     * to the load, so pongs have the short timeout only where the kernel's is not available.
+     * Sets the bus's address and timeouts. A connection that a partition has broken must close soon, or TCP's backoff would delay new
+     * messages after the partition heals. The kernel's TCP user timeout detects a broken connection however busy the nodes are. Pongs and
+     * TLS handshakes, in contrast, are late when event loops are busy, and timing them out only adds more handshakes to the load. Pongs
+     * therefore get the short timeout only where the kernel's timeout is not available.
      */
     private static void configureBus(VertxOptions options, String host, int port) {
         boolean hasKernelTimeout =

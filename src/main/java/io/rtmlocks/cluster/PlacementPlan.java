@@ -206,7 +206,7 @@ final class PlacementPlan {
         return loads.getOrDefault(node, 0);
     }
 
-    /** The number of zones of these nodes. Those without a zone share one. */
+    /** The number of distinct zones among these nodes. All nodes without a zone count as one zone. */
     private int zonesOf(Collection<String> nodes) {
         Set<String> zones = new HashSet<>();
         for (String node : nodes) {

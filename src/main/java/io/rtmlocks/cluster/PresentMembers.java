@@ -6,17 +6,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Decides which members are present. The cluster manager admits them, but also drops healthy ones: after a step of the wall clock, or when
- * their link to its oldest member breaks. A dropped member therefore stays for as long as its pulses arrive, unless its node has started
- * again. Pure.
+ * Decides which members are present. Hazelcast admits members, but sometimes drops healthy ones: after the wall clock jumps, or when their
+ * link to the oldest member breaks. A dropped member therefore counts as present for as long as its pulses (the heartbeats between nodes)
+ * arrive, unless its node has restarted. Pure.
  */
 public final class PresentMembers {
 
     private PresentMembers() {}
 
     /**
-     * @param listed by the cluster manager now, the oldest first
-     * @return those, followed by the members that stay
+     * @param listed the members that Hazelcast lists now, oldest first
+     * @return the listed members, followed by the dropped members that still count as present
      */
     public static List<Member> next(List<Member> previous, List<Member> listed, Predicate<Member> hasPulse) {
         Stream<Member> staying = previous.stream()

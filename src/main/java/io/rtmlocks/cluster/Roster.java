@@ -97,7 +97,7 @@ final class Roster {
     /**
      * Marks a node as leaving until it restarts, so that its replicas move to other nodes.
      *
-     * @return whether it is known
+     * @return whether a node of this name is known
      */
     boolean remove(String name) {
         Entry entry = entries.get(name);

@@ -57,7 +57,10 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
         return id.startsWith(other.id + RECOVERED);
     }
 
-    /** Compares when the two histories began, before any recovery. False if that is unknown, as for a restore by release 1.1.0. */
+    /**
+     * Whether this bootstrap was first created later than the other one, ignoring recoveries. False if either id lacks a creation time, as
+     * after a restore by release 1.1.0.
+     */
     boolean beganAfter(ShardBootstrap other) {
         Matcher own = FIRST_TIME.matcher(id);
         Matcher others = FIRST_TIME.matcher(other.id);

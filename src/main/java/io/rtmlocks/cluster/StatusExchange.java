@@ -14,8 +14,9 @@ import java.util.Map;
  * Keeps the other members informed of the status of this node's shards by sending them only what has changed, so that the reports of an
  * idle cluster do not grow with the number of shards.
  *
- * <p>Each report and each change raises this node's revision, and each report says which revision of its receiver the sender has. A node
- * repeats a change until it is acknowledged in that way, so reports may be lost, duplicated or reordered. Pure; confined to one context.
+ * <p>Each report and each change raises this node's revision, and each report acknowledges the latest revision that its sender has received
+ * from the other node. A node repeats a change until it is acknowledged in that way, so reports may be lost, duplicated or reordered. Pure;
+ * confined to one context.
  */
 final class StatusExchange {
 
@@ -31,10 +32,10 @@ final class StatusExchange {
     private static final class Peer {
         private final Member member;
 
-        /** The revision of the peer that this node has. */
+        /** The peer's latest revision that this node has received. */
         private long received;
 
-        /** The revision of this node that the peer has. */
+        /** This node's latest revision that the peer has acknowledged. */
         private long acknowledged;
 
         private int unansweredReports;
@@ -70,7 +71,10 @@ final class StatusExchange {
         return new Changes(since, ++revision, peer == null ? 0 : peer.received, bootstraps, changes);
     }
 
-    /** Whether the sender has received another report of this node since its previous one. Ask before {@link #onChanges}. */
+    /**
+     * Whether the sender acknowledges a later revision than before, which proves that it receives this node's reports. Call it before
+     * {@link #onChanges}.
+     */
     boolean acknowledgesMore(Member sender, Changes changes) {
         Peer peer = peersByName.get(sender.name());
         return peer != null && peer.member.equals(sender) && changes.received() > peer.acknowledged;

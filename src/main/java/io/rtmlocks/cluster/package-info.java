@@ -8,7 +8,7 @@
  *   <li>Who may join? {@link JoinAuthenticator}, after a handshake that is based on {@code cluster.secret}
  *   <li>Which nodes belong to the cluster, and which are present? {@link Roster}, {@link PresentMembers}
  *   <li>How do nodes without any state bootstrap a shard? {@link BootstrapProtocol}
- *   <li>Where should the replicas of a shard be? {@link PlacementPlan}; the leader moves them with {@code raft.MembershipRepair}
+ *   <li>Where should the replicas of a shard be? {@link PlacementPlan}; the leader moves them with {@code shard.raft.MembershipRepair}
  *   <li>When may a node stop? {@link HealthRules}
  * </ul>
  *
@@ -22,7 +22,7 @@
  * operator, as do all shards that have several copies but no majority.
  *
  * <p>Hazelcast can shut itself down, for example when a link breaks while it merges a dropped member back. The process then exits with
- * status 70, because the node could never meet one that starts later.
+ * status 70, because the node could never discover a node that starts later.
  */
 @NullMarked
 package io.rtmlocks.cluster;

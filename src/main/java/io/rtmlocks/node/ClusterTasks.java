@@ -99,7 +99,7 @@ final class ClusterTasks {
                 .onFailure(ClusterTasks::onNotHosted);
     }
 
-    /** The cluster announces each bootstrap once, so only a restart would start these replicas. */
+    /** Ends the process. The cluster announces each bootstrap only once, so nothing but a restart would start these replicas. */
     private static void onNotHosted(Throwable failure) {
         LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
         Failures.endProcess("the replicas on this node failed to start", failure);
@@ -127,7 +127,10 @@ final class ClusterTasks {
                 });
     }
 
-    /** A client that is cut off trusts its lock for the ttl. The copy from which a shard goes on may not know the lock. */
+    /**
+     * Pauses grants for a while after a shard was recovered from a single copy. That copy may lack a lock whose owner is cut off, and still
+     * relies on the lock until its ttl runs out.
+     */
     private void pauseGrants(int shard, ShardBootstrap bootstrap) {
         node.bus().shared().setGrantsPaused(shard, grantPauseMillis(bootstrap) > 0);
     }
@@ -139,7 +142,7 @@ final class ClusterTasks {
         return Math.max(0, bootstrap.recoveredUtcMillis() + TimeUnit.SECONDS.toMillis(waitSeconds) - nowUtcMillis);
     }
 
-    /** For how long a shard still grants nothing. A cluster without disks waits for that time before it begins. */
+    /** The longest remaining time for which any shard's grants are paused. A cluster without data folders delays its start by this time. */
     long grantPauseMillis() {
         return cluster.map().bootstraps().values().stream()
                 .mapToLong(this::grantPauseMillis)
@@ -168,7 +171,7 @@ final class ClusterTasks {
         leaderBalancer.rebalance().onFailure(FailureScope.TASK::report);
     }
 
-    /** Transfers the leadership at once when the disk stalls: the entries of this node may take long to become durable. */
+    /** Transfers leadership to other nodes as soon as the disk stalls, because this node's entries may take long to become durable. */
     private void checkDisk() {
         boolean isStalled = node.isDiskStalled();
         if (isStalled && !wasDiskStalled) {

@@ -102,7 +102,9 @@ final class DataFolder extends VerticleBase {
         }
     }
 
-    /** Logs a slow read, because the management port is not open yet to tell why the node does not start. */
+    /**
+     * Opens the log, and warns if that is slow. The management port is not open yet, so nothing else tells the operator about the delay.
+     */
     private static DurableLog openLog(Disk disk, LogOwner owner, StorageSettings settings, FolderListener listener)
             throws StorageException {
         CompletableFuture<Void> warning = CompletableFuture.runAsync(

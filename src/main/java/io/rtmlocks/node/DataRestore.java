@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * Makes new data folders from backups: one for a single node, or one for each node of a cluster. {@link Snapshot#afterRestore} says what
  * they keep.
  *
- * <p>The nodes of a cluster must not begin with backups of their own, which are of different moments: a replica could have entries that the
- * others lack, and vote a second time. So all begin as initial members of new Raft groups, with the same tables.
+ * <p>The nodes of a cluster must not each start from their own backup, because the backups were taken at different times: a replica could
+ * have entries that the others lack, and vote a second time. So all begin as initial members of new Raft groups, with the same tables.
  */
 public final class DataRestore {
     private final LogOwner owner;
@@ -46,7 +46,7 @@ public final class DataRestore {
     /**
      * What the restore takes from one backup.
      *
-     * @param lastChange in those shards; null if their logs do not say
+     * @param lastChange the time of the latest command in those shards; null if their logs do not record it
      */
     public record Source(
             Path backup, List<Integer> shards, @Nullable Instant lastChange) {
@@ -118,7 +118,7 @@ public final class DataRestore {
         }
     }
 
-    /** One for each backup, in their order. */
+    /** What is restored from each backup, in the order in which the backups were given. */
     public List<Source> sources() {
         return List.copyOf(sources.values());
     }
@@ -147,7 +147,7 @@ public final class DataRestore {
         return isClusterMember;
     }
 
-    /** Makes the folder of a single node, which has the name of the one in the backup. */
+    /** Writes the data folder of a single node. The node keeps the name that it has in the backup. */
     public void writeSingleNode(Path folder) throws StorageException {
         try (RestoreFolders folders = new RestoreFolders()) {
             write(folders, folder, owner.node(), newState(false), (disk, shard, whenDurable) -> {
@@ -160,7 +160,7 @@ public final class DataRestore {
     }
 
     /**
-     * Makes the folders of a cluster, which are named like its nodes.
+     * Writes a data folder for each node of a cluster, as a subfolder of {@code parent} with the node's name.
      *
      * @throws ConfigException if a node cannot have such a name
      */

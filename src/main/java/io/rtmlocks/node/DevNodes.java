@@ -115,7 +115,7 @@ public final class DevNodes {
         return text == null ? null : key.canonicalForm(text);
     }
 
-    /** Whether clients log in with tokens, and no variable has the secret that signs them. */
+    /** Whether the generated login secret is used: clients log in with tokens, and no environment variable sets the signing secret. */
     private boolean isLoginSecretOwn() {
         return "jwt".equals(variable(ConfigKey.AUTH_MODE)) && isUnset(ConfigKey.AUTH_HMAC_SECRET);
     }

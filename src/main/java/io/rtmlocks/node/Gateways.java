@@ -31,11 +31,12 @@ import java.util.function.Supplier;
 /**
  * The gateways of a node, each on an event loop of its own. They share the port and the limits, and appear as one to clients and operators.
  *
- * <p>The first one accepts clients when the node does; the others as soon as they reach all shards, see {@link GatewayVerticle#another}.
+ * <p>The first gateway accepts clients whenever the node does. The others start to accept them once they can reach all shards, see
+ * {@link GatewayVerticle#another}.
  */
 final class Gateways {
 
-    /** Any free port, for servers that share it. */
+    /** Vert.x binds all servers that ask for the same negative port to one random free port. */
     private static final int FREE_SHARED_PORT = -1;
 
     private final Vertx vertx;
@@ -60,7 +61,7 @@ final class Gateways {
         keys.tls().ifPresent(tls -> all.forEach(each -> each.setTls(tls)));
     }
 
-    /** Vert.x gives consecutive instances different event loops. */
+    /** Deploys the gateways as instances of one deployment, so that Vert.x gives each a different event loop. */
     Future<?> deploy() {
         Iterator<GatewayVerticle> next = all.iterator();
         return vertx.deployVerticle(next::next, new DeploymentOptions().setInstances(all.size()));
@@ -101,7 +102,7 @@ final class Gateways {
                 .mapEmpty();
     }
 
-    /** That of the whole node. */
+    /** The buffer budget, which all gateways of the node share. */
     BufferBudget buffers() {
         return first.buffers();
     }
@@ -120,7 +121,7 @@ final class Gateways {
         return authenticator.lacksKeys();
     }
 
-    /** All gateways know the same leaders. */
+    /** Asks only the first gateway, because all gateways know the same leaders. */
     Future<ShardHealth> shardHealth() {
         return first.shardHealth();
     }
@@ -134,7 +135,7 @@ final class Gateways {
         return first.clientCount();
     }
 
-    /** One for each gateway. */
+    /** Each gateway's interface for administering its users. */
     List<GatewayUsers> users() {
         return all.stream().map(GatewayVerticle::users).toList();
     }

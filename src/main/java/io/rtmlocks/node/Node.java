@@ -139,7 +139,10 @@ public final class Node {
         });
     }
 
-    /** Completes on no context of this {@link Vertx}: a closed one would not deliver the failure. */
+    /**
+     * Closes the {@link Vertx} if the start fails. The returned future is not bound to any of its contexts, because a closed instance could
+     * not deliver the failure.
+     */
     private static Future<Node> closeOnFailure(Vertx vertx, Future<Node> starting) {
         Promise<Node> started = Promise.promise();
         starting.onSuccess(started::complete)
@@ -174,7 +177,7 @@ public final class Node {
                 .compose(id -> new Node(parts, tasks).serveAsMember(tasks));
     }
 
-    /** Closing the {@link Vertx} closes the folder from then on. */
+    /** Deploys the data folder as a verticle, so that closing the {@link Vertx} also closes the folder. */
     private static Future<?> deploy(Vertx vertx, @Nullable DataFolder data) {
         return data == null ? Future.succeededFuture() : vertx.deployVerticle(data);
     }
@@ -209,9 +212,10 @@ public final class Node {
     }
 
     /**
-     * Reads the note of the last process of this node. A node on a free port needs none: its former clients cannot find it again.
+     * Reads the file in which this node's previous process recorded how long clients may trust its grants. A node on a random port needs no
+     * such file, because its former clients cannot find it again.
      *
-     * @param folder null for a node that keeps no notes
+     * @param folder the folder of that file, or null to keep none
      */
     private static EarlierGrants earlierGrants(Config config, @Nullable Path folder) {
         int port = config.http().port();
@@ -268,7 +272,7 @@ public final class Node {
         return parts.gateways().counts();
     }
 
-    /** The connections of clients. Unlike {@link #counts}, this takes no time of an event loop. */
+    /** The number of client connections. Unlike {@link #counts}, this runs no task on an event loop. */
     public int clientCount() {
         return parts.gateways().clientCount();
     }
@@ -281,7 +285,7 @@ public final class Node {
         return parts.vertx();
     }
 
-    /** The {@link Vertx} of the gateways, which is another one in a cluster. */
+    /** The {@link Vertx} of the gateways. In a cluster, it is a different instance from {@link #vertx}. */
     Vertx gatewayVertx() {
         return parts.threads().gatewayVertx();
     }
@@ -293,7 +297,7 @@ public final class Node {
         return loops;
     }
 
-    /** How many nodes this one hears, including itself. Any thread may ask. */
+    /** The number of nodes that are known to be running, including this one. Can be called on any thread. */
     public long runningNodes() {
         return parts.bus().liveNodes().addresses().stream()
                 .filter(parts.bus().pulses()::isRunning)
@@ -315,13 +319,13 @@ public final class Node {
         return transferLeadership().compose(v -> clearNote());
     }
 
-    /** Keeps the note of the longest ttl, because the replicas on this node go on applying grants. */
+    /** Drains the node but keeps its {@link EarlierGrants} file, because the replicas on this node go on applying grants. */
     private Future<Void> transferLeadership() {
         service.onDrain();
         return clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain();
     }
 
-    /** The next process need not wait if no client owns a lock of a shard with a replica on this node. */
+    /** Deletes the {@link EarlierGrants} file if no replica here can have an owned lock, so that the next process need not pause grants. */
     private Future<Void> clearNote() {
         return parts.shards()
                 .callAll(ShardVerticle::mayHaveGrants)

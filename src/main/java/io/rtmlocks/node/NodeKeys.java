@@ -79,7 +79,7 @@ final class NodeKeys {
         return Optional.of(KeyCertOptions.wrap(new CurrentKeyManager(certificate)));
     }
 
-    /** The first signs resume tokens, all are accepted. */
+    /** The secrets for resume tokens. The first signs new tokens, and a token signed with any of them is accepted. */
     List<String> resumeSecrets() {
         Config.ClusterSettings cluster = config.cluster();
         String first = cluster.isSingleNode() ? nodeSecret : RESUME_PREFIX + cluster.secret();

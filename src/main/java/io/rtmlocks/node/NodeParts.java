@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The components that every node has, alone or as a member of a cluster.
  *
  * @param data null for a node that keeps everything in memory
- * @param earlierGrants of the last process, if it kept everything in memory
+ * @param earlierGrants how long clients may trust the grants of the previous process, if it kept everything in memory
  */
 record NodeParts(
         NodeThreads threads,
@@ -45,7 +45,7 @@ record NodeParts(
         return of(threads, NodeClocks.SYSTEM, config, self, data, earlierGrants, webhooks);
     }
 
-    /** The same with the clocks and webhooks of a simulation. */
+    /** Creates the components with the given clocks and webhooks, which a simulation replaces. */
     static NodeParts of(
             NodeThreads threads,
             NodeClocks clocks,

@@ -29,7 +29,7 @@ record NodeState(
         byte[] resumeKey,
         @Since(13) int usedVersion) {
 
-    /** The number of its storage in the log, above those of all shards. */
+    /** The shard number under which this record is stored in the log. It is higher than that of any real shard. */
     static final int STORAGE = 1_024;
 
     private static final int KEY = 0;

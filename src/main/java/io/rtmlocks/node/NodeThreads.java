@@ -18,10 +18,10 @@ import io.vertx.core.internal.VertxInternal;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The event loops of a node. In a cluster the gateways have a {@link Vertx} of their own, so that however busy clients keep them, shards
- * and bus go on serving the other nodes. A single node has one for everything, which saves two changes of thread for each request.
+ * The event loops of a node. In a cluster, the gateways have their own {@link Vertx}, so that busy clients cannot keep the shards and the
+ * bus from serving other nodes. A single node uses one instance for everything, which saves two thread switches per request.
  *
- * @param vertx runs all but the gateways; closing it closes the other
+ * @param vertx runs everything except the gateways; closing it also closes {@code gatewayVertx}
  * @param busContext encodes and decodes the messages between nodes
  */
 record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
@@ -41,7 +41,7 @@ record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
     }
 
     private static Future<NodeThreads> ofMember(Membership.JoinedNode joined, Vertx gatewayVertx) {
-        // Timers and shards of the node hand tasks to the gateways' event loops until their own have ended.
+        // Close the gateways' event loops last, because timers and shards hand tasks to them until the main event loops have ended.
         var unused = ((VertxInternal) joined.vertx())
                 .eventLoopGroup()
                 .terminationFuture()
@@ -59,7 +59,10 @@ record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
                 .map(new NodeThreads(joined.vertx(), gatewayVertx, joined.busContext()));
     }
 
-    /** Sends and receives pulses. They end with the node's shards, so that the others do not wait for replicas that have stopped. */
+    /**
+     * Starts to send and receive pulses, the messages that show that a node is running. Sending stops together with the node's shards, so
+     * that other nodes do not wait for replicas that have stopped.
+     */
     static Future<?> startPulses(Membership.JoinedNode joined, NodePulses pulses) {
         AlignedTimers timers = new AlignedTimers(joined.vertx(), NodeClocks.SYSTEM.nanos());
         joined.busContext().runOnContext(v -> {

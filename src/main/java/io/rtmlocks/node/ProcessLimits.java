@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the machine gives this process, and how many threads and connections a node has as a result.
+ * The resources that are available to this process, and the numbers of threads and connections that a node derives from them.
  *
  * @param fileDescriptors {@code Long.MAX_VALUE} if the system does not say
  */
@@ -21,7 +21,7 @@ public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
     /** Reserved for health checks, operators, other nodes, the data folder and the jar, so that clients cannot exhaust them. */
     private static final int RESERVED_DESCRIPTORS = 150;
 
-    /** For its selector, its wake-ups and its timer. The reserve already covers the two loops of a node on a small machine. */
+    /** An event loop needs descriptors for its selector, its wake-ups and its timer. The reserve above covers the first two loops. */
     private static final int DESCRIPTORS_PER_EVENT_LOOP = 3;
 
     /** On a machine with fewer cores, passing messages between threads costs more than a second gateway gains. */
@@ -30,7 +30,7 @@ public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
     private static final long HEAP_BYTES_PER_GATEWAY = 256L << 20;
     private static final int CORES_PER_SHARD_LOOP = 2;
 
-    /** For the gateways, and again for the shards. Each further loop means more and smaller messages between them. */
+    /** Applies separately to the gateways' loops and the shards' loops. Each further loop means more and smaller messages between them. */
     private static final int EVENT_LOOPS_MAX = 8;
 
     /** If the operator has not chosen a limit, a node should be able to serve this many. */
@@ -72,7 +72,7 @@ public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
     private long connectionsForDescriptors(Config config) {
         long loops = shardLoops(config) + (config.cluster().isSingleNode() ? 0L : gateways(config));
         long free = fileDescriptors - RESERVED_DESCRIPTORS - DESCRIPTORS_PER_EVENT_LOOP * Math.max(0, loops - 2);
-        return Math.max(1, free - free / 9); // a gateway accepts an eighth more, to refuse them with a reason
+        return Math.max(1, free - free / 9); // a gateway accepts an eighth more connections, to tell them why it refuses
     }
 
     /**

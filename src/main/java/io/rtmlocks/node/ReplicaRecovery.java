@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the state that a member has on its disk when a shard gets another bootstrap.
+ * Backs up a node's stored state before a shard starts over under a new bootstrap, that is, as a new Raft group.
  *
  * <pre>
  * the shard gets another bootstrap, and the disk | what happens
@@ -62,7 +62,7 @@ final class ReplicaRecovery {
     private final Map<Integer, ReplicaStorage> replicas;
     private @Nullable Note unfinished;
 
-    /** The backup of a call that has failed after making it. The replicas have not run since, so the next call needs no other. */
+    /** The backup that {@link #prepare} made before it failed. The replicas have not run since, so the retry can reuse it. */
     private @Nullable String backupOfFailedCall;
 
     /** The shards that are being restored from a backup. */

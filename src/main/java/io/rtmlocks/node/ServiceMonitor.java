@@ -13,7 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Owns the {@link ServiceState} of a node: observes the node several times a second, and lets {@link ServiceRules} judge. Thread-safe.
+ * Owns the {@link ServiceState} of a node: observes the node several times a second, and derives the state with {@link ServiceRules}.
+ * Thread-safe.
  *
  * <pre>
  * phase    | input                                        | the state is
@@ -28,7 +29,7 @@ final class ServiceMonitor {
 
     private static final int INTERVAL_MILLIS = 250;
 
-    /** A single node is ready within moments of opening its port, and should say so at once. */
+    /** The polling interval while a single node starts. It is short because the node is ready moments after it opens its port. */
     private static final int FIRST_INTERVAL_MILLIS = 10;
 
     private static final int UNRESPONSIVE_AFTER_MILLIS = 10_000;

@@ -27,7 +27,10 @@ final class ServiceRules {
     static final long LOG_INTERVAL_MILLIS = 10_000;
     static final long MISSING_LOG_MILLIS = 60_000;
 
-    /** Nodes notice the same change at slightly different times, so a difference between them counts only when it has lasted. */
+    /**
+     * How long a node must serve fewer shards than another, or lack a direct link, before that is reported. Nodes notice the same change at
+     * slightly different times, so brief differences are normal.
+     */
     static final long SETTLE_MILLIS = 2_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRules.class);
@@ -70,7 +73,7 @@ final class ServiceRules {
      *
      * @param presentNodes the names of the nodes that are up, with this one
      * @param missingNodes the names of the nodes that have replicas and are not up
-     * @param hasBegun whether the cluster has begun
+     * @param hasBegun whether any shard has been bootstrapped
      * @param isVoting whether all replicas on this node vote
      * @param networkProblem a likely reason why messages between the nodes fail; empty for none
      * @param olderFormat which nodes or shards are too old for this node; empty for none
@@ -122,7 +125,10 @@ final class ServiceRules {
         return state;
     }
 
-    /** The node that serves the most shards always says yes, so a load balancer never turns a partial outage into a total one. */
+    /**
+     * Whether a load balancer should send clients here. Always true for the node that serves the most shards, provided it serves any, so
+     * that a load balancer never turns a partial outage into a total one.
+     */
     private boolean isServing(Observation node, long nowMillis) {
         if (node.servedShards() == 0) {
             return false;
@@ -144,7 +150,10 @@ final class ServiceRules {
         }
     }
 
-    /** A replica of a busy shard often lags for a moment, so that counts only until the node has been ready for the first time. */
+    /**
+     * Adds the reasons why the node is not ready. A table that is behind its log counts only until the node has been ready once, because a
+     * replica of a busy shard often lags for a moment.
+     */
     private void addOutages(Observation node, Map<Condition, String> reasons) {
         Peers peers = node.peers;
         String hint = peers.networkProblem.isEmpty() ? "" : "; " + peers.networkProblem;

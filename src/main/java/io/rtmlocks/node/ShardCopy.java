@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one backup has of a shard, and which of several backups has the latest copy. Log positions can only be compared within one
+ * One backup's copy of a shard, with the rules for choosing the latest of several copies. Log positions can only be compared within one
  * bootstrap, because they start again with each.
  *
  * <pre>
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 record ShardCopy(StoredNode backup, @Nullable ShardBootstrap bootstrap, ShardContents contents) {
     private static final ShardContents NOTHING = new ShardContents(null, List.of(), Map.of(), null);
 
-    /** The id of a recovery extends that of the bootstrap before it. */
+    /** Compares the length of the bootstrap id first, because each recovery appends to the previous id, so a longer id is later. */
     private static final Comparator<ShardCopy> OLDEST_FIRST = Comparator.<ShardCopy>comparingInt(
                     copy -> copy.bootstrap == null ? 0 : copy.bootstrap.id().length())
             .thenComparingLong(copy -> copy.contents.lastTerm())
@@ -84,7 +84,10 @@ record ShardCopy(StoredNode backup, @Nullable ShardBootstrap bootstrap, ShardCon
         }
     }
 
-    /** A single node has no entries of a shard that was never used. A member of a cluster without entries has no replica of it. */
+    /**
+     * Whether the copy can be restored. An empty log is valid on a single node, where it means that the shard was never used. On a cluster
+     * node it means that the node had no replica of the shard.
+     */
     private boolean isUsable() {
         return contents.damage() == null && (contents.lastIndex() > 0 || !backup.isClusterMember());
     }

@@ -42,7 +42,7 @@ public final class StoredNode {
         return path;
     }
 
-    /** The owner, the files and all storages, also that of the {@link NodeState}. */
+    /** The result of checking the folder. Unlike {@link #shards}, it includes the node's own metadata, such as its {@link NodeState}. */
     public FolderCheck folder() {
         return folder;
     }

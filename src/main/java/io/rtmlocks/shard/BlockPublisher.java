@@ -8,7 +8,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.UserBlock;
 import java.util.List;
 
-/** Tells gateways of the blocked users in the table of a leader. Confined to the shard's context. */
+/** Sends the gateways the blocked users that are recorded in the leader's table. Confined to the shard's context. */
 final class BlockPublisher {
 
     private final int shard;
@@ -25,7 +25,10 @@ final class BlockPublisher {
         this.publishedDigest = table.blocks().digest();
     }
 
-    /** Sends a new block to every gateway. Sends it again to a gateway that repeats it, or announces a session without knowing it. */
+    /**
+     * Sends a new block to every gateway. An existing block is sent only to a gateway that submits it again, or that announces a session of
+     * the blocked user without knowing of the block.
+     */
     void onApplied(String gateway, Command command) {
         if (command instanceof Command.UserBlocked blocked) {
             boolean isNew = table.blocks().digest() != publishedDigest;

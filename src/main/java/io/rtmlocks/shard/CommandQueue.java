@@ -37,7 +37,7 @@ final class CommandQueue {
         this.millis = millis;
     }
 
-    /** @return null if the queue takes the request */
+    /** @return the refusal to send to the gateway, or null if the request is accepted */
     @Nullable
     Effect refusalOf(Command.ClientRequest command) {
         boolean isDiskFull = log.isFull() && table.demandOf(command) == Demand.GROWTH;
@@ -57,8 +57,8 @@ final class CommandQueue {
 
     private boolean mayBeShed(Command.ClientRequest command) {
         Demand demand = table.demandOf(command);
-        // A session's release is never shed, because a command in this queue may still grant it that lock. This cannot
-        // happen to a lease, which exists before its id is known.
+        // A session's release is never shed, even if it looks futile, because a command in this queue may still grant the session that
+        // lock. A futile request for a lease can be shed, because a lease has been granted before its client knows its id.
         boolean isFutileOrRead = command.isReadOnly() || command.request() instanceof Request.OfLease;
         return command.caller().requestId() != 0
                 && (demand == Demand.GROWTH || (demand == Demand.OTHER && isFutileOrRead));

@@ -6,7 +6,7 @@ import io.vertx.core.Vertx;
 /** A timer that fires once, at the earliest of the times for which it was scheduled. Confined to one context. */
 final class EarliestTimer {
 
-    /** A task that schedules the timer again must not keep the event loop busy when its clock stands still. */
+    /** The minimum delay keeps a task that reschedules itself from spinning on the event loop while the caller's clock stands still. */
     private static final long DELAY_MILLIS_MIN = 5;
 
     private static final long NEVER = Long.MAX_VALUE;

@@ -15,10 +15,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the effects of a shard's leader for the gateways that they concern, until {@link #flush}.
+ * Groups the effects of a shard's leader by gateway, and sends them on {@link #flush}. The effects of one flush are a <em>round</em>.
  *
- * <p>If they include a lost lock, they leave in two steps, see {@link LockLostBarrier}. Effects that are collected meanwhile wait for the
- * next round, so a steady flow of losses delays no effect by more than two acknowledgements. Confined to the shard's context.
+ * <p>If an owner has lost a lock, the round is sent in two steps: first {@code LOCK_LOST}, and the rest once the owner's gateway has
+ * acknowledged it (see {@link LockLostBarrier}). Effects that are collected meanwhile go into the next round, so even a steady flow of lost
+ * locks delays no effect by more than two acknowledgements. Confined to the shard's context.
  */
 final class EffectRouter {
 
@@ -28,7 +29,7 @@ final class EffectRouter {
     private final LongSupplier nanos;
     private Round collecting = new Round();
 
-    /** The round whose losses have been sent, and whose other effects wait for the barrier. */
+    /** The round whose {@code LOCK_LOST} effects have been sent, and whose other effects wait until the gateways acknowledge them. */
     private Round heldBack = new Round();
 
     private final LockLostBarrier lockLostBarrier;
@@ -56,7 +57,7 @@ final class EffectRouter {
         return subscribedGateways;
     }
 
-    /** @return when {@link #flush} must be called although no command is applied */
+    /** @return the time at which {@link #flush} must be called, even if no command is applied until then */
     long nextFlushMillis(long nowMillis) {
         return Math.min(queueNotifier.nextNoticeMillis(), lockLostBarrier.deadlineMillis(nowMillis));
     }
@@ -91,7 +92,7 @@ final class EffectRouter {
             subscribedGateways.add(answer.snapshot(), gateway);
             collect(gateway, subscribedGateways.reduce(answer));
         } else if (effect instanceof Effect.OfflineApplied && !gateway.equals(originGateway)) {
-            // If two gateways took the session over at once, the one that still has it must announce it again.
+            // If two gateways took the session over at once, the gateway that still has the client must announce the session again.
             collect(originGateway, effect);
             collect(gateway, effect);
         } else if (effect instanceof Effect.PositionReported reported) {
@@ -130,8 +131,8 @@ final class EffectRouter {
     }
 
     /**
-     * Drops the effects for the gateway's former stream: they follow a {@code LOCK_LOST} that the gateway may have missed. The gateway asks
-     * for new snapshots of the channels that still have subscribers.
+     * Called when a gateway starts a new stream. Drops the effects that were collected for its previous stream, because they may follow a
+     * {@code LOCK_LOST} that the gateway has missed. The gateway asks for new snapshots of the channels that still have subscribers.
      */
     void onStreamStarted(String gateway) {
         collecting.effects.remove(gateway);
@@ -150,12 +151,12 @@ final class EffectRouter {
         collecting.effects.computeIfAbsent(gateway, key -> new ArrayList<>()).add(effect);
     }
 
-    /** The effects that leave together. */
+    /** The effects that one flush sends, by gateway. */
     private final class Round {
 
         private final Map<String, List<Effect>> effects = new LinkedHashMap<>();
 
-        /** Gateways of sessions that waited for a lock: they are served before the others. */
+        /** The gateways that have a reply for a waiter. Their effects are sent first. */
         private final Set<String> priorityGateways = new LinkedHashSet<>();
 
         private long committedNanos;

@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The streams of a leader with gateways, each with the rights of its sessions; see {@link CommandBatch}.
+ * A leader's streams, one for each gateway. A stream is the numbered sequence of messages between the two (see {@link CommandBatch}). With
+ * each stream, the leader keeps the rights of that gateway's sessions.
  *
  * <p>Effects for a gateway without a stream are dropped: the gateway starts a stream and sends its pending requests again. Confined to the
  * shard's context.
@@ -31,7 +32,7 @@ final class GatewayStreams {
     private final Predicate<String> ownsOrWaits;
     private final Map<String, GatewayStream> byGateway = new HashMap<>();
 
-    /** @param ownsOrWaits tells this for the session with an id */
+    /** @param ownsOrWaits tests whether the session with the given id owns a lock or waits for one */
     GatewayStreams(int shard, NodeBus bus, Predicate<String> ownsOrWaits) {
         this.ownsOrWaits = ownsOrWaits;
         this.shard = shard;
@@ -55,7 +56,10 @@ final class GatewayStreams {
         return true;
     }
 
-    /** Rights that replace others of at least their size need no further room. */
+    /**
+     * Stores a session's rights, or records that the node has no memory for them. The rights of owners and waiters are always stored, and
+     * so are rights that are no larger than the ones they replace.
+     */
     private void keep(GatewayStream stream, CommandBatch.GrantedRights granted) {
         String sessionId = granted.sessionId();
         CommandBatch.GrantedRights former = stream.rightsBySession.get(sessionId);
@@ -87,7 +91,7 @@ final class GatewayStreams {
         }
     }
 
-    /** Whether the node had no memory for the session's rights. Its gateway sends them again after a refusal. */
+    /** Whether the node had no memory for the session's rights. The gateway sends the rights again after a request has been refused. */
     boolean lacksRoomFor(String gateway, String sessionId) {
         GatewayStream stream = byGateway.get(gateway);
         return stream != null && stream.sessionsWithoutRoom.contains(sessionId);
@@ -100,8 +104,8 @@ final class GatewayStreams {
     }
 
     /**
-     * Checks the rights of a session again, in case its gateway misses a check. A session without known rights is allowed nothing. The
-     * rights of a call cannot change, and its gateway alone checks them.
+     * Checks the rights of a session again, in case its gateway misses a check. A session without known rights is allowed nothing. A call
+     * of the HTTP API is checked only by its gateway, because its rights cannot change.
      */
     boolean isAllowed(String gateway, Command.ClientRequest command) {
         CommandBatch.GrantedRights granted = rightsOf(gateway, command.caller().sessionId());
@@ -109,20 +113,23 @@ final class GatewayStreams {
                 || (granted == null ? Rights.NONE : granted.rights()).allowsRequest(command.request());
     }
 
-    /** @return the rights that the gateway has last named for the session, null for none */
+    /** @return the latest rights that the gateway has sent for the session, or null if there are none */
     CommandBatch.@Nullable GrantedRights rightsOf(String gateway, String sessionId) {
         GatewayStream stream = byGateway.get(gateway);
         return stream == null ? null : stream.rightsBySession.get(sessionId);
     }
 
-    /** @return the user of a session that the gateway has announced in its stream, null for another session */
+    /** @return the session's user, or null if the gateway has not announced the session in its current stream */
     @Nullable
     String userOf(String gateway, String sessionId) {
         GatewayStream stream = byGateway.get(gateway);
         return stream == null ? null : stream.usersBySession.get(sessionId);
     }
 
-    /** Removes the rights of a session whose connection ended; its gateway sends them again when it announces the session. */
+    /**
+     * Tracks each session's user, and whether the session may be waiting for a lock. Forgets a session and its rights when its connection
+     * ends; the gateway sends the rights again when it next announces the session.
+     */
     void onCommand(String gateway, Command command) {
         GatewayStream stream = byGateway.get(gateway);
         if (stream != null && command instanceof Command.SessionOnline online) {
@@ -184,7 +191,7 @@ final class GatewayStreams {
     /**
      * The strictest of the limits with which the nodes are configured.
      *
-     * @param nodes the addresses of the nodes that are up, which are those of their first gateways
+     * @param nodes the addresses of the nodes that are up. A node's first gateway has the same address as the node
      * @return null until all nodes have reported their limits
      */
     @Nullable
@@ -200,7 +207,7 @@ final class GatewayStreams {
         return strictest;
     }
 
-    /** Removes the streams of all other gateways. */
+    /** Closes the stream of every gateway that does not match the predicate. */
     void retainGateways(Predicate<String> isRetained) {
         gateways().stream().filter(isRetained.negate()).forEach(this::close);
     }
@@ -222,10 +229,13 @@ final class GatewayStreams {
         private final Map<String, String> usersBySession = new HashMap<>();
         private final Set<String> sessionsWithoutRoom = new HashSet<>();
 
-        /** Their acquire may still be in the log. Its wait is checked against their rights when it is applied. */
+        /**
+         * The sessions that have sent a request that may wait for a lock. The table may not have applied that request yet, and their rights
+         * are needed to check the wait when it does.
+         */
         private final Set<String> possibleWaiters = new HashSet<>();
 
-        /** A gateway of this node has counted the rights already. */
+        /** Whether the gateway is on this node. If so, it has already counted the memory that the rights use. */
         private final boolean isLocal;
 
         private long receivedMessages;

@@ -38,7 +38,7 @@ public final class HostedShards {
     /**
      * @param limits of the shards that this node leads
      * @param clocks gives each shard a clock of its own
-     * @param grants notes the ttl of the locks
+     * @param grants records the longest ttl of any lock, so that the node knows how long to pause grants after a restart
      */
     public HostedShards(
             Vertx vertx,
@@ -94,7 +94,7 @@ public final class HostedShards {
                         deployed -> deployed.failed() ? Future.succeededFuture() : undeploy(deployed.result()));
     }
 
-    /** A replica that fails to stop is gone all the same. */
+    /** Reports a failure to stop but does not pass it on, because the replica is undeployed either way. */
     private Future<Void> undeploy(String id) {
         return vertx.undeploy(id).onFailure(FailureScope.TASK::report).otherwiseEmpty();
     }

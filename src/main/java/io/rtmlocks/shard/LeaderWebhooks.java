@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The deliveries of a shard's leader to all webhooks, and what an operator can do with their events. Confined to the shard's context. */
+/** Runs the webhook deliveries of a shard's leader, and lets operators skip or resend events. Confined to the shard's context. */
 public final class LeaderWebhooks {
 
-    /** Shorter than the time for which a node waits for the result of an action. */
+    /** The timeout for skipping or resending an event. It expires before the node that forwarded the operator's request stops waiting. */
     private static final long ACTION_MILLIS = 4_000;
 
     /** @param problem empty if the action is done */
@@ -42,7 +42,7 @@ public final class LeaderWebhooks {
         this.deliveries = webhooks.deliveriesOf(shard);
     }
 
-    /** @return the shard that has this event, -1 for a text that is no event's id */
+    /** @return the shard that has this event, or -1 if the text is not an event id */
     public static int shardOf(String eventId) {
         WebhookMessage.Place place = WebhookMessage.Place.of(eventId);
         return place == null ? -1 : place.shard();
@@ -71,7 +71,7 @@ public final class LeaderWebhooks {
         return deliveries.stream().flatMap(each -> each.refusals().stream()).toList();
     }
 
-    /** Gives up an event that has not been delivered. Its receiver is told of a gap. */
+    /** Skips an event that has not been delivered. The webhook's receiver gets a gap notice instead. */
     public Future<Result> skip(String webhook, String eventId) {
         return withEvent(webhook, eventId, (delivery, entry) -> {
             if (!delivery.isPending(entry)) {
@@ -85,7 +85,7 @@ public final class LeaderWebhooks {
         });
     }
 
-    /** Sends an event of the journal once, at once. */
+    /** Sends an event from the journal immediately, without retries. */
     public Future<Result> resend(String webhook, String eventId) {
         return withEvent(webhook, eventId, (delivery, entry) -> {
             if (!delivery.wants(entry)) {

@@ -21,7 +21,7 @@ import java.util.function.ToLongFunction;
  * table, and unlike the journal it covers every channel.
  *
  * <p>Every replica keeps a history, so a failover loses nothing. A replica that installs a snapshot starts with an empty one. When the
- * records take too much memory, those of the locks are removed that have not been changed or read for the longest time.
+ * records take too much memory, the history of the least recently used lock is evicted.
  *
  * <p>Confined to the shard's context.
  */
@@ -33,7 +33,7 @@ public final class LockHistory {
     private static final int INITIAL_CAPACITY = 16;
     private static final float LOAD_FACTOR = 0.75f;
 
-    /** A record with ordinary names, and what it takes to find the records of one lock. */
+    /** Estimated heap sizes: of one event or hold without its texts, and (below) of the map entry and queues for one lock. */
     static final int RECORD_BYTES = 250;
 
     static final int LOCK_BYTES = 200;
@@ -87,7 +87,7 @@ public final class LockHistory {
         }
     }
 
-    /** Nearly all events have no more than names, and need no look at their other fields. */
+    /** Estimates an event's heap size. Nearly all events contain only names and a note, so they skip the full calculation. */
     private static long bytesOf(LockEvent event) {
         boolean isPlain = event.holders().isEmpty() && event.revocation() == null && event.profile() == null;
         int chars = event.channel().name().length()
@@ -107,7 +107,7 @@ public final class LockHistory {
         bytes = 0;
     }
 
-    /** @return the events of a lock, the oldest first; also of a removed lock */
+    /** @return the events of a lock, oldest first, even if the lock has been removed */
     public List<LockEvent> transitionsOf(ChannelKey channel, String lockName) {
         Records records = byLock.get(new LockRef(channel, lockName));
         return records == null ? List.of() : List.copyOf(records.events);

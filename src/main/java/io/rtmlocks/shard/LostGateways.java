@@ -14,19 +14,19 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Takes the sessions of gateways that are down offline. The sessions are visited only when such a gateway has one that is online, and then
- * a slice at a time.
+ * When a gateway is down, marks its sessions as offline. The table is scanned only if such a gateway still has an online session, and the
+ * scan runs in short slices so that it does not block the event loop.
  *
- * <p>A gateway behind a network partition confirms to its clients that they are online until its own failure detector notices the
- * partition. So its sessions go offline only when it must have noticed. Confined to the shard's context.
+ * <p>A gateway behind a network partition keeps telling its clients that they are online until its own failure detector notices the
+ * partition. The leader therefore waits for the failure detection time before it marks the sessions. Confined to the shard's context.
  */
 final class LostGateways {
 
     static final int SESSIONS_PER_SLICE = 500;
 
     /**
-     * After a refused connection, a leader can be elected this much sooner than after missing heartbeats, while its predecessor still
-     * acknowledges messages. No gateway counts as down before.
+     * A new leader waits this long before it counts any gateway as down. An election that is triggered by a refused connection can finish
+     * this much sooner than one triggered by missing heartbeats, while the previous leader is still acknowledging messages.
      */
     static final long EARLY_ELECTION_MILLIS = 2 * NodePulses.PERIOD_MILLIS;
 

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Executes requests of operators as ordinary commands, each of a session of its own. So clients get the same events as for a request of a
- * client. Confined to the shard's context.
+ * Executes each request of an operator as an ordinary command in a temporary session, so subscribers get the same events as for a client's
+ * request. Confined to the shard's context.
  */
 final class OperatorCommands {
 

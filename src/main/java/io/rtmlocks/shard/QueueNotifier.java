@@ -41,13 +41,13 @@ final class QueueNotifier {
 
     private long nextNoticeMillis = Long.MAX_VALUE;
 
-    /** When the estimates that waiters have may be over: one entry for each lock in {@link #estimatedLocks}. */
+    /** The times at which the wait estimates that were sent to waiters expire. Has one entry for each lock in {@link #estimatedLocks}. */
     private final PriorityQueue<EstimateEnd> estimateEnds =
             new PriorityQueue<>(Comparator.comparingLong(EstimateEnd::dueMillis));
 
     private final Set<LockRef> estimatedLocks = new HashSet<>();
 
-    /** @param sender takes each notice with its gateway */
+    /** @param sender is called with the address of a gateway and the effect to send to it */
     QueueNotifier(
             LockTable table,
             SubscribedGateways subscribedGateways,
@@ -133,7 +133,7 @@ final class QueueNotifier {
         LastNotice notice = noticeOf(key);
         boolean isDue = notice.publishedMillis + INTERVAL_MILLIS <= nowMillis;
         if (isDue && !notice.hasChanged) {
-            // The notice stays only for its positions, which later ones are compared with.
+            // Keep the notice only if it has positions, which are needed to tell later which waiters have moved.
             if (notice.positions.isEmpty()) {
                 noticesByLock.remove(key);
             }
@@ -184,7 +184,10 @@ final class QueueNotifier {
         }
     }
 
-    /** Sends the waiters their positions without an estimate, unless the lock has a new owner meanwhile. */
+    /**
+     * Called when a wait estimate expires. Sends the waiters their positions without an estimate, unless there is a valid one again because
+     * the lock has a new owner.
+     */
     private void withdrawEstimate(LockRef key, long nowMillis) {
         List<QueueView.WaiterPosition> waiters = table.waiterPositions(key.channel(), key.lockName());
         if (waiters.isEmpty()) {

@@ -25,16 +25,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class QuotaKeeper {
 
-    /** A shard may take twice its even part of the free room, since few are busy at once, but never more than half of it. */
+    /**
+     * A shard may grow by twice its equal share of the free space, since few shards are busy at once. Dividing by at least this many shards
+     * limits that growth to half of the free space.
+     */
     private static final int SHARDS_MIN = 4;
 
-    /** In one shard, a user may take this many times the even part of what is left of the user's share. */
+    /** A user's unused allowance on the node is divided by the number of shards, and one shard may use this many times the result. */
     private static final int USER_ROOM_FACTOR = 4;
 
-    /** A quota is renewed when a quarter of its room is used, or when its room is 50% larger than it should be. */
+    /** A quota is renewed when the shard has used a quarter of the growth it allows, or when it allows 50% more growth than it should. */
     private static final int RENEWAL_DIVISOR = 4;
 
-    /** Spare replies may not use the last quarter of the budget. Those of one user may take a third of the free space below that. */
+    /**
+     * Spare replies (cached replies that may be evicted) cannot use the last quarter of the budget. One user's spare replies may take a
+     * third of the space that is free apart from that quarter.
+     */
     private static final int REPLY_RESERVE_DIVISOR = 4;
 
     private static final int REPLY_ROOM_DIVISOR = 3;
@@ -43,13 +49,16 @@ final class QuotaKeeper {
     /** Commands that are appended but not yet applied may add this fraction of the shard's even share. */
     private static final int UNDER_WAY_DIVISOR = 8;
 
-    /** Records of calls get this fraction of the budget in addition to it, or three quarters of the free space if that is more. */
+    /**
+     * The records that make HTTP calls idempotent have their own allowance on top of the budget: the budget divided by this number, or
+     * three quarters of the free space if that is more.
+     */
     private static final int CALL_RECORD_DIVISOR = 16;
 
     private static final int CALL_RECORD_RESERVE_DIVISOR = 4;
     private static final long CALL_RECORD_BYTES_MIN = 256 * 1024;
 
-    /** The room of a journal, or of the records of calls, is renewed when it is off by this part. */
+    /** The quota is renewed when its limit for the journal or for call records differs from the wanted limit by more than an eighth. */
     private static final int SHARED_ROOM_DIVISOR = 8;
 
     private final int shard;
@@ -69,7 +78,7 @@ final class QuotaKeeper {
         this.bytesMax = budget.bytesMax();
     }
 
-    /** @param freeBytes on the node of the gateway, 0 if it has no budget */
+    /** @param freeBytes the unused state budget on the gateway's node, or 0 if that node has no budget */
     void onReport(String gateway, long freeBytes) {
         if (freeBytes != 0) {
             long reported = Math.max(1, budget.usedBytes() + freeBytes);
@@ -78,19 +87,19 @@ final class QuotaKeeper {
         }
     }
 
-    /** Forgets all other gateways, and the reports that later ones have replaced. */
+    /** Forgets the gateways that do not match the predicate, and recalculates the limit from the latest reports of the remaining ones. */
     void retainGateways(Predicate<String> isRetained) {
         bytesMaxByGateway.keySet().removeIf(isRetained.negate());
         bytesMax = bytesMaxByGateway.values().stream().reduce(budget.bytesMax(), Math::min);
         reportsSeen = -1;
     }
 
-    /** Whether the log may get another command. */
+    /** Whether the pending commands could add so little state that the leader may append another one. */
     boolean takesCommands() {
         return bytesMax == 0 || bytesUnderWay <= budget.bytesMax() / budget.replicas() / UNDER_WAY_DIVISOR;
     }
 
-    /** Call this before the log gets the command, which it may apply at once. */
+    /** Counts the state that a command may add. Call it before appending, because the log may apply the command immediately. */
     void beforeAppend(Command command) {
         bytesUnderWay += StateBytes.growthOf(command);
     }
@@ -122,7 +131,9 @@ final class QuotaKeeper {
         }
     }
 
-    /** @return the quota that the table needs; null if the one that it has will do, or no replica has reported anything since */
+    /**
+     * @return a new quota for the table; null if the current quota is close enough, or no replica has reported its size since the last call
+     */
     private @Nullable StateQuota renewal(LockTable lockTable) {
         if (bytesMax == 0 || reportsSeen == budget.reports()) {
             return null;
@@ -174,13 +185,16 @@ final class QuotaKeeper {
         return Math.max(CALL_RECORD_BYTES_MIN, budget.callRecordBytesMax(shard, roomBytes));
     }
 
-    /** A shard that uses at most half of its part of a shared room needs no new quota when that part changes. */
+    /** Whether the current limit can stay: it is close to the wanted limit, or the shard uses at most half of the smaller of the two. */
     private static boolean willDo(long presentBytes, long wantedBytes, long usedBytes) {
         return 2 * usedBytes <= Math.min(presentBytes, wantedBytes)
                 || Math.abs(presentBytes - wantedBytes) <= wantedBytes / SHARED_ROOM_DIVISOR;
     }
 
-    /** The table has one limit for all users, so it is the highest that any user needs. It lets any user grow enough to count as large. */
+    /**
+     * Calculates the limit per user. The table has a single limit for all users, so this is the highest that any user needs. It always lets
+     * a user grow enough to be listed among the ledger's large users.
+     */
     private Limit userLimit(StateLedger ledger) {
         Limit highest = new Limit(
                 0, Math.max(roomOfUser(0), Math.min(budget.userBytesMax(), 2 * StateLedger.LARGE_USER_BYTES)));

@@ -24,7 +24,7 @@ final class ReplicaFailures {
         this.throttle = new LogThrottle(meters.nanos());
     }
 
-    /** Logs no more of a request than its operation and channel: the rest may be private. */
+    /** Logs only the request's operation and channel, because its other fields may be private. */
     void onCommandFailed(Command command, Throwable failure) {
         meters.onCommandFailed();
         Request request = command instanceof Command.ClientRequest client ? client.request() : null;

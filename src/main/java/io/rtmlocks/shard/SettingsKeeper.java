@@ -7,7 +7,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import java.util.function.Consumer;
 
-/** A leader keeps the version and the limits of its table in step with the nodes of the cluster. Confined to the shard's context. */
+/** Keeps the format version and the limits of a leader's table in step with the cluster's nodes. Confined to the shard's context. */
 final class SettingsKeeper {
 
     private final LockTable table;
@@ -15,7 +15,7 @@ final class SettingsKeeper {
     private final GatewayStreams gatewayStreams;
     private final Consumer<Command> log;
 
-    /** @param log appends a command, or loses it */
+    /** @param log appends a command, without a guarantee that it is committed */
     SettingsKeeper(LockTable table, NodeBus bus, GatewayStreams gatewayStreams, Consumer<Command> log) {
         this.table = table;
         this.bus = bus;
@@ -39,7 +39,7 @@ final class SettingsKeeper {
         }
     }
 
-    /** Lets the table use what is new, as soon as every node of the cluster knows it. */
+    /** Raises the table's format version as soon as every node of the cluster supports the newer one. */
     private void raiseVersion() {
         int version = bus.liveNodes().clusterVersion();
         if (version > table.version()) {

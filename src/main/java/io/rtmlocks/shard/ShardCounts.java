@@ -12,8 +12,8 @@ import io.rtmlocks.shard.log.ShardLog;
  * @param isMember whether this node has a replica at all; it runs a verticle for the other shards too
  * @param isLeader whether it leads its shard
  * @param table the size of the table, 0 on a follower
- * @param journal the same of its journal
- * @param callRecords the same of its records of calls
+ * @param journal the size of the journal, 0 on a follower
+ * @param callRecords the size of the records of HTTP calls, 0 on a follower
  * @param queuedCommands the number of commands that are not appended to the log yet
  */
 public record ShardCounts(

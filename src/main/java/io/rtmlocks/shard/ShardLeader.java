@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardLeader {
 
-    /** The gateway of the commands that the leader or an operator causes. */
+    /** The gateway address for commands that come from the leader itself or from an operator. */
     static final String NO_GATEWAY = "";
 
     private static final int COMMANDS_PER_TURN_MAX = 1_000;
@@ -68,7 +68,10 @@ final class ShardLeader {
     private long indexAtLastSweep;
     private long audienceBytes;
 
-    /** @param termScope runs a step at once, and ends the term if it fails. The caller uses it for its own calls too */
+    /**
+     * @param termScope runs a task immediately, and ends the leader's term if the task throws. The caller also wraps its own calls to this
+     *     leader in it
+     */
     ShardLeader(
             int shard,
             int term,
@@ -117,7 +120,7 @@ final class ShardLeader {
         flush();
     }
 
-    /** For a command that a later sweep repeats if it is lost. */
+    /** Appends a command of the leader itself, and ignores a refusal. Use it only for commands that a later sweep repeats. */
     private void appendOwn(Command command) {
         if (!isClosed) {
             log.append(NO_GATEWAY, command);
@@ -195,7 +198,7 @@ final class ShardLeader {
         }
     }
 
-    /** @return null if the log may get the request */
+    /** @return the refusal to send to the gateway, or null if the request may be appended to the log */
     private @Nullable Effect refusal(String gateway, Command.ClientRequest command) {
         if (!gatewayStreams.isAllowed(gateway, command)) {
             return gatewayStreams.lacksRoomFor(gateway, command.sessionId())
@@ -208,7 +211,7 @@ final class ShardLeader {
                 : queue.refusalOf(command);
     }
 
-    /** Gives the log at most this many commands, and a limited number in one turn of the event loop. */
+    /** Moves up to {@code countMax} commands from the queue to the log, but no more than the limit for one turn of the event loop. */
     private void appendQueued(int countMax, BooleanSupplier mayContinue) {
         long nowMillis = clock.millis();
         isAppending = true;
@@ -248,7 +251,10 @@ final class ShardLeader {
         bus.send(last.gateway(), new CommandBatch.Refused(shard, last.stream(), last.sequenceNumber() + 1));
     }
 
-    /** Answers a read. If it throws or the table is not settled, it is appended to the log, whose failure handling covers both cases. */
+    /**
+     * Answers a read without a log entry. If the read throws, or the table has skipped a command and the log has not confirmed that yet,
+     * the read is appended to the log instead. The log's failure handling covers both cases.
+     */
     void read(Moment moment, String gateway, Command command) {
         List<Effect> effects;
         try {
@@ -293,7 +299,10 @@ final class ShardLeader {
         }
     }
 
-    /** If the log refuses the command, the gateway has to start a new stream, which causes the command again. */
+    /**
+     * Appends a command without queueing it. If the log refuses it, the gateway's stream is closed. The gateway then resends its state and
+     * pending requests, which produces the command again.
+     */
     private void appendLate(String gateway, Command command) {
         if (!isClosed && log.append(gateway, command) != ShardLog.AppendResult.ACCEPTED) {
             gatewayStreams.close(gateway);
@@ -318,7 +327,10 @@ final class ShardLeader {
         }
     }
 
-    /** The leader cannot refuse a subscription, which its gateway has admitted. It leaves less room for this node's own clients. */
+    /**
+     * Charges the memory for tracking subscribed gateways to this node's connection memory. The leader cannot refuse a subscription that a
+     * gateway has admitted, so the charge only leaves less room for this node's own clients.
+     */
     private void countAudiences() {
         long bytes = isClosed ? 0 : effectRouter.subscribedGateways().bytes();
         if (bytes != audienceBytes) {
@@ -366,7 +378,7 @@ final class ShardLeader {
         flush();
     }
 
-    /** The log may apply the command before {@code append} returns. */
+    /** Appends a tick. The flag is set first, because the log may apply the command, and so clear the flag, before the append returns. */
     private void tick() {
         isTickPending = true;
         if (!tryAppendOwn(new Command.Tick())) {

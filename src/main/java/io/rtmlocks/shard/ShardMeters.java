@@ -77,7 +77,7 @@ public final class ShardMeters {
         }
     }
 
-    /** Does not count a repeated reply. */
+    /** Counts refusals and wait times. A reply with another timestamp is a cached reply to a retry, and has been counted already. */
     private void count(StampedReply reply, Moment now) {
         if (reply.utcMillis() != now.utcMillis()) {
             return;

@@ -38,14 +38,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts the replica of a shard on one context: applies to its {@link ReplicaTable} what the log commits. {@link ShardLeader} does the work
- * of the leader.
+ * Hosts one replica of a shard on a Vert.x context, and applies the commands that the log commits to its {@link ReplicaTable}. While the
+ * replica leads, a {@link ShardLeader} serves the gateways.
  *
  * <p>All its state belongs to its context. Other contexts use {@link #call}.
  */
 public final class ShardVerticle extends VerticleBase implements ShardLog.ShardStateMachine, ShardEndpoint {
 
-    /** Also often enough that {@link ShardClock} can tell an idle shard from a paused process. */
+    /**
+     * Each refresh also reads the {@link ShardClock}, which must happen often for the clock to tell an idle shard from a paused process.
+     */
     private static final long REFRESH_MILLIS = ReplicaTable.POLL_MILLIS;
 
     private static final long LEADER_SWEEP_MILLIS = 1_000;
@@ -67,7 +69,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     private volatile ReplicaStatus replica = ReplicaStatus.NONE;
     private List<AlignedTimers.PeriodicTask> periodicTasks = List.of();
 
-    /** @param limits in force on every replica while this one leads */
+    /** @param limits this node's limits, which apply on every replica while this replica leads */
     @SuppressWarnings("NullAway.Init")
     public ShardVerticle(
             int shard,
@@ -197,7 +199,10 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         withLeader(present -> present.read(moment, gateway, command));
     }
 
-    /** Never looser than the limits in force, because other nodes may have stricter ones. See {@link SettingsKeeper}. */
+    /**
+     * In a cluster, returns the stricter of this node's limits and the table's current ones, which may come from a node with stricter
+     * settings. See {@link SettingsKeeper}.
+     */
     @Override
     public TableLimits limits() {
         return (bus.liveNodes().isSingleNode() ? limits : TableLimits.strictest(limits, table().limits()))
@@ -325,7 +330,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         return log;
     }
 
-    /** Whether the replica voted at the last refresh. */
+    /** Whether the replica was a voting member of its Raft group at the last refresh. */
     public boolean isVoter() {
         return replica.isVoter();
     }
@@ -335,7 +340,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         return log.isMember();
     }
 
-    /** The replica at the last refresh. */
+    /** The replica's status at the last refresh. */
     public ReplicaStatus replica() {
         return replica;
     }
@@ -369,7 +374,10 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                         log.status());
     }
 
-    /** Whether a client may trust a grant that this replica has applied, as a leader or not. One without its table cannot tell. */
+    /**
+     * Whether a client may still rely on a grant that this replica has applied, as leader or follower. Also true if the replica has
+     * discarded its table and is not a voter again yet, because it cannot tell then.
+     */
     public boolean mayHaveGrants() {
         ShardLog.LogStatus status = log.status();
         return table().counts().held() > 0 || (!log.isVoter() && status.restarts() + status.failures() > 0);
@@ -390,7 +398,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         return new OperatorView(table());
     }
 
-    /** Completes a list of the {@link #view}, a slice at a time. */
+    /** Runs a search from {@link #view} to its end, in short slices so that it does not block the event loop. */
     public Future<List<Described>> search(Search listing) {
         Promise<List<Described>> entries = Promise.promise();
         Slices.on(vertx).run(listing::searchSlice, () -> entries.complete(listing.entries()));
@@ -415,7 +423,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
      * Executes a request as the operator.
      *
      * @param sessionId an unused id
-     * @return the reply that a client would get; fails if this node does not lead the shard until then
+     * @return the reply that a client would get; fails if this node is not the shard's leader, or loses leadership before the reply
      */
     public Future<Reply> executeAsOperator(String sessionId, Request request) {
         return leader == null

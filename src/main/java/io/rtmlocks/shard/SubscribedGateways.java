@@ -34,7 +34,7 @@ final class SubscribedGateways {
         private long sourceBytes;
     }
 
-    /** Estimates the heap that all of this takes. */
+    /** The estimated heap size of all tracked subscriptions. */
     long bytes() {
         return bytes;
     }
@@ -46,7 +46,7 @@ final class SubscribedGateways {
     void add(ChannelKey channel, EventKind kind, String gateway) {
         List<String> gateways = audienceOf(channel).gatewaysByKind.computeIfAbsent(kind, key -> new ArrayList<>(1));
         if (!gateways.contains(gateway)) {
-            // Each message from another node has its own copy of the address.
+            // Interned to save memory, because each message from another node has its own copy of the address.
             gateways.add(gateway.intern());
         }
         if (channelsByGateway.computeIfAbsent(gateway, key -> new HashSet<>()).add(channel)) {
@@ -71,7 +71,7 @@ final class SubscribedGateways {
         }
     }
 
-    /** @return the answer to a read, without the locks that the gateway's copy has */
+    /** @return the answer to a read, without the locks that the gateway already has in its copy of the channel */
     Effect.ChannelRead reduce(Effect.ChannelRead answer) {
         if (!answer.read().keepsCopy() || answer.snapshot().locks() == null) {
             return answer;
@@ -80,7 +80,7 @@ final class SubscribedGateways {
         if (audience.source == null) {
             audience.source = new LockListSync.Source();
         }
-        // The views share their texts with the table.
+        // Count half the usual size, because the views share their strings with the table.
         long sourceBytes = (long) LockView.BYTES / 2 * answer.snapshot().locks().size();
         bytes += sourceBytes - audience.sourceBytes;
         audience.sourceBytes = sourceBytes;
@@ -103,7 +103,7 @@ final class SubscribedGateways {
         }
     }
 
-    /** Removes all other gateways. */
+    /** Removes every gateway that does not match the predicate. */
     void retainGateways(Predicate<String> isRetained) {
         List.copyOf(channelsByGateway.keySet()).stream()
                 .filter(isRetained.negate())

@@ -7,14 +7,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How long a waiter will probably still wait, from how long the last owners held the lock.
+ * Estimates how much longer a waiter will wait, based on how long recent owners held the lock.
  *
- * <p>There is no estimate while it would be a guess: after fewer than {@value #HOLDS_MIN} holds, when half of them differ by more than
- * {@value #SPREAD_MAX} times, when the present owner has held the lock longer than any of them, and for a shared lock.
+ * <p>There is no estimate while it would be a guess: after fewer than {@value #HOLDS_MIN} holds, when the upper quartile of the hold times
+ * is more than {@value #SPREAD_MAX} times the lower one, when the present owner has held the lock longer than any of them, and for a shared
+ * lock.
  *
- * @param typicalMillis how long an owner holds the lock
- * @param leftMillis how long the present owner still holds it
- * @param validMillis after how long the owner has held the lock longer than any before; 0 when there is no estimate
+ * @param typicalMillis the median hold time
+ * @param leftMillis how much longer the present owner is expected to hold the lock
+ * @param validMillis the time until the present hold exceeds all recent ones, which invalidates the estimate; 0 when there is no estimate
  */
 record WaitEstimate(long typicalMillis, long leftMillis, long validMillis) {
 

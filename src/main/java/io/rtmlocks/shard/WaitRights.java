@@ -33,7 +33,10 @@ final class WaitRights {
         return granted.rights().isUnrestricted() ? List.of() : judge(table.waitsOf(granted.sessionId()), granted);
     }
 
-    /** @return the command; if it brings a session online, with the verdicts that the table applies in the same step */
+    /**
+     * If the command brings a session online, attaches the verdicts on the session's waits, so that the table applies both in one step.
+     * Returns any other command unchanged.
+     */
     Command withVerdicts(String gateway, Command command) {
         return command instanceof Command.SessionOnline online
                 ? online.withVerdicts(onOnline(gateway, online))

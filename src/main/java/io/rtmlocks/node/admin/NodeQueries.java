@@ -64,7 +64,7 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
             return lacking(shard -> isNeeded.test(shard) && !led.contains(shard));
         }
 
-        /** The gaps of an answer that lacks these shards. */
+        /** Describes what is missing from a response that lacks the shards matching the predicate. */
         Gaps lacking(IntPredicate isMissing) {
             List<Integer> missing =
                     IntStream.range(0, shardCount).filter(isMissing).boxed().toList();
@@ -157,7 +157,10 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
         return reply.getJsonArray(name, new JsonArray()).stream().map(JsonObject.class::cast);
     }
 
-    /** The name in the address {@code node.NAME.INCARNATION} of a node, or in that of one of its gateways; empty for another text. */
+    /**
+     * The name in the address {@code node.NAME.INCARNATION} of a node, or in that of one of its gateways; empty if the text is not an
+     * address.
+     */
     static String nameOf(String gateway) {
         String address = NodeBus.nodeOf(gateway);
         int end = address.lastIndexOf('.');

@@ -20,7 +20,7 @@ record NodeQuery(Kind kind, JsonObject parameters) {
         LOCKS,
         /** One lock, and its history on each replica. */
         LOCK,
-        /** The channels whose storage has an item by a user. */
+        /** The channels whose storage has an item that a given user wrote. */
         CHANNELS_OF_AUTHOR,
         /** The locks that an operator should see first. */
         ATTENTION,

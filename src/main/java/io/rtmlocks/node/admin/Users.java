@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Finds the users who use the most in the whole cluster, signs them out, and lifts their blocks. Can be called on any context. */
+/**
+ * Finds the users who use the most resources in the whole cluster, signs them out, and lifts their blocks. Can be called on any context.
+ */
 record Users(AdminNode node, NodeQueries queries) {
 
     static final int BAN_SECONDS_MAX = 365 * 24 * 3_600;

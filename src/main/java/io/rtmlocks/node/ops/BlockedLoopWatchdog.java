@@ -9,10 +9,11 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells when an event loop has been blocked for so long that only a restart helps.
+ * Detects an event loop that has been blocked for so long that only a restart helps.
  *
- * <p>Time counts in checks, so a suspended process counts nothing. A loop that is running counts with the processor time that it gets, so a
- * long task on a loaded machine counts no more than on an idle one. Confined to one thread, which is no event loop.
+ * <p>The blocked time is measured by counting checks, so it does not grow while the process is suspended. If the loop's thread is running,
+ * only its CPU time counts, so a long task counts no more on a loaded machine than on an idle one. Confined to one thread, which must not
+ * be an event loop.
  */
 public final class BlockedLoopWatchdog {
 

@@ -6,11 +6,11 @@ import com.sun.management.VMOption;
 import java.lang.management.ManagementFactory;
 
 /**
- * Makes the JVM return the heap that a load has left behind, without marking the heap of open pages again and again. Options that the
- * operator has set stay as they are, and other collectors than G1 are left alone.
+ * Makes the JVM return unused heap to the operating system after a period of load, without causing constant marking cycles while clients
+ * are merely connected. Options that the operator has set stay as they are, and collectors other than G1 are left alone.
  *
  * <p>G1 shrinks the heap only after it has marked it. An idle node never does that by itself, so G1 is told to mark after a minute without
- * a collection. Open pages cause young collections more often than that.
+ * a collection. Connected clients cause young collections more often than that.
  *
  * <p>G1 also keeps marking while more than 45% of the heap is in use, and by default it lets the heap stay 60% full. So it is told to keep
  * more of the heap free.
@@ -33,7 +33,7 @@ public final class IdleMemory {
                 setDefault(jvm, "MinHeapFreeRatio", FREE_PERCENT_MIN);
             }
         } catch (IllegalArgumentException refused) {
-            // This is another JVM, or the operator's MaxHeapFreeRatio is lower. The node works all the same.
+            // The JVM lacks these options, or the operator's MaxHeapFreeRatio is below our minimum. The node works without them.
         }
     }
 

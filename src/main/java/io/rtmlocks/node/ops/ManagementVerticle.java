@@ -156,7 +156,7 @@ public final class ManagementVerticle extends VerticleBase {
         return TimeUnit.MILLISECONDS.toSeconds(stuckMillis);
     }
 
-    /** Takes tens of milliseconds. The metrics of garbage collection listen to the collector until they are closed. */
+    /** Registers the JVM's metrics, which takes tens of milliseconds. The caller must close the result to remove its GC listener. */
     private JvmGcMetrics addProcessMetrics() {
         Stream.of(
                         new JvmInfoMetrics(),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The management port: health checks and metrics. */
+/** Serves health checks and metrics on the management port, watches for blocked event loops, and tunes the JVM. */
 @NullMarked
 package io.rtmlocks.node.ops;
 

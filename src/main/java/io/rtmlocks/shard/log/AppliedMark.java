@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * Marks the last log entry that an earlier process may have applied and acknowledged to clients. If a command up to the mark throws during
  * replay, the fault is in this process, and {@link ReplicaTable} does not let the shard skip it.
  *
- * <p>A replica stores the entry up to which it has a settled table, together with its release. The same release gives the same results, so
- * a later entry that throws was never acknowledged. For another release, and for a log without a mark, every stored entry may have been
- * acknowledged. Confined to the shard's context.
+ * <p>A replica stores the index of the last entry that it has applied with no unconfirmed skips, together with the release that applied it.
+ * The same release gives the same results, so a later entry that throws was never acknowledged. For another release, and for a log without
+ * a mark, every stored entry may have been acknowledged. Confined to the shard's context.
  */
 public final class AppliedMark {
 
-    /** Above the keys that Raft uses. */
+    /** The mark's key in the shard's stored state. Raft uses the lower keys. */
     private static final int KEY = 3;
 
     private final @Nullable ShardStorage storage;

@@ -29,8 +29,8 @@ import java.util.concurrent.Executor;
  * The log of a shard that has one replica, on the disk of this node. A command is applied when it is durable, so no reply or event reveals
  * a change that could still be lost.
  *
- * <p>{@link #start} restores the table. Every session then counts as offline. Commands appended in one turn of the context share an entry
- * and a moment. Confined to the shard's context.
+ * <p>{@link #start} restores the table. Every session then counts as offline. Commands appended in one turn of the context share a log
+ * entry and a timestamp. Confined to the shard's context.
  */
 public final class DurableShardLog implements ShardLog {
 
@@ -84,7 +84,7 @@ public final class DurableShardLog implements ShardLog {
     }
 
     /**
-     * Restores the table, and leads as soon as that is recorded.
+     * Restores the table from the disk, and becomes the leader once the first entry of the new term is durable.
      *
      * @throws UncheckedIOException if the shard is damaged, or cannot be read or replayed; the message says what to do
      */
@@ -129,7 +129,7 @@ public final class DurableShardLog implements ShardLog {
                 }));
     }
 
-    /** A failure while the table is restored is thrown by {@link #start} instead. */
+    /** Stops the log and ends the process. During startup the process is not ended here, because {@link #start} throws the failure. */
     @Override
     public void halt(Throwable failure) {
         isHalted = true;
@@ -140,7 +140,10 @@ public final class DurableShardLog implements ShardLog {
         }
     }
 
-    /** After a step that has stored or applied a part of an entry, nothing more may be stored, applied or put into a snapshot. */
+    /**
+     * Runs a step, and halts the log if it throws. The step may have stored or applied only part of an entry, so nothing more may be
+     * stored, applied or put into a snapshot.
+     */
     private void runOrHalt(Runnable step) {
         if (!isHalted) {
             FailureScope.REPLICA.run(step, stateMachine::onLogFailed);

@@ -52,7 +52,7 @@ public final class EarlierGrants {
     private final long waitSecondsMin;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    /** From a clock that does not jump with the time of day. */
+    /** When this object was created, on a clock that is not affected by changes to the time of day. */
     private final long startNanos = BootClock.SYSTEM.getAsLong();
 
     private volatile long longestTtlSeconds;
@@ -66,7 +66,7 @@ public final class EarlierGrants {
     }
 
     /**
-     * Reads what the last process left. Blocks.
+     * Reads the file that the node's previous process left behind. Blocks.
      *
      * @param file the same for each process of the node, and for no other node
      * @param ttlMaxSeconds the longest ttl that a lock may have
@@ -110,7 +110,7 @@ public final class EarlierGrants {
         return Math.max(0, trustedMillisAtStart - TimeUnit.NANOSECONDS.toMillis(elapsedNanos));
     }
 
-    /** Call it before a request is applied, which may set a lock. */
+    /** Records the ttl of any lock that the request may create or change. Call it before the request is applied. */
     public void noteTtlOf(Request request, TableLimits limits) {
         if (request instanceof Request.SetLock set) {
             noteTtl(limits.effectiveTtlSeconds(set.ttlSeconds()));
@@ -132,7 +132,7 @@ public final class EarlierGrants {
         }
     }
 
-    /** Call it before a lock with this ttl exists. Writes the file if no lock had such a long one before. */
+    /** Writes the ttl to the file if it is the longest so far. Call it before a lock with this ttl exists. */
     public void noteTtl(long ttlSeconds) {
         if (file != null && ttlSeconds > longestTtlSeconds) {
             write(file, ttlSeconds);
@@ -172,7 +172,7 @@ public final class EarlierGrants {
         }
     }
 
-    /** Call it when the process ends while no session owns a lock. */
+    /** Deletes the file, so that the next process grants locks at once. Call it only when the process ends while no session owns a lock. */
     public synchronized void clear() {
         try {
             if (file != null && trustedMillis() == 0) {

@@ -4,14 +4,15 @@ package io.rtmlocks.shard.log;
 import io.rtmlocks.lock.model.Command;
 
 /**
- * The oldest format in a log and its snapshot. Once the shard has a later one, a snapshot is due, so that a quiet shard does not depend for
- * ever on how old commands are replayed. Confined to the shard's context.
+ * Tracks the oldest format version in a log and its snapshot. Once the shard has moved to a later version, a snapshot is due. Otherwise a
+ * quiet shard would keep its old commands, and need the code that replays them, for ever. Confined to the shard's context.
  */
 public final class OldestFormat {
     private int oldest = Integer.MAX_VALUE;
 
     /**
-     * Call it before a command is applied. Every new shard begins in an old format, so the commands that take it from there do not count.
+     * Call it before a command is applied. Every new shard begins in an old format, so the commands that start a term or raise the format
+     * are ignored.
      *
      * @param version of the table
      */

@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** The reads of a log that wait for their place among its commands, see {@link ShardLog#read}. Confined to the shard's context. */
+/**
+ * Reads that wait until the commands accepted before them are applied, and the replica has confirmed that it still leads. See
+ * {@link ShardLog#read}. Confined to the shard's context.
+ */
 public final class PendingReads {
 
     /** @param commandsBefore how many commands the log had accepted when the read came */
@@ -20,7 +23,7 @@ public final class PendingReads {
         return reads.size();
     }
 
-    /** Grows with each read that is added. */
+    /** The sequence number of the most recently added read. */
     public long lastNumber() {
         return lastNumber;
     }
@@ -38,7 +41,10 @@ public final class PendingReads {
         acceptedCommands++;
     }
 
-    /** An accepted command is committed, and about to be applied. That confirms the reads that came before it, which run now. */
+    /**
+     * Called before a committed command is applied. The commit proves that this replica was still the leader when the reads before that
+     * command arrived, so those reads run now.
+     */
     public void beforeApply() {
         runUpTo(lastNumber);
         endedCommands++;

@@ -7,7 +7,7 @@ import io.rtmlocks.lock.Snapshot;
 /**
  * The result of replaying a stored log outside a running node.
  *
- * @param lastUtcMillis the time of its last command; {@code Long.MAX_VALUE} if the log ends with a snapshot, which does not say
+ * @param lastUtcMillis the time of its last command; {@code Long.MAX_VALUE} if the log ends with a snapshot, which records no time
  */
 public record ReplayedTable(Snapshot snapshot, long lastUtcMillis) {
 

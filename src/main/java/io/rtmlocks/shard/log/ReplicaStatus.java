@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The state of the replica of a shard on one node.
  *
- * @param bootstrapId the bootstrap of the replicas
+ * @param bootstrapId the id of the bootstrap (the initial configuration of the Raft group) that the replica belongs to
  * @param isVoter whether the replica votes
  * @param isStopped whether it cannot load or apply its log. It keeps its files, and keeps its voter status
  * @param isReplacement whether it has replaced a stopped or outdated replica, and so lacks what the disk had when the node started

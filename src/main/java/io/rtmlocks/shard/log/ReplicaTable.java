@@ -65,7 +65,7 @@ public final class ReplicaTable {
     private static final long MISSING_VOTER_WAIT_MILLIS = 2_000;
     private static final long DELAY_MILLIS_MIN = 500;
 
-    /** Well below the time for which a gateway waits for a reply. */
+    /** The longest delay of a failed command's result. It is well below the time for which a gateway waits for a reply. */
     private static final long DELAY_MILLIS_MAX = 2_000;
 
     private static final int DELAY_PER_REBUILD_TIME = 10;
@@ -90,7 +90,7 @@ public final class ReplicaTable {
 
         void onCommandFailed(Command command, Throwable failure);
 
-        /** The log leads and the table is settled. */
+        /** This replica is the leader, and its table agrees with the log on which commands are skipped, so it may serve clients. */
         void onSettledLeader(int term);
 
         void onNotLeader();
@@ -129,7 +129,7 @@ public final class ReplicaTable {
         install(null);
     }
 
-    /** The table, to read it. It is the same object until the next {@link #install}. */
+    /** The table, for reading only. It is the same object until the next {@link #install}. */
     public LockTable table() {
         return undoable.table();
     }
@@ -213,7 +213,11 @@ public final class ReplicaTable {
         host.onCommandFailed(command, failure);
     }
 
-    /** @return whether a command has thrown since the last call */
+    /**
+     * If a command has thrown, sets the delay for results according to how long the table took to rebuild.
+     *
+     * @return whether a command has thrown since the last call
+     */
     private boolean endRebuild() {
         if (failedAtMillis == NONE) {
             return false;
@@ -254,8 +258,8 @@ public final class ReplicaTable {
     }
 
     /**
-     * Runs a step of the leader. If it fails, effects may be lost without a gap in any stream, so the term ends: every gateway then starts
-     * a new stream with the next leader. The table is intact, and goes on applying commands.
+     * Runs a task of the leader, and ends the term if it throws. The task may have lost effects in a way that gateways cannot detect, and a
+     * new term makes every gateway resend its state and pending requests. The table is intact, and goes on applying commands.
      */
     public void runInTerm(Runnable step) {
         FailureScope.TERM.run(step, failure -> endTerm());
@@ -278,7 +282,10 @@ public final class ReplicaTable {
         }
     }
 
-    /** Takes the steps that need no waiting. */
+    /**
+     * Delivers the effects that need no longer be withheld. Then lets an elected replica serve if its table is settled, or makes a leader
+     * confirm its skips if not.
+     */
     private void advance() {
         deliverSettled(withheld);
         if (skipped().isSettled()) {
@@ -292,7 +299,10 @@ public final class ReplicaTable {
         }
     }
 
-    /** The log may apply the command before {@code append} returns. */
+    /**
+     * Appends the confirmation of this table's skips, unless it is already pending. The field {@code appended} is set first, because the
+     * log may apply the command before {@code append} returns.
+     */
     private void confirm() {
         Command.SkipsConfirmed confirmation = skipped().confirmation();
         if (!confirmation.equals(appended)) {
@@ -304,8 +314,8 @@ public final class ReplicaTable {
     }
 
     /**
-     * Repeats what may have been lost, ends delays, and keeps the undo log small. It waits while the log catches up, because a later entry
-     * may confirm a skip.
+     * Retries confirmations and requests for a copy of the table, delivers delayed results, and compacts the undo log. Does nothing while
+     * the log catches up, because a later entry may confirm a skip.
      */
     public void poll() {
         if (fatalFailure != null || host.log().isCatchingUp()) {
@@ -357,7 +367,7 @@ public final class ReplicaTable {
         }
     }
 
-    /** A copy that is ahead of this replica waits until the log has caught up. */
+    /** Replaces the table with another replica's copy. If the copy is ahead of this replica, a later poll tries again. */
     private void adopt(Snapshot copy) {
         if (copy.lastIndex() > table().lastIndex()) {
             return;

@@ -29,7 +29,7 @@ public interface ShardLog {
     /** How many accepted commands may wait to be applied. */
     int PENDING_COMMANDS_MAX = 20_000;
 
-    /** Keeps a failure that recurs in every term from taking all of an event loop's time. */
+    /** The pause between a failed term and the next. It keeps a failure that recurs in every term from saturating the event loop. */
     long TERM_PAUSE_MILLIS = 100;
 
     /**
@@ -54,8 +54,8 @@ public interface ShardLog {
     }
 
     /**
-     * Whether the disk has no space for commands that {@linkplain Demand#GROWTH add something}. The log takes the others, for which
-     * space is kept.
+     * Whether the disk has no space for commands that {@linkplain Demand#GROWTH add something}. Other commands are still accepted, because
+     * space is reserved for them.
      */
     default boolean isFull() {
         return false;
@@ -76,7 +76,7 @@ public interface ShardLog {
         return false;
     }
 
-    /** The table is settled, and has all commands that the log has passed on. Called several times a second. */
+    /** Called several times a second while the table has applied all commands so far, and agrees with the log on which are skipped. */
     default void onSettled() {}
 
     /** Whether this replica votes, or did when it stopped. */
@@ -114,7 +114,7 @@ public interface ShardLog {
      */
     default void setMayServeAlone(boolean mayServe) {}
 
-    /** The bootstrap of the shard's replicas, an empty string for a single replica. */
+    /** The id of the bootstrap (the initial configuration of the Raft group), or an empty string on a single node. */
     default String bootstrapId() {
         return "";
     }
@@ -124,10 +124,10 @@ public interface ShardLog {
     }
 
     /**
-     * Starts to copy the table of another replica. It ends an earlier attempt.
+     * Starts to copy the table of another replica. Cancels any earlier attempt.
      *
      * @param indexMin the copy must contain the command with this index
-     * @param unsettledIndex the copy must be settled beyond this index
+     * @param unsettledIndex the copy must agree with the log about skipped commands, up to and including this index
      */
     default TableFetch fetchTable(long indexMin, long unsettledIndex) {
         return TableFetch.WITHOUT_PEERS;
@@ -139,7 +139,7 @@ public interface ShardLog {
     /** Another node has refused a connection. If it leads this shard, the followers elect without waiting for a timeout. */
     default void onNodeGone() {}
 
-    /** @param incarnations of every node that is up, by its name */
+    /** @param incarnations the incarnation of every node that is up, by node name */
     default void onMembershipChange(Map<String, String> incarnations) {}
 
     /**
@@ -171,7 +171,7 @@ public interface ShardLog {
      * @param pendingCommands the number of accepted commands that are not applied yet
      * @param replicasBehind the number of replicas that lack committed entries
      * @param lagEntriesMax the most entries that a replica lacks
-     * @param restarts how often the replica on this node started again as a new endpoint, also because its node gave it away
+     * @param restarts how often the replica on this node started again as a new endpoint, including after it was moved to another node
      * @param failures how often this process did so because the replica had stopped, or was outdated
      * @param droppedMessages the number of messages that were unreadable, or for another replica
      */
@@ -225,7 +225,10 @@ public interface ShardLog {
             return Release.VERSION;
         }
 
-        /** Whether the state lacks a command that {@linkplain ShardLog#wasAppliedBeforeStart was applied}. The log must keep it. */
+        /**
+         * Whether the table has skipped a command that {@linkplain ShardLog#wasAppliedBeforeStart an earlier process may have applied}. If
+         * so, the log must keep that command instead of replacing it with a snapshot.
+         */
         default boolean lacksEarlierCommand() {
             return false;
         }
@@ -233,7 +236,7 @@ public interface ShardLog {
         /** The replica cannot go on, and keeps its files. It may start again, with {@link #install}. */
         default void onLogFailed(Throwable failure) {}
 
-        /** Replaces the state by this one, or by the initial state for null. */
+        /** Replaces the state with the loaded table, or with an empty table if the argument is null. */
         void install(@Nullable LoadedTable loaded);
 
         /**

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An entry of a shard's log: commands that are applied one after the other at one moment, and the same in bytes. After it is applied, only
- * the bytes are kept.
+ * An entry of a shard's log: commands that are applied in order, with the same timestamp. It holds the commands both as objects and
+ * encoded. After it is applied, only the encoded form is kept.
  */
 public final class ShardLogEntry {
 
@@ -84,7 +84,8 @@ public final class ShardLogEntry {
         private String lastGateway = "";
 
         /**
-         * Writes the gateway only if it differs from that of the command before. One that cannot be encoded changes nothing.
+         * Adds a command. The gateway's address is written only if it differs from the previous command's. If encoding throws, the entry is
+         * left unchanged.
          *
          * @param version the table's format version
          */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotTask {
 
-    /** A few hundred sessions, which take about a millisecond. */
+    /** The most that one slice encodes: a few hundred sessions, which take about a millisecond. */
     private static final int SLICE_BYTES_MAX = 32 * 1024;
 
     private static final int SLICES_PER_PART = 4;
@@ -38,7 +38,7 @@ public final class SnapshotTask {
     }
 
     /**
-     * Replaces the snapshot that is under way, if any.
+     * Starts a snapshot, and cancels any that is in progress.
      *
      * @param onWritten called when the snapshot is complete, which for a small table is before this method returns
      */

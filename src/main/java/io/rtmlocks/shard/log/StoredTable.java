@@ -16,7 +16,7 @@ import io.rtmlocks.wire.binary.SnapshotWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The table of a shard as the data folder of a single node holds it: read from a backup, and written to a new folder. */
+/** Reads a shard's table from the backup of a single node, and writes it to a new data folder. */
 public final class StoredTable {
     static final int PIECE_BYTES = 1024 * 1024;
 
@@ -36,9 +36,10 @@ public final class StoredTable {
     }
 
     /**
-     * The state after these entries. Commands that throw are skipped as on a node, which has logged them.
+     * Applies the entries to a snapshot. Commands that throw are skipped as on a running node, but are not logged again.
      *
-     * @param snapshotPieces the state before them, none for an empty table, which has the standard limits until a leader sets its own
+     * @param snapshotPieces the snapshot that precedes the entries; an empty list stands for an empty table, which has the standard limits
+     *     until a leader sets its own
      * @param isOfSingleNode whether a node without a cluster wrote them
      */
     public static ReplayedTable replay(List<byte[]> snapshotPieces, List<ShardLogEntry> entries, boolean isOfSingleNode)
@@ -76,12 +77,12 @@ public final class StoredTable {
         storage.installSnapshot(1, 1, pieces(parts(table)));
     }
 
-    /** The table in the parts in which it is stored. */
+    /** Splits the table into the parts of a stored snapshot. */
     public static List<SnapshotPart> parts(Snapshot table) {
         return SnapshotWriter.encode(table, PIECE_BYTES);
     }
 
-    /** The same as bytes. Each part is encoded when it is written. */
+    /** The bytes of each part. A part is encoded only when the iterator reaches it. */
     static Iterable<byte[]> pieces(List<SnapshotPart> parts) {
         return () -> parts.stream().map(SnapshotPart::bytes).iterator();
     }

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An attempt to copy the table of another replica: a follower asks its leader, a leader the other voters. A replica refuses unless its
- * table is {@linkplain io.rtmlocks.lock.SkippedCommands settled} further than that of the one that asks. Called on the shard's context; it
- * never throws.
+ * table is {@linkplain io.rtmlocks.lock.SkippedCommands settled} up to a later index than the requester's. Called on the shard's context;
+ * it never throws.
  */
 public interface TableFetch {
 
@@ -32,6 +32,6 @@ public interface TableFetch {
         return true;
     }
 
-    /** Frees what has arrived. */
+    /** Ends the attempt, and frees the parts that have arrived. */
     default void close() {}
 }

@@ -102,7 +102,7 @@ final class UndoLog {
         return next;
     }
 
-    /** @return whether the reader took all commands */
+    /** Passes the commands to the reader in order. Returns false if the reader stopped early. */
     boolean read(Reader reader) {
         endChunk();
         long index = baseIndex();

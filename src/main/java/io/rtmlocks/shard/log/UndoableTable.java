@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock table that can take a command back, by building itself again from its {@link UndoLog}. It skips the commands that throw, and
- * those that the log says were skipped. {@link ReplicaTable} has the whole policy.
+ * A lock table that can undo a command by rebuilding itself from its {@link UndoLog}. It skips the commands that throw, and those that the
+ * log says were skipped. {@link ReplicaTable} has the whole policy.
  *
  * <p>It throws only when the replica cannot go on: out of memory, a later release wrote the log, or a command cannot even be skipped.
  */
@@ -123,7 +123,10 @@ public final class UndoableTable {
         return true;
     }
 
-    /** Takes back the commands that the leader skipped and this table applied. Later ones that threw here may not throw then. */
+    /**
+     * Undoes the commands that the leader skipped but this table applied. Commands that threw here are tried again, because they may
+     * succeed without the undone ones.
+     */
     private void onConfirmed(List<Long> indexes) {
         boolean hasAppliedOne = false;
         for (Long index : indexes) {
@@ -135,7 +138,10 @@ public final class UndoableTable {
         }
     }
 
-    /** Starts again whenever another command throws, which is skipped from then on. A snapshot that is under way may be outdated. */
+    /**
+     * Rebuilds the table from the undo log. If another command throws, the rebuild starts over and skips that command too. Cancels any
+     * snapshot in progress, because it may contain a command that is being undone.
+     */
     private void rebuild() {
         nextBase.cancel();
         do {
@@ -151,7 +157,7 @@ public final class UndoableTable {
         return tryApply(index, moment, command);
     }
 
-    /** The lowest index of a table that {@link #adopt} can take. */
+    /** A copy can be passed to {@link #adopt} only if its last index is at least this. */
     long adoptableIndexMin() {
         return undoLog.baseIndex();
     }

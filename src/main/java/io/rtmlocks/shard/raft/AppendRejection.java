@@ -29,8 +29,8 @@ record AppendRejection(AppendEntriesFailureResponse response, long commitIndex) 
         boolean isCurrent = follower.onResponse(requestNumber) || requestNumber == 0;
         long previousIndex = response.getExpectedNextIndex() - 1;
         if (isCurrent && getTerm() == raft.term() && previousIndex == follower.matchIndex()) {
-            // The follower's disk has gone back in time, and its release is too old to notice. It must not count as up
-            // to date.
+            // The follower lacks an entry that it had acknowledged, so its disk was rolled back, and its release is too old to notice that.
+            // The follower must not count as up to date.
             follower.forgetMatch();
         }
         if (response.getExpectedNextIndex() == follower.nextIndex() && previousIndex > follower.matchIndex()) {

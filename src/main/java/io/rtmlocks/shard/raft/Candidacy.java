@@ -40,7 +40,10 @@ final class Candidacy {
         this.yieldMillis = settings.heartbeatTimeoutMillis();
     }
 
-    /** A rival with a later log still gets an answer, because it may be the only one that can win. */
+    /**
+     * A candidate ignores the pre-vote request of a rival with the same log. Other rivals get an answer, because a rival with a later log
+     * may be the only replica that can win.
+     */
     void handle(PreVoteRequest request) {
         boolean hasSameLog =
                 request.getLastLogTerm() == raft.lastTerm() && request.getLastLogIndex() == raft.lastIndex();
@@ -57,7 +60,7 @@ final class Candidacy {
 
     void handle(VoteRequest request) {
         liveness.onCandidate(request);
-        // MicroRaft decides in a later turn.
+        // MicroRaft handles the request in a queued task, so queue the check of its vote after that.
         raft.execute(() -> afterDecision(request));
     }
 

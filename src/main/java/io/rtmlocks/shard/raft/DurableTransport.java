@@ -25,7 +25,10 @@ import java.util.function.Supplier;
  */
 final class DurableTransport implements Transport {
 
-    /** An omitted request lengthens the time between two heartbeats by at most this, on the clock of MicroRaft. */
+    /**
+     * For this long after a follower was sent entries, empty requests to it may be omitted. That lengthens the time between two heartbeats
+     * by at most this much. Measured on MicroRaft's clock.
+     */
     private static final long RECENT_MILLIS = TimeUnit.SECONDS.toMillis(RaftSettings.HEARTBEAT_PERIOD_SECONDS) / 5;
 
     private final RaftPorts.Transport transport;
@@ -74,7 +77,10 @@ final class DurableTransport implements Transport {
                 || message instanceof VoteResponse;
     }
 
-    /** An empty request soon after entries is omitted, unless the leader waits for its response or it commits a change of the group. */
+    /**
+     * Whether an append request need not be sent: it is empty, and the follower was sent entries recently. It is still sent if the leader
+     * waits for its response, or if it tells the follower that a membership change is committed.
+     */
     private boolean canOmit(RaftEndpoint follower, AppendEntriesRequest request) {
         long nowMillis = raft.get().clockMillis();
         if (!request.getLogEntries().isEmpty()) {

@@ -15,7 +15,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings the state machine of a replica up to what its log has committed, without a long turn of the event loop. MicroRaft delivers a
+ * Applies committed entries and snapshots to a replica's state machine, without blocking the event loop for long. MicroRaft delivers a
  * whole snapshot, or all entries that a restarted replica has stored, in one call. The replica goes on voting and storing entries while its
  * table catches up.
  *
@@ -40,7 +40,7 @@ final class EntryApplier {
     /** The replica. Called on the shard's context. */
     interface Host {
 
-        /** Whether the replica takes commands, and so must know the outcome of all committed ones. */
+        /** Whether the replica accepts commands as the leader. If so, committed entries must be applied without delay. */
         boolean isServing();
 
         void beforeCommand();

@@ -16,7 +16,7 @@ final class GroupMembership {
     private final MembershipRepair repair;
     private final int lagEntriesMax;
 
-    /** The latest committed group that any node has reported. */
+    /** The latest committed membership of the Raft group that any node has reported. */
     private ReplicaGroup reportedGroup = ReplicaGroup.NONE;
 
     GroupMembership(RaftInternals raft, int learnerLagEntriesMax) {
@@ -64,8 +64,8 @@ final class GroupMembership {
     }
 
     /**
-     * A promotion counts as soon as any node knows that it is committed. Otherwise a replica without a leader would never learn of the
-     * commit, and the nodes would conclude that the group has lost a voter.
+     * Whether this replica is a voter. Its promotion from learner counts as soon as any node knows that it is committed. Otherwise a
+     * replica without a leader would never learn of the commit, and the nodes would conclude that the group has lost a voter.
      */
     boolean isVoter() {
         RaftGroupMembers effective = raft.node().getEffectiveMembers();
@@ -86,7 +86,7 @@ final class GroupMembership {
                 && effective.stream().filter(each -> !repair.isEarlier(each)).count() <= effective.size() / 2;
     }
 
-    /** The last group in the log, committed or not. Elections and commits need its majority. */
+    /** The latest membership in the log, committed or not. Elections and commits need a majority of these voters. */
     ReplicaGroup effectiveGroup() {
         return ReplicaEndpoint.groupOf(raft.node().getEffectiveMembers());
     }

@@ -15,7 +15,7 @@ record LogCapacity(RaftInternals raft, int uncommittedEntriesMax) {
 
     private static final int PERIOD_STEP = 65_537;
 
-    /** Call it before the first entry is applied, and whenever the log has another snapshot. */
+    /** Moves MicroRaft's next snapshot out of reach. Call it before the first entry is applied, and after each new snapshot. */
     void onSnapshot() {
         raft.setSnapshotPeriod(periodAfter(raft.snapshotIndex()));
     }

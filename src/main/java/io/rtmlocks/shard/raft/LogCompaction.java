@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces applied log entries by a snapshot when there are many or large ones, or when the last snapshot keeps many replies in memory that
- * the table has forgotten. A large table waits until that {@linkplain SnapshotTask#isWorthwhile is worthwhile}. The log keeps some entries
- * before the snapshot for followers that are slightly behind, and goes on while the snapshot is written.
+ * the table has forgotten. For a large table, the snapshot is postponed until it {@linkplain SnapshotTask#isWorthwhile is worthwhile}. The
+ * log keeps some entries before the snapshot for followers that are slightly behind, and goes on while the snapshot is written.
  *
  * <p>A snapshot is also due when the shard's format has been raised. One that fails, or for which the disk is not ready, is tried again
  * later: the log still has all its entries, so the replica goes on.
@@ -85,7 +85,11 @@ final class LogCompaction {
         bytesSinceSnapshot += entryBytes;
     }
 
-    /** @param index of the last applied entry; MicroRaft must not have applied a later one, which might have changed the group */
+    /**
+     * Starts a snapshot if one is due.
+     *
+     * @param index of the last applied entry. MicroRaft must not have applied a later entry, which might have changed the group's members
+     */
     void startIfDue(long index) {
         appliedIndex = index;
         if (snapshots.isRunning() || isWaitingForRetry || !isDue() || stateMachine.lacksEarlierCommand()) {
@@ -157,7 +161,7 @@ final class LogCompaction {
         capacity.onSnapshot();
     }
 
-    /** Called when the state machine has loaded that snapshot. */
+    /** Called when the state machine has loaded a snapshot from the leader or from the disk. */
     void onTableInstalled(long bytes) {
         snapshotBytes = bytes;
         countFromHere();

@@ -46,7 +46,7 @@ import java.util.stream.Stream;
  */
 final class MembershipRepair {
 
-    /** MicroRaft accepts no more. */
+    /** MicroRaft allows at most this many learners in a group. */
     private static final int LEARNERS_MAX = 2;
 
     private final RaftInternals raft;
@@ -85,7 +85,7 @@ final class MembershipRepair {
         plannedNodes = new TreeSet<>(nodes);
     }
 
-    /** Takes the next step if this replica is an idle leader. */
+    /** Makes the next membership change, if this replica leads and no other change is in progress. */
     void onReport(RaftNodeReport report) {
         boolean isIdle = report.getRole() == RaftRole.LEADER && report.getStatus() == RaftNodeStatus.ACTIVE;
         if (isIdle && report.getReason() == RaftNodeReportReason.PERIODIC) {
@@ -219,9 +219,9 @@ final class MembershipRepair {
         }
 
         /**
-         * Changes the first of these endpoints. A failed change is retried with the next report.
+         * Requests the membership change for the first of these endpoints. A failed change is retried with the next report.
          *
-         * @return whether there is one
+         * @return false if there are no endpoints
          */
         private boolean change(MembershipChangeMode mode, Stream<ReplicaEndpoint> endpoints) {
             Optional<ReplicaEndpoint> first = endpoints.findFirst();

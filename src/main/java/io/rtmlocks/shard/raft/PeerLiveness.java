@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keeps load from causing elections: counts the {@link NodePulses pulses} of a node as heartbeats of its replica, or as its responses.
+ * Keeps a busy replica from being mistaken for a dead one, which would cause an election. A node's {@link NodePulses pulses}, the small
+ * messages that show it is running, count as heartbeats if its replica leads, and as responses if it follows.
  *
  * <pre>
  * the other replica, leader or follower                     | is given up
@@ -28,7 +29,7 @@ import java.util.Map;
  */
 final class PeerLiveness {
 
-    /** Matches no request, so the leader keeps waiting for the real response. */
+    /** A request number that matches no request. A pulse is recorded with it, so that the leader keeps waiting for the real response. */
     private static final long NO_REQUEST = -1;
 
     /** All followers notice a dead leader at about the same moment. They ask for votes this far apart, to avoid a split vote. */
@@ -58,7 +59,9 @@ final class PeerLiveness {
                 new LastMessage(message.getTerm(), ports.monotonicMillis().getAsLong()));
     }
 
-    /** Brings MicroRaft's times of the last heartbeat and the last responses up to date. Call it before MicroRaft judges them. */
+    /**
+     * Updates MicroRaft's times of the last heartbeat and responses from the nodes' pulses. Call it before MicroRaft checks for timeouts.
+     */
     void refresh() {
         long nowMillis = ports.monotonicMillis().getAsLong();
         lastMessages.values().removeIf(last -> nowMillis - last.atMillis >= Times.BUSY_REPLICA_MILLIS);
@@ -87,7 +90,10 @@ final class PeerLiveness {
                         rankBeside(leader) * CANDIDACY_STEP_MILLIS, () -> executor.runUnlessStopped(this::askForVotes));
     }
 
-    /** The place of this replica among the other voters. It depends on the shard, so that the new leaders spread over the nodes. */
+    /**
+     * This replica's position in the order in which the remaining voters ask for votes. The order depends on the shard, so that the new
+     * leaders spread over the nodes.
+     */
     private int rankBeside(ReplicaEndpoint leader) {
         List<String> voters = ReplicaEndpoint.listOf(
                         raft.node().getEffectiveMembers().getVotingMembers())
@@ -110,7 +116,10 @@ final class PeerLiveness {
         return termOfGoneLeader == raft.term() && raft.leaderEndpoint() == null;
     }
 
-    /** MicroRaft refuses a candidate for as long as the leader's latest heartbeat is recent, even if that leader is gone. */
+    /**
+     * Passes a vote or pre-vote request to MicroRaft, which normally refuses it while the leader's latest heartbeat is recent. If the
+     * leader is known to be gone, that check is bypassed.
+     */
     void onCandidate(RaftMessage request) {
         refresh();
         if (!isLeaderGone()) {

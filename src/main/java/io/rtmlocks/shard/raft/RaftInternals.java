@@ -91,7 +91,7 @@ final class RaftInternals {
             return state.nextIndex();
         }
 
-        /** On MicroRaft's clock. */
+        /** The time since the follower's last response, on MicroRaft's clock. */
         long silentMillis() {
             return node.getClock().millis() - state.responseTimestamp();
         }
@@ -147,7 +147,10 @@ final class RaftInternals {
         }
     }
 
-    /** Throws the failure of one of MicroRaft's futures if it wraps an unexpected exception. Refusals have subclasses, or no cause. */
+    /**
+     * Rethrows the failure of a MicroRaft future if it wraps an unexpected exception. An ordinary refusal is either a subclass of
+     * {@code RaftException} or has no cause.
+     */
     static void throwIfUnexpected(@Nullable Throwable failure) {
         if (failure instanceof RaftException wrapper
                 && wrapper.getClass() == RaftException.class
@@ -241,7 +244,7 @@ final class RaftInternals {
         return state == null ? null : new Follower(node, endpoint, state);
     }
 
-    /** Starts a transfer. One that fails leaves this replica the leader, which the reports show. */
+    /** Starts a leadership transfer. The result is ignored, because MicroRaft's reports show whether this replica still leads. */
     @SuppressWarnings("FutureReturnValueIgnored")
     void transferLeadership(RaftEndpoint target) {
         node.transferLeadership(target);

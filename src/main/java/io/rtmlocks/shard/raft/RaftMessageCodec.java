@@ -200,7 +200,7 @@ final class RaftMessageCodec {
 
     private RaftMessageCodec() {}
 
-    /** @param version one that the receiver knows */
+    /** @param version a format version that the receiver can read */
     static byte[] encode(RaftMessage message, int version) {
         return new BinaryWriter(version).value(message, MESSAGES).toBytes();
     }

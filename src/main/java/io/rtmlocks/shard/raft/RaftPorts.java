@@ -57,7 +57,10 @@ public record RaftPorts(
         /** The {@link FormatVersion} in which all other replicas can read a message. */
         int version();
 
-        /** See {@link NodePulses#silentMillis}, for the node of an endpoint. An endpoint that has been replaced is never heard. */
+        /**
+         * See {@link NodePulses#silentMillis}, for the node of an endpoint. A replaced endpoint counts as silent even if its node is
+         * running.
+         */
         long silentMillis(ReplicaEndpoint peer);
 
         /** See {@link NodePulses#isGone}, for the node of an endpoint. */

@@ -80,7 +80,7 @@ public record RaftSettings(
                 .setAppendEntriesRequestBatchSize(entriesPerMessageMax)
                 .setMaxPendingLogEntryCount(pendingCommandsMax)
                 .setCommitCountToTakeSnapshot(snapshotEveryEntries + storedEntries)
-                // A replica that loses its leader while it asks followers for pieces never asks for the rest.
+                // If a replica loses its leader while it fetches snapshot chunks from followers, it never asks for the rest.
                 .setTransferSnapshotsFromFollowersEnabled(false)
                 .build();
     }

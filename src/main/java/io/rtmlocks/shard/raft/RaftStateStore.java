@@ -67,7 +67,7 @@ final class RaftStateStore implements RaftStore {
                 : ENDPOINT.decode(new BinaryReader(endpoint)).endpoint;
     }
 
-    /** @param self the {@link #endpointOf} the contents */
+    /** @param self the endpoint that wrote the contents, as returned by {@link #endpointOf} */
     static RestoredRaftState read(ReplicaEndpoint self, ShardContents found)
             throws BadMessageException, StorageException {
         byte[] members = Objects.requireNonNull(found.state().get(MEMBERS_KEY));
@@ -194,7 +194,10 @@ final class RaftStateStore implements RaftStore {
         }
     }
 
-    /** Whether the disk keeps up. A snapshot stays in memory until it is written, and does not count towards the storage's limit. */
+    /**
+     * Whether the disk is ready for another snapshot. This needs its own check, because a snapshot stays in memory until it is written, and
+     * does not count towards the storage's limit on queued bytes.
+     */
     boolean takesSnapshot() {
         return !isInstalling && !storage.isStalled() && storage.takesCommands();
     }
@@ -210,7 +213,7 @@ final class RaftStateStore implements RaftStore {
                 .stream().map(SnapshotChunk.class::cast).toList();
     }
 
-    /** The group members come first. Each part is encoded when it is written. */
+    /** The pieces of a stored snapshot: first the group's members, then the parts of the table, which are encoded lazily. */
     private static Iterable<byte[]> pieces(RaftGroupMembersView members, Collection<SnapshotChunk> chunks) {
         List<SnapshotPart> parts =
                 chunks.stream().map(each -> (SnapshotPart) each.getOperation()).toList();
@@ -220,7 +223,10 @@ final class RaftStateStore implements RaftStore {
                 .iterator();
     }
 
-    /** After the last chunk of a snapshot MicroRaft discards all uncommitted entries, which {@link #persistSnapshotChunk} has replaced. */
+    /**
+     * Ignores a truncation at or before an installed snapshot's index. MicroRaft asks to discard all uncommitted entries after the last
+     * chunk, but these must stay until the snapshot is durable. See {@link #persistSnapshotChunk}.
+     */
     @Override
     public void truncateLogEntriesFrom(long index) {
         if (index > installedSnapshotIndex) {

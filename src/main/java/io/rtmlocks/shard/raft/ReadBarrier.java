@@ -5,7 +5,8 @@ import io.rtmlocks.shard.log.PendingReads;
 import java.util.function.Consumer;
 
 /**
- * Confirms leadership for reads that no later commit confirms, with a round of heartbeats (Raft's read index).
+ * Before pending reads run, confirms with a round of heartbeats that this replica still leads (Raft's read index). That is needed only if
+ * no command is pending, because a commit proves the same.
  *
  * <p>One round is under way at a time. MicroRaft would let a query join a round whose responses were sent before the query came.
  */

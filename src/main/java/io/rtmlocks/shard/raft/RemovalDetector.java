@@ -5,7 +5,7 @@ import io.rtmlocks.shard.log.ReplicaGroup;
 
 /**
  * Concludes that a replica's group has removed it. A removed member never receives the entry that removes it, so it needs other evidence:
- * for several plans in a row, a leader reports a newer group without it, and sends it nothing.
+ * for several placement plans in a row (two arrive each second), a leader reports a newer group without it, and sends it nothing.
  *
  * <p>One plan is not enough, because the replica may have been added again. Nor is the report alone, because a leader of a release up to
  * 1.1.0 can report the group of an earlier bootstrap. Pure; confined to the shard's context.
@@ -13,7 +13,10 @@ import io.rtmlocks.shard.log.ReplicaGroup;
 final class RemovalDetector {
     static final int PLANS_MIN = 6;
 
-    /** A group is wrong if leaders keep writing to the replica for this many plans, which is longer than messages are delayed. */
+    /**
+     * A report that omits this replica is considered wrong if leaders keep sending to the replica during this many plans. That is too long
+     * to be explained by delayed messages.
+     */
     static final int CONTRADICTIONS_MAX = 10;
 
     private ReplicaGroup reported = ReplicaGroup.NONE;

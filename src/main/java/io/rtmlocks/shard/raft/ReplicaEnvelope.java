@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between two replicas, with both endpoints and the bootstrap id. Content of one byte announces the sender's
- * endpoint. A checksum at the end keeps a damaged vote from counting. Every release writes the same components.
+ * A message between two replicas, with both endpoints and the bootstrap id. Content of one byte announces the sender's endpoint. A checksum
+ * at the end keeps a damaged vote from counting. The fields are the same in every release.
  */
 @SuppressWarnings("ArrayRecordComponent") // opened, and never compared
 record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoint receiver, byte[] content) {
@@ -22,7 +22,10 @@ record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoi
     /** The content of a message that only announces its sender. */
     static final byte[] ENDPOINT_ANNOUNCEMENT = {0};
 
-    /** Also tells the receiver that the group has removed it for good. Releases up to 1.1.0 take it for a mere announcement. */
+    /**
+     * The content of a message that tells the receiver that its group has removed it permanently. Releases up to 1.1.0 treat it as an
+     * ordinary endpoint announcement.
+     */
     static final byte[] REMOVAL_NOTICE = {1};
 
     private static final BinaryCodec<ReplicaEnvelope> CODEC = BinaryCodecs.of(ReplicaEnvelope.class);

@@ -52,9 +52,9 @@ public final class ReplicaStorage {
     public enum DiscardReason {
         /** The group has committed its removal, so a majority of the other replicas has everything. */
         REMOVED,
-        /** The disk has gone back in time. The leader that has revealed this has everything that was committed. */
+        /** The disk was rolled back to an earlier state. The leader whose message revealed this has everything that was committed. */
         OUTDATED,
-        /** A backup of it is durable. */
+        /** The state has been saved in a durable backup. */
         SET_ASIDE
     }
 
@@ -143,7 +143,7 @@ public final class ReplicaStorage {
         return isVoter;
     }
 
-    /** The latest group of the bootstrap that this node knew, also without a replica of its own. */
+    /** The latest members of the shard's Raft group that this node knew. They are stored even if the node is not a member. */
     public ReplicaGroup group() {
         return group;
     }
@@ -169,7 +169,10 @@ public final class ReplicaStorage {
         }
     }
 
-    /** Stores a bootstrap whose initial member this node once was. The replica joins as a new endpoint, or it would lead on its own. */
+    /**
+     * Stores a bootstrap of which this node was once the initial member. The replica joins as a new endpoint, because as the initial
+     * endpoint it would elect itself leader.
+     */
     public void rejoin(byte[] currentBootstrap) {
         if (!Arrays.equals(bootstrap, currentBootstrap)) {
             executor = Runnable::run;
@@ -228,7 +231,10 @@ public final class ReplicaStorage {
         awaitEndpoint();
     }
 
-    /** Writes the identity before it clears the log. After a crash in between, {@link #restore} finds an endpoint that has ended. */
+    /**
+     * Retires the current endpoint. The new restart count is written before the log is cleared, so that after a crash in between,
+     * {@link #restore} recognizes the log as that of a retired endpoint.
+     */
     private void endEndpoint() {
         restarts++;
         isVoter = false;
@@ -314,7 +320,7 @@ public final class ReplicaStorage {
         }
     }
 
-    /** A replica has taken over the result of {@link #restore}, and writes from now on. */
+    /** Called when a replica has loaded the result of {@link #restore}, and is about to write. Frees the restored contents. */
     AppliedMark onRestored(String release) {
         AppliedMark mark = AppliedMark.open(log, contents, release);
         contents = null;

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the replica of a shard on this node, and decides when its files may go: only when a leader has all that they hold.
+ * Runs the replica of a shard on this node, and decides when its stored state may be deleted: only when a leader has all of it.
  *
  * <pre>
  * state   | input                                          | next state | the files
@@ -43,10 +43,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSupervisor.class);
 
-    /** How long a stopped replica waits for a leader before its node exits. Two plans come each second. */
+    /** How long a stopped replica waits for a leader before its node exits, counted in calls of {@link #onPlan} (two per second). */
     private static final int PLANS_UNTIL_EXIT = 20;
 
-    /** The nodes of a group exit this far apart, so that their other shards keep a majority. */
+    /** Staggers the exits of a group's nodes by this many calls of {@link #onPlan}, so that their other shards keep a majority. */
     private static final int PLANS_BETWEEN_EXITS = 60;
 
     /** The backoff between replacements of a replica that keeps stopping doubles at most this many times. */
@@ -187,7 +187,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         ports.executor().execute(() -> restart(reason, ended));
     }
 
-    /** Deletes the state, and starts the successor of an endpoint unless that has happened already. */
+    /** Deletes the replica's state and starts it as a new endpoint, unless {@code ended} has already been replaced. */
     private void restart(DiscardReason reason, ReplicaEndpoint ended) {
         if (isClosed || transport.self().isLaterThan(ended)) {
             return;
@@ -261,7 +261,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
     }
 
-    /** A stranded replica with files still counts, or the shard would recover from an older copy than this one. */
+    /**
+     * A {@linkplain GroupMembership#isStranded stranded} replica still counts as a voter if its state is on disk. Otherwise the shard would
+     * be recovered from an older copy than this replica's.
+     */
     @Override
     public boolean isVoter() {
         if (log == null) {
@@ -315,7 +318,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
     }
 
-    /** Others learn of an endpoint only once it is durable, so a leader can know a later one only if the disk has gone back in time. */
+    /**
+     * Checks which endpoint a leader has addressed. An endpoint is announced only once it is durable, so if the leader knows a later
+     * endpoint than the current one, this node's disk must have been rolled back.
+     */
     private void onMessageFromLeader(ReplicaEndpoint receiver) {
         if (receiver.equals(transport.self())) {
             removal.onMessageFromLeader();
@@ -381,8 +387,9 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     }
 
     /**
-     * A node can return with a disk that had been replaced. Its replica cannot infer its removal, because the group still names the node.
-     * Other endpoints learn of it when they are added again, but MicroRaft never adds an initial member again.
+     * Sends a removal notice to each initial member whose node has since joined with another disk. If that node returns with its old disk,
+     * the replica cannot infer its removal, because the group still names the node. Other endpoints learn of their removal when they are
+     * added again, but MicroRaft never adds an initial member again.
      */
     private void notifyReplacedMembers(List<ReplicaEndpoint> members) {
         for (ReplicaEndpoint initial : initialMembers()) {
@@ -396,7 +403,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
     }
 
-    /** Without a leader, nothing replaces a stopped replica. Only a new process reads its files again. */
+    /**
+     * Ends the process if the replica has stopped and the shard stays without a leader. Only a leader could replace the replica, and only a
+     * new process reads its files again.
+     */
     private void exitIfNeeded(ReplicaGroup latest, boolean hasLeader) {
         plansWithoutLeader = log == null && !hasLeader ? plansWithoutLeader + 1 : 0;
         int rank = Math.max(0, latest.voters().indexOf(factory.node()));
@@ -426,7 +436,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         return log == null ? ReplicaGroup.NONE : log.membership().effectiveGroup();
     }
 
-    /** The replica may not know which leader has to add it. A replica that is not needed announces itself rarely, and only to the group. */
+    /**
+     * Announces the replica's new endpoint to all nodes, because it may not know which of them leads and has to add it. If this node is
+     * neither a member nor planned as one, the announcement is sent less often, and only to the group's members.
+     */
     private void announceEndpoint(Set<String> groupNodes, Set<String> nextNodes) {
         boolean isNeeded = groupNodes.contains(factory.node()) || nextNodes.contains(factory.node());
         if (isNeeded || unneededPlans++ % PLANS_PER_REMINDER == 0) {

@@ -46,7 +46,7 @@ final class ReplicaTransport implements RaftPorts.Transport {
     /**
      * Replaces the known endpoint of a node if the sender is a later one of the same node incarnation.
      *
-     * @return whether it is
+     * @return whether the known endpoint was replaced
      */
     boolean onMessageFrom(ReplicaEndpoint sender) {
         ReplicaEndpoint previous = endpointsByNode.get(sender.node());
@@ -57,7 +57,7 @@ final class ReplicaTransport implements RaftPorts.Transport {
         return isLater;
     }
 
-    /** @param incarnations of every node that is up, by its name */
+    /** @param incarnations the incarnation of every node that is up, by node name */
     void onMembershipChange(Map<String, String> incarnations) {
         endpointsByNode.keySet().removeIf(node -> !incarnations.containsKey(node));
         incarnations.forEach((node, incarnation) -> {

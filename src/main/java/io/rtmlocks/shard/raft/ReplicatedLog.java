@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One endpoint of a shard's Raft group, which {@link ReplicaSupervisor} runs. Every replica applies the committed commands in the same
- * order. Commands that {@link EntryBatcher} puts into one log entry share a moment. Confined to the shard's context.
+ * order. Commands that {@link EntryBatcher} puts into one log entry share a timestamp. Confined to the shard's context.
  *
  * <pre>
  * state    | input                               | next state | effect
@@ -60,7 +60,7 @@ public final class ReplicatedLog {
         /** The group has committed the removal of this endpoint. */
         void onRemoved();
 
-        /** The endpoint's disk has gone back in time, and a leader has all that the endpoint has lost. */
+        /** The endpoint's disk was rolled back to an earlier state, and a leader has everything that the endpoint has lost. */
         void onOutdated();
 
         /** The endpoint cannot go on. Its files may be among the last copies of acknowledged entries. */
@@ -153,7 +153,7 @@ public final class ReplicatedLog {
         this.applier = new EntryApplier(raft, settings, ports.executor(), executor, stateMachine, store, mark, entries);
     }
 
-    /** Marks the leader's own entries as replicated once they are durable. The leader may have sent them before. */
+    /** Counts the leader's own copy of its entries towards the majority once it is durable. Followers may get the entries before that. */
     private void flush() {
         RaftInternals.Leader leader = raft.asLeader();
         if (leader == null) {
@@ -269,8 +269,8 @@ public final class ReplicatedLog {
     }
 
     /**
-     * Ends the present term of this leader. A transfer takes one round trip, whereas followers wait for a leader that has merely stepped
-     * down.
+     * Ends this leader's term. Tries a leadership transfer first, which takes one round trip, and steps down only if that fails, because
+     * the followers then have to wait for a timeout.
      *
      * @param transfer starts a transfer of leadership, if another voter can lead
      */
@@ -367,7 +367,7 @@ public final class ReplicatedLog {
         return applier.isCatchingUp();
     }
 
-    /** Whether the replica has found a leader, and has applied all that it keeps of the entries with which it started. */
+    /** Whether the replica knows a leader, and has applied all entries that its log had at startup, except any that were truncated. */
     boolean hasReplayed() {
         return raft.leaderEndpoint() != null
                 && !isCatchingUp()
@@ -402,7 +402,7 @@ public final class ReplicatedLog {
         return batcher.pendingCommands();
     }
 
-    /** How many committed entries each follower lacks, of those that lack any. Only a leader knows it. */
+    /** For each follower that is behind, the number of committed entries that it lacks. Empty unless this replica leads. */
     List<Long> followerLags() {
         return followerLags;
     }

@@ -28,7 +28,10 @@ final class ReplicationRounds {
     /** @param turn gets the number of the round, for {@link #onFinished} */
     private record Participant(RaftPorts.ShardExecutor executor, IntConsumer turn) {}
 
-    /** Runs the turn in the next round, on the executor. The caller must then report {@link #onFinished} or {@link #onReplicaStopped}. */
+    /**
+     * Runs {@code turn} on the executor when the next round starts. The caller must then call {@link #onFinished} or
+     * {@link #onReplicaStopped}.
+     */
     void join(RaftPorts.ShardExecutor executor, IntConsumer turn) {
         waiting.add(new Participant(executor, turn));
         if (waiting.size() > 1) {
@@ -66,8 +69,8 @@ final class ReplicationRounds {
     }
 
     /**
-     * The node of this pair that acknowledged first most recently. Leaders with followers on the same two nodes share the answer, so that
-     * they all wait for the same one, see {@link SpareFollower}.
+     * Which of two follower nodes was first to acknowledge the latest request, or null if that is unknown. Leaders with followers on the
+     * same two nodes share the answer, so that they all wait for the same node. See {@link SpareFollower}.
      *
      * @param pair names both nodes
      */

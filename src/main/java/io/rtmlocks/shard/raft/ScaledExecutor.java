@@ -42,8 +42,8 @@ final class ScaledExecutor implements RaftNodeExecutor {
 
     /**
      * @param flushTask replaces MicroRaft's flush task, which assumes that everything written is durable
-     * @param beforePeriodicTask runs before each of the tasks in which MicroRaft judges timeouts
-     * @param halt stops the replica when a task fails. It may have been the one that schedules the next heartbeat or election
+     * @param beforePeriodicTask runs before each of the tasks in which MicroRaft checks for timeouts
+     * @param halt stops the replica when a task fails, because that task might have had to schedule the next heartbeat or election
      */
     ScaledExecutor(
             RaftPorts.ShardExecutor executor,
@@ -85,7 +85,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
         return isStopped;
     }
 
-    /** Tasks that belong together share one turn of the event loop. */
+    /** Queues the task. Queued tasks, including any that they add, run in a single turn of the event loop, up to a limit. */
     @Override
     public void execute(Runnable task) {
         tasks.add(task);
@@ -128,7 +128,10 @@ final class ScaledExecutor implements RaftNodeExecutor {
         }
     }
 
-    /** The task starts the next attempt, and so schedules its successor, unless the election is over. */
+    /**
+     * Schedules an election timeout that grows with the number of failed attempts. Unless the election is over, MicroRaft's task starts the
+     * next attempt and calls this method again, so {@code failedElections} is set only while that task runs.
+     */
     private void scheduleElectionTimeout(Runnable task, long delayMillis) {
         int attempt = failedElections + 1;
         int factor = Math.min(ELECTION_TIMEOUT_FACTOR_MAX, 1 + Math.max(0, attempt - QUICK_ELECTION_ATTEMPTS));
@@ -146,7 +149,7 @@ final class ScaledExecutor implements RaftNodeExecutor {
     }
 
     /**
-     * Runs a task when MicroRaft completes a future, which would swallow what the task throws.
+     * Runs a task when MicroRaft completes a future. Stops the replica if the task throws, an exception that the future would swallow.
      *
      * @param task gets the failure of the future, or null
      */

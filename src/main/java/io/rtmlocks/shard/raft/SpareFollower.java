@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Saves a busy leader of three replicas nearly half of its messages, and one follower most of its syncs. A commit needs only the faster
- * follower, so the other one, the <i>spare</i>, gets its entries together, about every {@link #LAG_MILLIS}.
+ * follower, so the other one, the <i>spare</i>, gets its entries in batches, about every {@link #LAG_MILLIS}.
  *
  * <p>The faster follower is the one that acknowledged first most recently. If it stalls, one commit waits until the spare has got its
  * entries, and from then on the spare is the faster one. Both followers get every request at once:
@@ -38,7 +38,7 @@ final class SpareFollower {
     private final ScaledExecutor executor;
     private @Nullable Followers followers;
 
-    /** The follower whose request is held back. MicroRaft makes no other one for it meanwhile. */
+    /** The follower whose append request is being held back. MicroRaft creates no further request for that follower meanwhile. */
     private @Nullable RaftEndpoint held;
 
     private boolean isReleasing;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The table of a shard as a node of a cluster stores it: read from a backup, and written as the first state of a new Raft group. */
+/** Reads a shard's table from the backup of a cluster node, and writes it as the initial state of a new Raft group. */
 public final class StoredReplica {
 
     private StoredReplica() {}

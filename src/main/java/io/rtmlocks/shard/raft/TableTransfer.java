@@ -53,7 +53,7 @@ final class TableTransfer {
     @SuppressWarnings("ArrayRecordComponent") // sent, and never compared
     record Part(Progress progress, int number, int count, byte[] bytes) {}
 
-    /** How far a table has applied the log, and how far it is settled. */
+    /** The last index that a table has applied, and the first at which it may disagree with the log about a skipped command. */
     record Progress(long lastIndex, long unsettledIndex) {
 
         static Progress of(Snapshot.Header header) {
@@ -186,7 +186,7 @@ final class TableTransfer {
             parts.clear();
         }
 
-        /** The refusal of a replica that is behind does not count: it is asked again. */
+        /** Handles a part or a refusal. A replica that has not reached {@code indexMin} yet is ignored, and will be asked again. */
         void onPart(ReplicaEndpoint sender, Part part) throws BadMessageException {
             if (part.progress.lastIndex < indexMin || copy != null) {
                 return;

@@ -9,10 +9,10 @@
  * <p><b>Timing.</b> MicroRaft's periods are whole seconds, so {@link ScaledExecutor} runs its clock four times as fast as real time. The
  * timers of all shards fire together, so the heartbeats between two nodes share a message. {@link PeerLiveness} decides when a replica
  * gives up its leader or a follower. A leader whose node refuses a connection is given up at once, and logins stop waiting for that node,
- * but the time for which its owners are protected is not shortened. Both followers must have been refused for one of them to win. While a
- * leader's node sends pulses, a gateway waits 3 s longer for its announcement. An election that fails twice waits longer for each further
- * attempt, up to 1.5 s, so that it ends even if votes are slow. A leader never transfers its leadership to a follower that it has given
- * up.
+ * but the time for which its owners are protected is not shortened. A follower can win that early election only if the other follower's
+ * connection was refused too. While a leader's node sends pulses, a gateway waits 3 s longer for its announcement. An election that fails
+ * twice waits longer for each further attempt, up to 1.5 s, so that it ends even if votes are slow. A leader never transfers its leadership
+ * to a follower that it has given up.
  *
  * <p><b>Snapshots.</b> A snapshot is due after 2 MiB of entries or 8,000 entries, but not before the log takes half as much memory as the
  * last snapshot. Entries are discarded only when the snapshot is complete. When MicroRaft installs a leader's snapshot, it asks the store
@@ -29,16 +29,17 @@
  * {@code replica-discarded}. Data leaves the disk only in these ways:
  *
  * <ul>
- *   <li>Everything goes when the group has committed the removal of the replica ({@link ReplicaSupervisor}, {@code DiscardReason.REMOVED}).
- *   <li>Everything goes when a leader shows that the disk has gone back in time ({@code DiscardReason.OUTDATED}).
- *   <li>Everything goes when the shard has another bootstrap and a backup of the folder is durable ({@code ReplicaRecovery},
+ *   <li>A replica's whole state is deleted when the group has committed the removal of the replica ({@link ReplicaSupervisor},
+ *       {@code DiscardReason.REMOVED}).
+ *   <li>It is also deleted when a leader's message shows that the disk was rolled back ({@code DiscardReason.OUTDATED}).
+ *   <li>It is also deleted when the shard has another bootstrap and a backup of the folder is durable ({@code ReplicaRecovery},
  *       {@code DiscardReason.SET_ASIDE}).
- *   <li>If the process ended in the middle of one of these, the rest goes at the next start ({@code ReplicaStorage.restore}).
- *   <li>Entries at the end go if they conflict with the leader's log, because they were never committed ({@link RaftStateStore}).
- *   <li>Entries, the previous snapshot and segments go once a snapshot or a moved entry that replaces them is durable
+ *   <li>If the process ended in the middle of one of these, the rest is deleted at the next start ({@code ReplicaStorage.restore}).
+ *   <li>Entries at the end are deleted if they conflict with the leader's log, because they were never committed ({@link RaftStateStore}).
+ *   <li>Entries, the previous snapshot and segments are deleted once a snapshot or a moved entry that replaces them is durable
  *       ({@code SnapshotSaver}, {@code LogWriter}).
- *   <li>An unfinished write, and files that the log does not name, go when the folder is opened. Snapshots stay if there is any damage
- *       ({@code LogOpening}).
+ *   <li>An unfinished write, and files that the log does not name, are deleted when the folder is opened. Snapshots stay if there is any
+ *       damage ({@code LogOpening}).
  * </ul>
  *
  * <p>A node reports a stopped replica to the others. {@code BootstrapProtocol} then neither abandons the shard nor recovers it from a

@@ -97,7 +97,7 @@ public final class FolderDisk implements Disk {
     /** Blocks until the directory entries of a folder are durable. */
     private static void sync(Path folder) throws IOException {
         if (!isPosix(folder)) {
-            return; // Windows cannot open a folder, and writes names at once.
+            return; // Windows cannot open a folder, and writes directory entries immediately.
         }
         try (FileChannel channel = FileChannel.open(folder, READ)) {
             channel.force(true);

@@ -41,7 +41,7 @@ record LogFile(long number, long bytes, LogOwner owner) {
      */
     static final String CONVERTING = "converting";
 
-    /** RTMLOCKS. */
+    /** The ASCII characters RTMLOCKS, with which every header begins. */
     private static final long MAGIC = 0x52544D4C4F434B53L;
 
     private static final Pattern NUMBER = Pattern.compile("[0-9]{10,18}");

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * sync is never retried, because the operating system may have dropped the bytes and still report the next sync as successful.
  */
 final class LogWriter {
-    /** A larger group would keep its first callers waiting. */
+    /** The most bytes that are synced together. A larger group would delay its first records for too long. */
     private static final int GROUP_BYTES_MAX = 1024 * 1024;
 
     private final LogContext log;

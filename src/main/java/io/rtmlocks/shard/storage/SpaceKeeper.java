@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Files are created by the background thread; {@link #takeSegment} is called only on the thread that writes the log.
  */
 final class SpaceKeeper {
-    /** Files are synced in slices, so that the log's own syncs do not wait for a large file. */
+    /** New files are synced after each slice of this size, so that the log's own syncs do not wait behind a large file. */
     static final int SLICE_BYTES = 1024 * 1024;
 
     private static final String HEADROOM = "headroom" + LogFile.UNFINISHED;
@@ -210,7 +210,7 @@ final class SpaceKeeper {
         reservedBytes = bytes;
     }
 
-    /** Zeros would occupy no space on a file system that compresses. */
+    /** Random bytes for filling a file. Zeros would reserve no space on a file system that compresses. */
     private static ByteBuffer noise(int bytes) {
         byte[] noise = new byte[bytes];
         ThreadLocalRandom.current().nextBytes(noise);

@@ -16,7 +16,7 @@ public record StorageSettings(
     /** Largest key of {@link ShardStorage#saveState}. */
     public static final int STATE_KEY_MAX = 15;
 
-    /** Largest value of {@link ShardStorage#saveState}: every segment begins with a copy of all of them. */
+    /** The largest value for {@link ShardStorage#saveState}. It is small because every segment begins with a copy of all saved values. */
     public static final int STATE_BYTES_MAX = 16 * 1024;
 
     private static final int MIB = 1024 * 1024;

@@ -33,7 +33,7 @@ public interface WebhookEndpoint {
         }
     }
 
-    /** The files with its secrets. */
+    /** The files that hold the webhook's secrets, to be watched for changes. */
     default List<WatchedFile<?>> secretFiles() {
         return List.of();
     }

@@ -24,7 +24,7 @@ public record WebhookMessage(String id, String body) {
     /** The shard and the journal entry that an event's id refers to. */
     public record Place(int shard, long seq) {
 
-        /** @return null unless it has the form of an event's id */
+        /** @return null if the text is not an event id */
         public static @Nullable Place of(String id) {
             Matcher parts = ENTRY_ID.matcher(id);
             return parts.matches() ? new Place(Integer.parseInt(parts.group(1)), Long.parseLong(parts.group(2))) : null;
