@@ -95,7 +95,7 @@ abstract class ConsoleCommand {
     }
 
     /**
-     * The token of an option, or else of a variable, or else of the file that {@code VARIABLE_FILE} names.
+     * Reads a token from the option, or else from the environment variable, or else from the file that {@code VARIABLE_FILE} names.
      *
      * @return null if there is none
      */
@@ -129,7 +129,7 @@ abstract class ConsoleCommand {
         }
     }
 
-    /** Checks that the value of {@code --url} is the address of a port. */
+    /** Parses the value of {@code --url}. Anything but an http or https URL is a usage error. */
     HttpUrl requireHttp(URI url) {
         return HttpUrl.parse(url.toString())
                 .orElseThrow(() -> usageError("--url " + url + ": expected http://HOST:PORT"));

@@ -49,7 +49,10 @@ final class GrantWatch {
     /** Why the grant has ended. The client reports this shortly after the grant has become invalid. */
     private volatile String cause = UNCERTAIN;
 
-    /** An offline client reports the end of a maximum hold time or a take-over notice by its own clock, before the service ends it. */
+    /**
+     * Whether the client was offline after the deadline. An offline client reports the end of a maximum hold time or a take-over notice by
+     * its own clock, so its report does not prove that the service has ended the grant.
+     */
     private boolean wasOfflineAfterDeadline;
 
     private Status status;
@@ -80,7 +83,8 @@ final class GrantWatch {
         ExpiryNotice ofEnd = endNotice.of(endsInMillis);
         boolean isEndFirst = endsInMillis <= remainingMillis;
         ExpiryNotice first = isEndFirst ? ofEnd : notice;
-        // With a grace period above the ttl, this is true before isEndFirst is.
+        // Checked separately, because with a grace period above the ttl, termination can be due while isEndFirst is
+        // still false.
         boolean isEndDue = ofEnd.isDue(endsInMillis);
         if (notice.beginCheckIfDue(remainingMillis)) {
             grant.confirm();
@@ -174,7 +178,7 @@ final class GrantWatch {
 
     /** Decides from the remaining time of a grant when to ask the service about it, and when to give it up. */
     static final class ExpiryNotice {
-        /** The notice is at most this part of the ttl, so that a short network failure does not end the grant. */
+        /** The command is terminated at most half a ttl before the grant expires, so that a brief network failure does not end it. */
         private static final int NOTICE_TTL_DIVISOR = 2;
 
         /** Below this ttl, the notice is shorter, because the client may still be moving to another node after half of the ttl. */

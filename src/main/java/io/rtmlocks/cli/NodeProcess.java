@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param configs the configuration of each node
  * @param demoNodes the nodes that the demo page lists
- * @param notes as for {@link Node#start(VertxOptions, Config, DemoNodes, Path)}
+ * @param notes the folder in which a node without {@code data.dir} records how long its grants stay valid; null for none
  * @param hints lines that are printed when all nodes are ready
  */
 record NodeProcess(

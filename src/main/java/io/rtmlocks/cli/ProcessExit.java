@@ -86,7 +86,7 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
         log.close();
     }
 
-    /** Netty, Hazelcast and MicroRaft catch an {@link OutOfMemoryError}, log it, and go on. */
+    /** Ends the process when an {@link OutOfMemoryError} is logged. Netty, Hazelcast and MicroRaft would catch it and continue. */
     private static final class LoggedOutOfMemory extends TurboFilter {
         @Override
         public FilterReply decide(

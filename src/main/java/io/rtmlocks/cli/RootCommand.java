@@ -20,7 +20,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
-/** The command {@code rtm-locks}: has all other commands and their environment, and turns their failures into an {@link ExitStatus}. */
+/**
+ * The command {@code rtm-locks}: the parent of all other commands. It provides their environment, and turns their failures into an
+ * {@link ExitStatus}.
+ */
 @Command(
         name = "rtm-locks",
         description = "A distributed lock service for browser applications.",
@@ -92,7 +95,10 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
         return isWholeProcess ? InheritedDescriptors.ofThisProcess() : InheritedDescriptors.NONE;
     }
 
-    /** Creates only the command with this name, or all if there is none: creating all takes a tenth of the start time. */
+    /**
+     * Builds the command line with only the requested subcommand, or with all of them if the name is unknown. Building all takes a tenth of
+     * the startup time.
+     */
     public CommandLine commandLine(String requested) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(type -> type.getAnnotation(Command.class).name().equals(requested))

@@ -10,7 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of the user for a lock, or for several of a channel, from its beginning to its grants.
+ * One acquire call of the application, for one lock or for several locks of a channel (a <i>list</i>). The call first waits for its turn
+ * among this client's calls (see {@link TurnOrder}), and then sends its request.
  *
  * <pre>
  * state      | input                                | next state | effect
@@ -47,7 +48,7 @@ final class AcquireCall {
         DONE
     }
 
-    /** After the timeout of a call, the service has this long to decide it, besides its round trips. */
+    /** After a call's timeout, how long to wait for the service's final answer, in addition to two round trips. */
     private static final long REPLY_MILLIS = 1_000;
 
     private final SessionLocks locks;
@@ -64,7 +65,10 @@ final class AcquireCall {
     private Requests.@Nullable Request request;
     private Requests.@Nullable Request cancelledRequest;
 
-    /** After the timeout: how the call fails if somebody else has a lock. A lock that is free is granted however short the timeout is. */
+    /**
+     * Set when the timeout expires: the error to report if the lock turns out to be taken. The call does not fail at once, because a free
+     * lock is granted however short the timeout is.
+     */
     private @Nullable LocksException timedOut;
 
     /** The request whose wait the service has found in a deadlock. */
@@ -96,7 +100,7 @@ final class AcquireCall {
     /**
      * Starts the call from any thread. If the user cancels the future or lets it time out, the locks are given back whenever they come.
      *
-     * @param result makes the user's result of the grants
+     * @param result converts the grants to the result that the caller gets
      */
     <T> CompletableFuture<T> submit(Function<GrantList, T> result) {
         CompletableFuture<T> submitted = Scheduler.checked(() -> {
@@ -148,7 +152,7 @@ final class AcquireCall {
         return fields;
     }
 
-    /** Asks the service. The call has its turn for all its locks. */
+    /** Sends {@code acquireLock}. Called once no other call of this client is ahead of this one for any of its locks. */
     void acquire() {
         state = State.ACQUIRING;
         isChanged = false;
@@ -168,7 +172,10 @@ final class AcquireCall {
         });
     }
 
-    /** Whether the call has lost its place in the queue, by a long outage or to change its wait: the wait begins anew. */
+    /**
+     * Whether the request has only lost its place in the queue, after a long outage or because this client cancelled it in order to replace
+     * it. The call then queues again instead of failing.
+     */
     private static boolean isEndOfPlace(Throwable failure) {
         return failure instanceof LocksException refusal
                 && (refusal.detail().equals("OFFLINE") || refusal.detail().equals("CANCELLED"));
@@ -182,8 +189,9 @@ final class AcquireCall {
     }
 
     /**
-     * The service takes a client for one owner. If the deadlock runs through a task that wants another lock of this list, the service would
-     * let that task overtake, but it cannot see a call that waits here. Lists that have given way do not give way to each other.
+     * Cancels a deadlocked request for several locks if other calls of this client are queued behind it, so that they go first. One of them
+     * may come from the task that the deadlock is waiting for. The service would let that call overtake, but cannot see it while it waits
+     * inside the client. Calls that have been in a deadlock themselves do not count, so that two lists do not keep yielding to each other.
      */
     private void yieldIfInTheWay() {
         if (state == State.ACQUIRING
@@ -239,7 +247,7 @@ final class AcquireCall {
         }
     }
 
-    /** The locks are surely valid for a time, or lost. */
+    /** Returns the grants to the caller, once no query to confirm them is outstanding or one of them has been lost. */
     void handOut() {
         if (state == State.PROVING) {
             state = State.DONE;
@@ -265,7 +273,7 @@ final class AcquireCall {
         locks.turnOrder().inOneStep(() -> turns.forEach(lock -> lock.leave(this)));
     }
 
-    /** The caller does not want the locks any more: grants that come all the same are released. */
+    /** Withdraws the call because the caller no longer wants the locks. If they are granted anyway, they are released. */
     private void giveUp() {
         Requests.Request sent = request;
         if (state == State.PROVING) {
@@ -288,7 +296,7 @@ final class AcquireCall {
         });
     }
 
-    /** A new map with the fields that name the wait of this request, and no later one. */
+    /** A new map with the fields that identify this acquire, so that cancelling or changing it cannot affect a later one. */
     private Map<String, Object> fieldsOfWait(Requests.Request sent) {
         Map<String, Object> fields = wanted.get(0).fields();
         fields.put("acquireId", sent.id());
@@ -302,7 +310,7 @@ final class AcquireCall {
         leaveTurns();
     }
 
-    /** The session is over, and with it the wait. */
+    /** Called when a new session replaces one that the service has forgotten, along with this call's place in the queue. */
     void onNewSession() {
         if (state == State.CANCELLING) {
             forget();
@@ -311,7 +319,7 @@ final class AcquireCall {
         }
     }
 
-    /** Promotes the wait to the take-over of these terms, or demotes it if they have none. */
+    /** Turns the pending acquire into a take-over if {@code terms} specifies one, and otherwise back into an ordinary wait. */
     CompletableFuture<Void> changeWait(AcquireOptions terms, WaitChanges changes) {
         Requests.Request sent = request;
         if (state != State.ACQUIRING || !isWaiting || sent == null) {
@@ -375,7 +383,7 @@ final class AcquireCall {
         giveUp();
     }
 
-    /** The place of the call in the queue of the service. */
+    /** Tells the application's listener the call's position in the service's queue. */
     void onWaiting(Frame event) {
         if (state == State.ACQUIRING && request != null && request.id() == event.number("requestId")) {
             scheduler.callListener(() -> options.listeners().onWaiting().accept(QueuePlace.of(event)));

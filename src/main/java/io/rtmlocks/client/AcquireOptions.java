@@ -25,7 +25,7 @@ public final class AcquireOptions {
     static final String MIN_HOLD = "minHoldSeconds";
     static final String TAKE_OVER = "takeOver";
 
-    /** The times that a renewal starts anew, while nobody waits. */
+    /** The fields whose durations a renewal restarts, provided that nobody is waiting for the lock. */
     private static final List<String> TIMES = List.of("maxHoldSeconds", "keepSeconds", MIN_HOLD);
 
     private static final List<String> OF_NEW_LOCK = List.of("create", "ttl", "maxHolders");
@@ -189,7 +189,7 @@ public final class AcquireOptions {
                 Map.of("noticeSeconds", notice.toSeconds(), "reason", Objects.requireNonNullElse(reason, "")));
     }
 
-    /** These options with the take-over of the other ones, or without one if they have none. */
+    /** Returns a copy with the take-over setting of {@code other}, or without a take-over if {@code other} has none. */
     AcquireOptions withTakeOverOf(AcquireOptions other) {
         return with(TAKE_OVER, other.fields.get(TAKE_OVER));
     }
@@ -217,19 +217,20 @@ public final class AcquireOptions {
         return fields.get("ttl") instanceof Long seconds ? seconds : 0;
     }
 
-    /** The longest time to hold, or 0 if the options do not name it. */
+    /** The maximum hold time, or 0 if it is not set. */
     long maxHoldMillis() {
         return fields.get("maxHoldSeconds") instanceof Long seconds ? TimeUnit.SECONDS.toMillis(seconds) : 0;
     }
 
-    /** Whether the options name a time that counts from the grant. */
+    /** Whether {@link #maxHold}, {@link #keep} or {@link #minHold} is set. */
     boolean haveTimes() {
         return TIMES.stream().anyMatch(fields::containsKey);
     }
 
     /**
-     * The fields with which the owner of a grant with these options acquires the lock again. If the grant is lost meanwhile, the service
-     * takes the request for a new one, which must neither make the lock permanent nor create it with other settings.
+     * The fields of the {@code acquireLock} request that renews a grant that was acquired with these options. If the grant has been lost
+     * meanwhile, the service treats the renewal as a new acquire. The original options for creating the lock are therefore repeated, so
+     * that the request neither makes the lock permanent nor creates it with other settings.
      */
     Map<String, Object> renewalFields(AcquireOptions terms) {
         Map<String, Object> renewal = new LinkedHashMap<>(terms.fields);

@@ -46,8 +46,8 @@ final class ChannelListeners {
         channels.computeIfAbsent(channel, key -> new ArrayList<>()).add(listener);
         return requests.start("subscribe", options(channel)).whenComplete((reply, failure) -> {
             if (failure != null) {
-                // Even so the service may have a subscription: from this request, or from listeners that have left
-                // since.
+                // Despite the failure, the service may have a subscription, from this request or for earlier listeners.
+                // Removing the listener also cleans that up.
                 remove(channel, listener);
             }
         });
@@ -76,7 +76,10 @@ final class ChannelListeners {
         }
     }
 
-    /** Each attempt decides anew, because the client may have got locks and listeners in the channel since the previous one. */
+    /**
+     * Reduces the subscription to what the remaining listeners need, or mutes or ends it. A retry makes this decision again instead of
+     * resending the request, because the client may have new locks or listeners in the channel by then.
+     */
     private void narrow(LockRef channel) {
         muted.remove(channel);
         if (!channels.containsKey(channel) && !locks.locksIn(channel).isEmpty()) {
@@ -101,7 +104,7 @@ final class ChannelListeners {
                 onEvent(new Frame(ended));
                 return new Frame(Map.of());
             });
-            // A retry may have arrived after the last listener has left.
+            // The last listener may have left while this request was being retried. If so, end the subscription again.
             var unusedEnd = request.thenRun(() -> narrowIfUnwanted(channel));
         }
     }

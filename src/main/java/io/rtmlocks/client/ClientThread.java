@@ -31,9 +31,9 @@ final class ClientThread implements EventLoop {
             new ScheduledThreadPoolExecutor(1, task -> thread("rtm-locks-client", task));
 
     /**
-     * Code of the user may wait for other code of the user, so there is a thread for each that runs. The limits of the service for requests
-     * without a reply limit their number. Idle threads end by themselves, but one stays, so that a process at its limit of threads can
-     * still be told of a lost lock.
+     * Runs the application's callbacks. Each running callback gets its own thread, because one may wait for another. The service's limit on
+     * unanswered requests bounds their number. One idle thread is kept, so that a process that cannot start more threads can still be told
+     * of a lost lock.
      */
     private final ThreadPoolExecutor users = new ThreadPoolExecutor(
             1,
@@ -43,7 +43,7 @@ final class ClientThread implements EventLoop {
             new SynchronousQueue<>(),
             task -> thread("rtm-locks-user", task));
 
-    /** Tasks of the user for which the system has refused a thread. */
+    /** Callbacks that are waiting to run because no thread could be started for them. */
     private final Queue<Runnable> unstarted = new ArrayDeque<>();
 
     private boolean isStopped;
@@ -70,7 +70,7 @@ final class ClientThread implements EventLoop {
                     })
                     .start();
         } catch (OutOfMemoryError e) {
-            // The system refuses a thread that could wait.
+            // No thread can be started to do the waiting, so run the task now.
             task.run();
         }
     }
@@ -128,7 +128,7 @@ final class ClientThread implements EventLoop {
         users.allowCoreThreadTimeOut(true);
     }
 
-    /** The threads end as soon as they are idle. A later call gets new ones, which tell it that the client has ended. */
+    /** Cancels the timers and lets the threads end once idle. A later call still gets a thread, so that it fails instead of hanging. */
     @Override
     public synchronized void stop() {
         isStopped = true;
@@ -136,7 +136,7 @@ final class ClientThread implements EventLoop {
         executor.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         executor.allowCoreThreadTimeOut(true);
         endIdleUserThreads();
-        // The timer for the next attempt at these tasks has just been dropped.
+        // Retry any callbacks that are waiting for a thread, because their retry timer was removed above.
         startTasksOfUser();
     }
 

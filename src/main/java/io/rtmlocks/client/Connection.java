@@ -12,7 +12,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The WebSocket of a client. Opens another one whenever it ends, and a spare one beside it when {@link Failover} says so.
+ * The WebSocket of a client. Reconnects whenever the socket closes. If {@link Failover} finds the node too slow, this class opens a second
+ * socket, the <i>spare</i>, which replaces the current one if its login succeeds.
  *
  * <pre>
  * state                 | input                                       | next state
@@ -31,10 +32,13 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
     private static final int DONE = 1000;
 
-    /** Keeps the session. On a node of an earlier release, 1000 and 1001 would end it and release its locks. */
+    /**
+     * The close code with which the client keeps its session for a reconnect. A node of an earlier release would end the session and
+     * release its locks after code 1000 or 1001.
+     */
     private static final int COMES_BACK = 4000;
 
-    /** Ends the session without a logout. No proxy closes with this code. */
+    /** The close code that ends the session without a logout. Proxies never use it, so the node knows that the client has left. */
     private static final int LEAVES = 4001;
 
     /** The node stops or restarts. */
@@ -48,26 +52,26 @@ final class Connection {
     static final int TAKEN_OVER = 4409;
     private static final int RATE_LIMIT_IGNORED = 4429;
 
-    /** The connection broke, or was none. No close frame has this code. */
+    /** Reported locally when the connection broke or never opened. This code is never sent in a close frame. */
     static final int ABNORMAL_CLOSURE = 1006;
 
     private static final Set<Integer> FINAL_CODES = Set.of(TOO_MANY_BAD_FRAMES, ORIGIN_REFUSED, TAKEN_OVER);
     private static final Set<Integer> OVERLOAD_CODES = Set.of(OVERLOADED, RATE_LIMIT_IGNORED);
     private static final int FAILURES_OF_OVERLOAD = 4;
 
-    /** After a connection that worked, and before the second attempt of a new client: a random pause up to this. */
+    /** The maximum random delay before the first retry, after a connection is lost or a new client's first attempt fails. */
     private static final long FIRST_PAUSE_MILLIS_MAX = 500;
 
-    /** The mean pause of a client that has a lock or waits for one: it returns within the shortest ttl. */
+    /** The mean reconnect delay while the client owns or waits for a lock. Short enough to reconnect within the shortest ttl. */
     private static final long OWNER_PAUSE_MILLIS = 1_000;
 
-    /** The longest pause of any other client, which doubles its pauses. */
+    /** The upper limit of the exponential backoff, which applies to a client that neither owns nor waits for a lock. */
     private static final long PAUSE_MILLIS_MAX = 5_000;
 
     /** How long the first attempt of a client that has a lock may take. The time doubles with each attempt. */
     private static final long OWNER_ATTEMPT_MILLIS = 4_000;
 
-    /** A node to which many clients return at once lets their logins wait for up to 5 s. */
+    /** The time allowed for a login. When many clients reconnect at once, a node queues their logins for up to 5 s. */
     private static final long LOGIN_MILLIS = 6_000;
 
     private static final int DOUBLINGS_MAX = 8;
@@ -88,7 +92,10 @@ final class Connection {
     private Runnable cancelTimer = () -> {};
     private long offlineAfterMillis;
 
-    /** Whether the login lacked a shard. The node closes the connection with 1013 when that shard is back, which is no overload. */
+    /**
+     * Whether a shard was unavailable during the login. The node closes the connection with 1013 when that shard is back. The client then
+     * reconnects at once, although that code usually means overload.
+     */
     private boolean isLoginPartial;
 
     private int attempts;
@@ -136,7 +143,7 @@ final class Connection {
         return urls.get(attempts % urls.size());
     }
 
-    /** Replaces the spare, if there is one. */
+    /** Opens a spare socket to the next URL, after closing any previous spare. */
     void openSpare() {
         closeSpare();
         if (isLoggedIn() && current != null && current.url.equals(selectedUrl())) {
@@ -169,8 +176,8 @@ final class Connection {
     }
 
     /**
-     * Also tries these nodes from now on. They replace the ones that were named earlier. A login token that was
-     * meant for TLS goes to no node without it.
+     * Replaces the node URLs that the service has announced. If all configured URLs use TLS, announced ones without TLS are ignored, so
+     * that the login token is never sent unencrypted.
      */
     void setNamedUrls(List<URI> named) {
         boolean isTlsOnly = settings.urls().stream().allMatch(Connection::hasTls);
@@ -223,7 +230,7 @@ final class Connection {
 
     private void lose(int code, String reason) {
         if (code == TAKEN_OVER && failover.isCommitted()) {
-            // This client's own login has taken the session.
+            // This client's own login on a spare socket has taken over the session, so this is not a fatal error.
             lose(COMES_BACK, MOVING);
         } else if (spare != null && spare.hasSentLogin && !FINAL_CODES.contains(code)) {
             switchTo(spare, reason, code);
@@ -245,7 +252,7 @@ final class Connection {
         failures += OVERLOAD_CODES.contains(code) && !isShardBack ? FAILURES_OF_OVERLOAD : 0;
         if (!isLoggedIn()) {
             attempts++;
-            // Spares have moved on in the list, possibly to just before the URL that has failed.
+            // Opening spares also advances in the list, so the next URL may be the one that has just failed. Skip it.
             attempts += current != null && current.url.equals(selectedUrl()) ? 1 : 0;
         } else if (!isShardBack) {
             shuffleOtherUrls();
@@ -256,7 +263,7 @@ final class Connection {
         }
     }
 
-    /** The clients of a lost node must not all go to the same next one. */
+    /** Moves the selected URL to the end and shuffles the rest, so that the clients of a failed node spread over the others. */
     private void shuffleOtherUrls() {
         List<URI> order = new ArrayList<>(urls);
         Collections.rotate(order, -(attempts % order.size()) - 1);
@@ -287,7 +294,8 @@ final class Connection {
     private void onFrame(Frame frame) {
         restartIdleTimer();
         failover.onFrame(frame);
-        // This node may not know that the other login has taken the session, so its heartbeats promise nothing.
+        // After a login on a spare socket, the old node may not know that the session has moved. Strip its heartbeats,
+        // so that they do not extend the validity of any grant.
         boolean isVoid = failover.isCommitted() && frame.text("event").equals("heartbeat");
         session.onFrame(isVoid ? new Frame(Map.of("event", "heartbeat", "n", frame.number("n"))) : frame);
     }
@@ -332,7 +340,7 @@ final class Connection {
         return backoffMillis(isOwner ? 1 : earlierFailures, scheduler);
     }
 
-    /** The pause after so many failures. Its mean doubles with each, and it differs from the mean by up to a half. */
+    /** The delay after the given number of failures: exponential backoff with a jitter of up to 50% either way. */
     static long backoffMillis(int failures, Scheduler scheduler) {
         long meanMillis = doubled(OWNER_PAUSE_MILLIS, failures - 1);
         return Math.min(PAUSE_MILLIS_MAX, meanMillis / 2 + scheduler.jitterMillis(meanMillis));
@@ -346,7 +354,7 @@ final class Connection {
         return millis << Math.min(times, DOUBLINGS_MAX);
     }
 
-    /** One socket. Its reports are ignored after its end. */
+    /** One attempt to connect, and its socket. The socket's events are ignored once it is neither the current one nor the spare. */
     private final class Attempt implements Transport.Listener {
         private final URI url;
         private final long startedMillis = scheduler.loop().nowMillis();
@@ -421,7 +429,7 @@ final class Connection {
             });
         }
 
-        /** Ends the other attempt, if there is one: only the reply to the latest login counts. */
+        /** Sends the login on this socket. Abandons any other attempt that is still connecting, because only the latest login counts. */
         private void logIn(Transport.Socket opened, Optional<String> token) {
             if (this == current) {
                 closeSpare();

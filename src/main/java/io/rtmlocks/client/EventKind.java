@@ -2,7 +2,7 @@
 package io.rtmlocks.client;
 
 /**
- * The kinds of events that a subscriber to a channel can receive. The events are described in sections 5 and 6 of
+ * The kinds of events that a subscriber to a channel can receive. The events are described in the protocol reference, which starts at
  * {@code src/docs/protocol/README.md}.
  */
 public enum EventKind {

@@ -24,7 +24,7 @@ public interface EventLoop {
      */
     Runnable schedule(long delayMillis, Runnable task);
 
-    /** Lets idle threads of {@link #users} end. A client that is closing waits for such a thread if it has left a lock locked. */
+    /** Lets idle threads of {@link #users} end. Otherwise a closing client would keep waiting for one that never released a lock. */
     default void endIdleUserThreads() {}
 
     /**

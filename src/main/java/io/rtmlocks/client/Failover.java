@@ -4,8 +4,8 @@ package io.rtmlocks.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a client tries another node (protocol/sessions.md#failover). It opens a spare socket beside the one that it has, so a node
- * that was only slow costs nothing. The browser SDK has the same rule in {@code failover.js}.
+ * Decides when a client tries another node (protocol/sessions.md#failover). The client opens a second socket, the <i>spare</i>, and keeps
+ * its current one open, so that it can stay if the node was only slow. The browser SDK has the same rule in {@code failover.js}.
  *
  * <pre>
  * state              | input                                           | next state
@@ -45,26 +45,32 @@ import org.jspecify.annotations.Nullable;
 final class Failover {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** A heartbeat may be this late for a client that has or wants a lock. No client leaves a node sooner after its login. */
+    /**
+     * How late a heartbeat may be before a client that owns or wants a lock tries another node. Also the minimum time between a login and
+     * the next failover.
+     */
     private static final long LATE_MILLIS = 2_500;
 
-    /** A node that wakes from a stall accepts the spare and catches up at the same moment. It needs no login then. */
+    /**
+     * The delay between opening the spare and logging in on it. A node that recovers from a stall accepts the spare and answers on the old
+     * socket at about the same time, which makes the login unnecessary.
+     */
     private static final long GRACE_MILLIS = 250;
 
-    // The time between two attempts: the least, the most on a slow line or in a crowd, and the most in a long outage
+    // The length of a step: the minimum, the maximum on a slow network or a busy node, and the maximum in a long outage
     private static final long STEP_MILLIS = 500;
     private static final long SLOW_STEP_MILLIS = 2_000;
     private static final long OUTAGE_STEP_MILLIS = 10_000;
 
-    /** A move that takes longer has met an outage. */
+    /** A failover that takes longer than this is treated as an outage, and its attempts become less frequent. */
     private static final long MOVE_MILLIS = 5_000;
 
     private static final int STEPS_PER_LOGIN = 4;
 
-    /** For a name lookup, TCP, TLS and the upgrade. */
+    /** The round trips needed to open a socket: for the DNS lookup, TCP, TLS and the WebSocket upgrade. */
     private static final int ROUND_TRIPS_PER_STEP = 5;
 
-    /** Frames change the grants. They are looked at this much later, once for all frames. */
+    /** Any frame can change when a failover is due. That time is recomputed after this delay, so that many frames cause one check. */
     private static final long REVIEW_MILLIS = 1_000;
 
     private record Login(long atMillis, long tookMillis, long heartbeatMillis, long offlineAfterMillis) {}
@@ -75,15 +81,18 @@ final class Failover {
     private Login login = new Login(0, 0, 0, 0);
     private long spreadMillis;
 
-    /** A random part of that, for which a client without locks lets the others go first. */
+    /** A random delay below {@code spreadMillis}. A client without locks adds it to its failover time, so that owners move first. */
     private long yieldMillis;
 
     private boolean hasQuorum;
 
-    /** The latest heartbeat with a quorum, or the login. */
+    /** The time of the latest heartbeat that reported a quorum, or else of the login. */
     private long quorumMillis;
 
-    /** The same, or a later frame: on a slow line, the next heartbeat may be queued behind many others. */
+    /**
+     * When the node last showed that it serves the session. While it has a quorum, any frame counts, because on a slow network the next
+     * heartbeat may be queued behind many other frames.
+     */
     private long servedMillis;
 
     private boolean isCommitted;
@@ -91,7 +100,7 @@ final class Failover {
     private long attemptMillis;
     private boolean isOpening;
 
-    /** The longest time for which a socket of this move has failed to open, 0 if none has hung. */
+    /** The longest time that a socket has spent trying to open before it timed out during this failover; 0 if none has timed out. */
     private long hungMillis;
 
     private long nextAttemptMillis;
@@ -108,25 +117,28 @@ final class Failover {
         this.connection = connection;
     }
 
-    /** Whether a login was sent beside the connection. */
+    /** Whether a login has been sent on a spare socket while the old connection is still in use. */
     boolean isCommitted() {
         return isCommitted && connection.isLoggedIn();
     }
 
-    /** A socket begins to open. Behind a single URL it may well reach the failed node again, so it gets less time. */
+    /** Starts the timeout for opening a socket. With a single URL it is shorter, as the attempt may reach the failed node again. */
     void onAttempt(int urlCount) {
         attemptMillis = loop.nowMillis();
         isOpening = true;
         waitFor(Math.max(Math.min(2, urlCount) * stepMillis(), grownMillis()), null);
     }
 
-    /** The login waits for its token, which another socket would not get sooner. */
+    /** Allows a long time for getting the login token once the socket is open, because trying another socket would not speed that up. */
     void onOpen() {
         isOpening = false;
         waitFor(STEPS_PER_LOGIN * SLOW_STEP_MILLIS, null);
     }
 
-    /** After a stall or an election, the old node can answer a query sooner than its heartbeats prove anything. */
+    /**
+     * Schedules the spare's login, and meanwhile asks the old node to confirm the grants. After a stall or an election, that answer can
+     * arrive sooner than a heartbeat would, and make the failover unnecessary.
+     */
     void onSpareReady(Runnable sendLogin) {
         if (connection.isLoggedIn()) {
             session.locks().confirmDoubted();
@@ -193,7 +205,8 @@ final class Failover {
     }
 
     private long stepMillis() {
-        // Either measurement may have met a stall. A waiter that has had no reply yet knows only the first.
+        // Use the smaller of two estimates, because a stall may have inflated either. Before the first reply, only the
+        // duration of the login is known.
         long tripsMillis = ROUND_TRIPS_PER_STEP * session.locks().requests().roundTripMillis();
         long lineMillis = Math.min(2 * login.tookMillis, tripsMillis == 0 ? Long.MAX_VALUE : tripsMillis);
         long slowMillis = session.needsConnection()
@@ -204,9 +217,9 @@ final class Failover {
     }
 
     /**
-     * After a socket has hung, the client may be on a slower line than it has measured, so its attempts grow. The socket may as well have
-     * met a dead node. Only the first long attempt may therefore take more than half of the time until a grant ends or the session goes
-     * offline.
+     * The longer timeout for opening a socket after an earlier one has timed out, or 0 if none has. It grows because the network may have
+     * become slower. But the cause may also be a dead node, so only the first long attempt may take more than half of the time until a
+     * grant expires or the session goes offline.
      */
     private long grownMillis() {
         if (hungMillis < SLOW_STEP_MILLIS) {
@@ -217,7 +230,7 @@ final class Failover {
         return Math.min(OUTAGE_STEP_MILLIS, Math.min(2 * hungMillis, leftMillis / 2));
     }
 
-    /** @param thenLogIn null if another spare follows */
+    /** @param thenLogIn sends the login when the time has passed; null to open another spare instead */
     private void waitFor(long millis, @Nullable Runnable thenLogIn) {
         logIn = thenLogIn;
         nextAttemptMillis = loop.nowMillis() + millis;

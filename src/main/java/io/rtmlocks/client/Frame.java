@@ -48,7 +48,7 @@ public record Frame(Map<String, Object> fields) {
                 : List.of();
     }
 
-    @SuppressWarnings("unchecked") // the JSON reader makes texts of the names of all fields
+    @SuppressWarnings("unchecked") // the parser creates only maps with string keys
     private static Frame of(@Nullable Object value) {
         return new Frame(value instanceof Map<?, ?> object ? (Map<String, Object>) object : Map.of());
     }
@@ -81,7 +81,7 @@ public record Frame(Map<String, Object> fields) {
             if (c == '"' || c == '\\') {
                 out.append('\\').append(c);
             } else if (c < ' ' || Character.isSurrogate(c)) {
-                // Half of a pair has no UTF-8.
+                // Surrogates are escaped because an unpaired one cannot be encoded in UTF-8.
                 out.append("\\u").append(HexFormat.of().toHexDigits(c));
             } else {
                 out.append(c);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the {@link #token} with each write, and have the data store refuse older tokens. This class is thread-safe.
  */
 public final class Grant implements AutoCloseable {
-    /** After that, the client goes on trying, and the service frees the lock when the ttl has passed. */
+    /** How long {@link #close} waits for the reply. The client then keeps trying in the background; at worst, the ttl frees the lock. */
     static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
     private final SessionLocks locks;
@@ -26,7 +26,7 @@ public final class Grant implements AutoCloseable {
     private final Validity validity;
     private final AcquireOptions options;
 
-    /** The requests without a reply that end the grant unless the service refuses them. */
+    /** The number of unanswered requests that may end the grant, such as a handover. The grant is invalid while there are any. */
     private final AtomicInteger suspensions = new AtomicInteger();
 
     /** Whether the listener was told that the grant ends soon. Confined to the event loop. */
@@ -168,7 +168,10 @@ public final class Grant implements AutoCloseable {
         suspensions.incrementAndGet();
     }
 
-    /** Takes the outcome of that request. Runs on the event loop. */
+    /**
+     * Undoes {@link #suspend} when the request has completed. The grant ends unless the request certainly had no effect. Runs on the event
+     * loop.
+     */
     void endUnlessRefused(@Nullable Throwable failure) {
         if (failure == null) {
             turns.lose(token(), Validity.Loss.RELEASED);
@@ -275,7 +278,7 @@ public final class Grant implements AutoCloseable {
             return false;
         }
         String type = event.text("type");
-        // LOCK_KEPT also reports a new time to hold, which is no news for a listener that was never warned.
+        // LOCK_KEPT is also sent when the maximum hold time changes. Pass it on only if it cancels an earlier warning.
         if (isEnding || !type.equals("LOCK_KEPT")) {
             locks.scheduler().callListener(() -> options.listeners().onOwnerEvent(this, event));
         }

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The optional fields without which a request overwrites, removes or loses more than its caller wants, and how they get misspelt. */
+/**
+ * Recognizes misspelt <i>guards</i>. A guard is an optional request field, such as {@code fencingToken}, without which the request would
+ * overwrite, remove or lose more than the caller intends.
+ */
 final class Guards {
     private static final int TYPOS_MAX = 2;
 
@@ -30,7 +33,10 @@ final class Guards {
             "removeLock",
             Set.of("channelType", "onlyIfFree"));
 
-    /** The words by which another name suggests a guard. An item can have only a revision, so any guard in it is a mistake. */
+    /**
+     * For each guard, the words in an unknown field name that suggest that the caller meant this guard. The list for {@code revision}
+     * includes the words of other guards, because a storage item supports no other guard.
+     */
     private static final Map<String, List<String>> WORDS = Map.of(
             "lockName", List.of("lock", "locks", "guard", "grant"),
             "fencingToken", List.of("fencing", "fence", "token"),
@@ -47,7 +53,7 @@ final class Guards {
         return BY_OPERATION.getOrDefault(operation, Set.of()).contains(field);
     }
 
-    /** Whether an unknown name, or one in its value, looks like an attempt to give the guard. */
+    /** Whether an unknown field, or a field nested in its value, looks like a misspelling of the guard. */
     static boolean resembles(String guard, String name, Object value) {
         return isWithin(TYPOS_MAX, lowerCase(guard), lowerCase(name))
                 || WORD_BOUNDARY
@@ -60,7 +66,7 @@ final class Guards {
                                         resembles(guard, member.getKey().toString(), member.getValue())));
     }
 
-    /** Whether at most so many insertions, deletions and replacements turn one text into the other. */
+    /** Whether the edit distance between the two strings is at most {@code edits}. */
     private static boolean isWithin(int edits, String one, String other) {
         if (edits < 0 || one.isEmpty() || other.isEmpty()) {
             return one.length() + other.length() <= edits;

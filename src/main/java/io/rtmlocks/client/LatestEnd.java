@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When the service takes a grant back although its owner is online: at the end of the longest time to hold, or of the notice of a
- * take-over. Heartbeats do not move it.
+ * Tracks the time at which the service takes a grant back even though its owner is online, because the maximum hold time or the notice
+ * period of a take-over runs out. Heartbeats do not move it.
  *
  * <pre>
  * input                        | the end moves
@@ -18,11 +18,13 @@ import org.jspecify.annotations.Nullable;
  * a renewal with a shorter one | earlier at once, until it is refused
  * </pre>
  *
- * <p>A reply counts from the moment when its request was first sent, so its end is never too late. It is up to date if that was after the
- * client last learned something: a reply from the cache has the times of the first one. An event has no such moment, so its end is an
- * estimate, which is kept apart.
+ * <p>The remaining time in a reply is counted from when the request was first sent, so the computed end is never too late. A reply is <i>up
+ * to date</i> if its request was first sent after the client last learned something about the end. The first send matters because a retry
+ * gets a cached reply, with the original times. An event has no request to count from, so it yields only an estimate, which is stored
+ * separately.
  *
- * <p>There is no end until a reply has stated the mode of the grant: earlier releases do not report when an end moves later.
+ * <p>No end is reported until a reply has included the field {@code mode}. Nodes of earlier releases omit that field, and they do not
+ * report when an end is postponed.
  *
  * <p>The event loop changes it, any thread reads it.
  */
@@ -36,7 +38,7 @@ final class LatestEnd {
     private final Requests requests;
     private final long fencingToken;
 
-    /** The ends that renewals without a reply ask for. */
+    /** For each unanswered renewal, the end that it would set. */
     private final Map<Requests.Request, Long> renewalEnds = new HashMap<>();
 
     private boolean isStated;
@@ -45,7 +47,7 @@ final class LatestEnd {
     private long provenMillis = NONE;
     private long estimatedMillis = NONE;
 
-    // How many requests had been sent at the latest reply and event
+    // The value of Requests.sendCount() when the latest reply and the latest event arrived
     private long sendsAtReply;
     private long sendsAtEvent;
 
@@ -70,12 +72,12 @@ final class LatestEnd {
         return isStated ? millis : NONE;
     }
 
-    /** Whether no renewal moves the end. */
+    /** Whether the end is a fixed deadline, because the lock is not renewable. */
     synchronized boolean isDeadline() {
         return isDeadline;
     }
 
-    /** What the owner is told at the end. */
+    /** The cause of loss to report to the application when this end is reached. */
     synchronized Validity.Loss loss() {
         return new Validity.Loss(takeOver != null ? "REVOKED" : isDeadline ? "DEADLINE" : "MAX_HOLD", takeOver);
     }
@@ -86,7 +88,7 @@ final class LatestEnd {
     }
 
     /**
-     * Takes the reply to {@code acquireLock}.
+     * Updates the end from the reply to {@code acquireLock}.
      *
      * @param grant the reply, or its entry for this lock
      */
@@ -105,7 +107,7 @@ final class LatestEnd {
         sendsAtReply = requests.sendCount();
     }
 
-    /** Takes an entry of {@code held}. The reply to a login is never a repeated one. */
+    /** Updates the end from an entry of a login reply's {@code held} list. A login reply is never cached, so it is up to date. */
     synchronized void onResumed(Frame grant, long sentMillis) {
         if (!grant.text("mode").isEmpty()) {
             isStated = true;
@@ -113,12 +115,15 @@ final class LatestEnd {
         }
     }
 
-    /** A request with a higher {@linkplain Requests.Request#sendNumber number} is up to date. */
+    /**
+     * How many requests had been sent when the client last learned something about the end. A request with a higher
+     * {@linkplain Requests.Request#sendNumber number} gets an up-to-date reply.
+     */
     synchronized long knownSends() {
         return Math.max(sendsAtReply, sendsAtEvent);
     }
 
-    /** Takes what {@code getLock} or {@code getTicket} says about this grant. If that is up to date, another query is of no use. */
+    /** Updates the end from a reply to {@code getLock} or {@code getTicket}. After an up-to-date reply, no further query is needed. */
     synchronized void onQueried(Requests.Request request, Frame grant) {
         boolean isUpToDate = request.sendNumber() > knownSends();
         onReply(grant, request.sentMillis(), request.sendNumber());
@@ -144,7 +149,7 @@ final class LatestEnd {
         isRough = differsFrom(endOf(grant, nowMillis));
     }
 
-    /** Takes {@code LOCK_ENDING}. */
+    /** Handles the event {@code LOCK_ENDING}, which can only bring the end forward. */
     synchronized void onEnding(Frame event) {
         long endMillis = estimateOf(event);
         isRough = differsFrom(endMillis);
@@ -154,7 +159,7 @@ final class LatestEnd {
     }
 
     /**
-     * Takes {@code LOCK_KEPT}.
+     * Handles the event {@code LOCK_KEPT}: a take-over was withdrawn, or the maximum hold time has changed.
      *
      * @param earliestMillis a time before the shard made the event
      */
@@ -166,7 +171,7 @@ final class LatestEnd {
         sendsAtEvent = requests.sendCount();
     }
 
-    /** The owner acquires the lock again. The service may shorten the hold long before its reply is here. */
+    /** Applies a renewal's hold time as soon as it is requested, because the service may shorten the hold before its reply arrives. */
     synchronized void onRenewing(Requests.Request request, long maxHoldMillis) {
         if (maxHoldMillis > 0) {
             renewalEnds.put(request, loop.nowMillis() + Validity.surely(maxHoldMillis));
@@ -177,7 +182,10 @@ final class LatestEnd {
         renewalEnds.remove(request);
     }
 
-    /** A round trip that was slow by chance must not use up a short notice. */
+    /**
+     * Estimates the end from an event, allowing one round trip for its delivery. The allowance is at most half of the remaining time, so
+     * that one unusually slow round trip does not use up a short notice period.
+     */
     private long estimateOf(Frame event) {
         long delayMillis = Math.min(requests.roundTripMillis(), event.number("endsInMs") / 2);
         return endOf(event, loop.nowMillis() - delayMillis);

@@ -15,8 +15,8 @@ public final class LockNames {
 
     /**
      * Returns the key itself, unless it is empty, is longer than 256 bytes, begins with an underscore or has a control character. Such a
-     * key becomes {@code sha256:} followed by its hash. That includes some valid names, because all releases of this client must take the
-     * same lock for a key.
+     * key becomes {@code sha256:} followed by its hash. Some of these keys would be valid names, but the rule cannot change, because all
+     * releases of this client must take the same lock for a key.
      */
     public static String of(String key) {
         return isValid(key) && !key.startsWith("_") ? key : "sha256:" + hashOf(key);

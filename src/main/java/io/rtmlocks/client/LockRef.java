@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The names of a lock. With an empty {@code lockName}, the names of a channel. */
+/** Identifies a lock, or a whole channel if {@code lockName} is empty. */
 record LockRef(String channelType, String channel, String lockName) {
     LockRef {
         Objects.requireNonNull(channel, "channel");
@@ -18,7 +18,7 @@ record LockRef(String channelType, String channel, String lockName) {
         return new LockRef(frame.text("channelType"), frame.text("channel"), frame.text("lockName"));
     }
 
-    /** The locks that a request of the user names. It may have integers in the place of names and of the type. */
+    /** The locks that a raw request refers to. The protocol also allows integers as names and as the channel type. */
     static List<LockRef> allOf(Map<String, Object> fields) {
         Object type = fields.get("channelType");
         String channelType = "STREAM".equals(type) || Long.valueOf(2).equals(type) ? "STREAM" : "MESSAGE";
@@ -34,7 +34,7 @@ record LockRef(String channelType, String channel, String lockName) {
         return new LockRef(channelType, channel, "");
     }
 
-    /** A new map, for a request to add its own fields. */
+    /** Returns a new, mutable map with the request fields that identify the channel. */
     Map<String, Object> channelFields() {
         return new LinkedHashMap<>(Map.of("channelType", channelType, "channel", channel));
     }

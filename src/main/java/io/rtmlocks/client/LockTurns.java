@@ -66,16 +66,16 @@ final class LockTurns {
 
     private Validity.Loss latestLoss = Validity.Loss.UNCERTAIN;
 
-    /** The latest event of each type for the owner. It may arrive before the grant as well, and waits here. */
+    /** The latest undelivered event of each type for the owner. Events that arrive before the grant are kept here until it does. */
     private final Map<String, Frame> ownerEvents = new LinkedHashMap<>();
 
-    /** The end of the latest grant. A login or an event may state it before the grant is here. */
+    /** When the newest grant will end. Kept here because a login reply or an event may report that before the grant arrives. */
     private @Nullable LatestEnd latestEnd;
 
-    /** The id of the latest {@code acquireLock}. A release names it, and so never ends what a later one gets. */
+    /** The id of the latest {@code acquireLock}. Each release carries it, so that a delayed release cannot end a later grant. */
     private long acquireId;
 
-    /** Renewals and commits without a reply. The next call has its turn after them. */
+    /** The number of unanswered renewals and commits. The next call for the lock does not start until it is zero. */
     private int pendingChanges;
 
     /** While the client waits to log out: completes when the grant is gone. */
@@ -111,7 +111,7 @@ final class LockTurns {
         return Optional.ofNullable(current);
     }
 
-    /** The end of the grant that the frame names. What is said about an earlier grant has no effect. */
+    /** The {@link LatestEnd} of the grant that the frame refers to. For an outdated grant, returns a throwaway instance. */
     LatestEnd latestEndOf(Frame frame) {
         long token = frame.number("fencingToken");
         if (grant != null && grant.token() == token) {
@@ -160,7 +160,7 @@ final class LockTurns {
         waiting.addAll(all);
     }
 
-    /** The arrival of the call that has or is getting the lock, unless that is about to give it back. */
+    /** The arrival number of the call that holds or is acquiring the lock; empty if there is none, or it is giving the lock up. */
     OptionalLong userArrival() {
         boolean isUnwanted =
                 state == State.FREE || state == State.RELEASING || (current != null && current.isCancelling());
@@ -205,7 +205,7 @@ final class LockTurns {
         acquireId = request.id();
     }
 
-    /** The service has granted the lock to the call that has its turn. Returns whether the call can have it without a proof. */
+    /** Records the grant for the current call. Returns whether it can go to the caller without a confirmation from the shard. */
     boolean onGranted(Validity validity, AcquireOptions options) {
         state = State.GRANTED;
         grant = new Grant(locks, this, validity, options);
@@ -250,14 +250,14 @@ final class LockTurns {
         }
     }
 
-    /** LOCK_KEPT takes LOCK_ENDING back. */
+    /** Handles {@code LOCK_ENDING} and {@code LOCK_KEPT}. They are stored under one key, because each supersedes the other. */
     private void onEndEvent(Frame event) {
         onOwnerEvent("LOCK_ENDING", event);
         locks.checkValidities();
         var unused = refineEnd();
     }
 
-    /** Completes when the latest end is as exact as the shard can make it. */
+    /** Queries the shard if the grant's end is only roughly known. Completes when the answer has been applied, or else at once. */
     CompletableFuture<?> refineEnd() {
         LatestEnd end = validity().map(Validity::latestEnd).orElse(null);
         return end != null && end.isRough() && (state == State.GRANTED || isHeld())
@@ -272,7 +272,7 @@ final class LockTurns {
         }
     }
 
-    /** The service took the grant with this token, and so all earlier ones. */
+    /** Records that the grant with this fencing token is lost, which implies that all earlier grants are too. */
     void lose(long token, Validity.Loss loss) {
         if (token >= lostToken) {
             lostToken = token;
@@ -313,7 +313,8 @@ final class LockTurns {
     }
 
     /**
-     * The client ends. The service keeps a kept lock for the next client of the user.
+     * Releases the lock because the client is closing, unless a thread still uses it. A lock that was acquired with
+     * {@link AcquireOptions#keep} stays reserved for the user's next client.
      *
      * @return completes when no thread uses the lock
      */
@@ -376,7 +377,7 @@ final class LockTurns {
         });
     }
 
-    /** A commit that has failed may have left the lock with this client. */
+    /** Frees the lock locally after a successful commit. After a failed one, sends a release, since the client may still own it. */
     void onCommitEnded(Grant committed, boolean isDone) {
         if (isDone && has(committed)) {
             free();
@@ -393,7 +394,8 @@ final class LockTurns {
             return CompletableFuture.completedFuture(false);
         }
         pendingChanges++;
-        // The timeout ends only the copy, because a late reply may be a grant to release.
+        // Time out only a copy of the future. The renewal must still handle a late reply, which may bring a new grant
+        // to release.
         CompletableFuture<Boolean> result = new Renewal(locks, this, renewed, terms)
                 .start()
                 .whenComplete((isRenewed, failure) -> {

@@ -62,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  * {@code limits.acquirePerSecond} on the nodes, or use several clients.
  */
 public final class LocksClient implements AutoCloseable {
-    /** The client has methods for these, or does them by itself. */
+    /** The operations that {@link #request} refuses, because the client has methods for them or sends them automatically. */
     private static final Set<String> OWN_OPERATIONS = Set.of(
             "login",
             "logout",
@@ -293,7 +293,8 @@ public final class LocksClient implements AutoCloseable {
         try {
             return Waits.forReply(subscription);
         } catch (LocksException e) {
-            // After an interrupt the call goes on, and nobody else could close its result.
+            // An interrupt does not cancel the request. If it still succeeds, close the subscription, which the caller
+            // never gets.
             var unused = subscription.thenAccept(Subscription::close);
             throw e;
         }

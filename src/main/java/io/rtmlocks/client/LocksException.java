@@ -43,7 +43,7 @@ public final class LocksException extends RuntimeException {
         this.isRetryable = isRetryable;
     }
 
-    /** The failure of a call that the end of the client interrupts. */
+    /** The failure of a call that is aborted because the client is closed. */
     static LocksException closed() {
         return new LocksException("login", FAILED, "the client is closed", "CLOSED");
     }
@@ -95,7 +95,7 @@ public final class LocksException extends RuntimeException {
         return code == RATE_LIMITED;
     }
 
-    /** Whether the sessions of the user together have sent too much. */
+    /** Whether the user's sessions together have exceeded the user's rate limit, {@code limits.workPerSecond}. */
     boolean isOverAllowance() {
         return detail.equals("TOO_MUCH_WORK");
     }
@@ -110,12 +110,12 @@ public final class LocksException extends RuntimeException {
         return isUnknownOperation;
     }
 
-    /** Whether the request needs something that some nodes do not know yet. */
+    /** Whether the request uses a feature that is unavailable until all nodes have been upgraded. */
     boolean isUpgrading() {
         return detail.equals("UPGRADING");
     }
 
-    /** Whether the request was about a wait that the service does not have. */
+    /** Whether the request referred to a pending acquire that is not in the service's queue. */
     boolean isWithoutWait() {
         return code == NO_SUCH_LOCK || detail.equals("NOT_WAITING");
     }

@@ -19,7 +19,7 @@ final class LoginToken {
         IS_FINAL,
         /** The next login has another token. */
         TRY_AT_ONCE,
-        /** The supplier has just made this token, so a call at once would not help. */
+        /** The refused token came fresh from the supplier, so calling the supplier again at once would not help. */
         TRY_LATER
     }
 
@@ -37,7 +37,7 @@ final class LoginToken {
     private @Nullable CompletableFuture<Optional<String>> supplierCall;
     private long supplierCallMillis;
 
-    /** Grows with each login and each renewal, which end the renewal before them. */
+    /** Incremented by each login and each new renewal, so that an earlier renewal notices that it is obsolete and stops retrying. */
     private int generation;
 
     LoginToken(Scheduler scheduler, @Nullable String first, @Nullable Supplier<String> supplier) {
@@ -47,7 +47,7 @@ final class LoginToken {
         this.isOutdated = first == null;
     }
 
-    /** The token for a login: nothing if the client has none. Fails as the supplier does. */
+    /** The token for a login, or empty if the client has none. The stage fails if the supplier throws. */
     CompletionStage<Optional<String>> forLogin() {
         if (supplier == null || !isOutdated) {
             return CompletableFuture.completedFuture(Optional.ofNullable(current));

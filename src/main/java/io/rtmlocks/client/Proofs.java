@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 
 /**
  * Asks the shards whether this client still has its locks, and extends the validities that they confirm (protocol/sessions.md#heartbeats).
- * Heartbeats do that while all is well. Confined to the event loop.
+ * Heartbeats normally provide that confirmation, so these queries are only a fallback. Confined to the event loop.
  */
 final class Proofs {
-    /** A {@code getLock}; {@code done} completes when the validities have its result. */
+    /** A pending {@code getLock} request. {@code done} completes when its reply has been applied to the validities. */
     private record Query(Requests.Request request, CompletableFuture<?> done) {}
 
     /** A client with more locks in a channel asks for all locks of the channel at once, to stay within the rate limit. */
@@ -21,7 +21,7 @@ final class Proofs {
     private final SessionLocks locks;
     private final Requests requests;
 
-    /** By what they ask for: a lock or a channel. */
+    /** The pending queries, by the lock or channel that they ask about. */
     private final Map<LockRef, Query> queries = new HashMap<>();
 
     Proofs(SessionLocks locks, Requests requests) {
@@ -29,7 +29,11 @@ final class Proofs {
         this.requests = requests;
     }
 
-    /** @param sendNumber a query that was sent after the request with this number and has no reply yet serves as well */
+    /**
+     * Asks the shard whether this client still owns the lock, and updates the lock's validity from the reply.
+     *
+     * @param sendNumber a pending query is reused if it is still unsent, or was sent after the request with this number
+     */
     CompletableFuture<?> confirm(LockRef lock, long sendNumber) {
         LockRef channel = lock.ofChannel();
         for (LockRef subject : List.of(channel, lock)) {
@@ -65,7 +69,7 @@ final class Proofs {
                 .filter(each -> subject.lockName().isEmpty() || each.lock().equals(subject));
     }
 
-    /** Each owner of a shared lock has a token and an end of its own. */
+    /** Updates a lock's validity from a {@code getLock} reply. A shared lock has several owners, so ours is found by its token. */
     private static void compare(LockTurns lock, Requests.Request request, Frame reply) {
         lock.validity().ifPresent(validity -> {
             List<Frame> grants = reply.objects("locks").stream()
@@ -85,7 +89,10 @@ final class Proofs {
         });
     }
 
-    /** A login token may give the right to acquire locks, but not to list them. A ticket proves the same for one lock. */
+    /**
+     * The fallback if {@code getLock} fails, for example because the login token does not allow listing locks. Only an owner gets a ticket,
+     * so a successful {@code getTicket} also confirms the lock.
+     */
     private CompletableFuture<Void> confirmByTickets(LockRef subject) {
         return CompletableFuture.allOf(locksOf(subject)
                 .flatMap(lock -> lock.validity().map(validity -> confirmByTicket(lock, validity)).stream())

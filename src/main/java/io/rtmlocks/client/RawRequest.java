@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the fields of a request out of arbitrary objects of the user: a deep copy that has only JSON values, and has passed the
- * {@link RequestCheck}.
+ * Converts the objects that the application passes to {@link LocksClient#request} into request fields: a deep copy that has only JSON
+ * values, and has passed the {@link RequestCheck}.
  *
  * <p>The service ignores a field that is null or that it does not know. Where that would remove all keys or drop one of the
  * {@link Guards}, the request is refused. Any other unknown field is sent with a warning, because a later release may know it.
@@ -68,7 +68,8 @@ final class RawRequest {
             request.checkRemoval(given);
             request.check(fields, known);
             given.forEach((name, value) -> {
-                // The copy lacks these fields, but a misspelt guard is a mistake whatever its value.
+                // Null fields were dropped from the copy, so check their names here: a misspelt guard is a mistake even
+                // if it is null.
                 if (value == null && !known.contains(String.valueOf(name))) {
                     request.onUnknown(String.valueOf(name), "", absentFrom(fields, known));
                 }
@@ -115,7 +116,7 @@ final class RawRequest {
         });
     }
 
-    /** The type of the channel may be only the default that the client has added. */
+    /** The known fields that the caller may have meant to set. That always includes {@code channelType}, which the client fills in. */
     private static List<String> absentFrom(Map<?, ?> object, List<String> known) {
         return known.stream()
                 .filter(name -> !object.containsKey(name) || name.equals("channelType"))
@@ -148,7 +149,7 @@ final class RawRequest {
         return copy;
     }
 
-    /** Any other object, such as a UUID or an enum, stands for its text. */
+    /** Copies a value as JSON. An object that has no JSON type, such as a UUID or an enum, is converted to its string form. */
     private Object copyOf(String name, @Nullable Object value, int depth) {
         if (value == null) {
             throw refusal("'" + name + "' must not be or contain null");
@@ -173,7 +174,7 @@ final class RawRequest {
                 .toList();
     }
 
-    /** A {@code Long} or a {@code BigInteger} for what the service takes as an integer. */
+    /** Parses a number. Returns a {@code Long} or a {@code BigInteger} if the service would treat it as an integer. */
     private Number numberOf(String name, String text) {
         if (text.length() > NUMBER_LENGTH_MAX || !Frame.NUMBER.matcher(text).matches()) {
             throw refusal("'" + name + "' must be a finite number of at most " + NUMBER_LENGTH_MAX + " characters");

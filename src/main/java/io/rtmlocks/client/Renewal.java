@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One request of an owner for new terms: a longer ttl by {@code setLock}, the others by {@code acquireLock}. If the lock was lost
- * meanwhile, the grant ends, and a new one that the service makes is released. Confined to the event loop.
+ * One renewal of a grant. It raises the ttl with {@code setLock} if necessary, and changes the other options by sending {@code acquireLock}
+ * again. If the lock was lost meanwhile, the grant ends, and any new grant that results is released. Confined to the event loop.
  */
 record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions terms) {
     /** Completes with whether the terms are in force. */
@@ -29,7 +29,8 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
     /** The times of a grant start anew when its owner acquires the lock again, unless others wait for it. */
     private CompletableFuture<Boolean> acquireAgain() {
         if (!turns.has(grant)) {
-            // A release that is under way would not end what a later request renews.
+            // The grant is lost or being released. An acquire sent now would take the lock again, and nothing would
+            // release it.
             return CompletableFuture.completedFuture(false);
         }
         Map<String, Object> fields = turns.lock().fields();
@@ -46,7 +47,8 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
     private CompletableFuture<Boolean> onGranted(Requests.Request request, Frame reply) {
         long token = reply.number("fencingToken");
         if (token != grant.token()) {
-            // The lock was lost and granted again. Its owner does not know the new token.
+            // The lock was lost, and this request acquired it again. Release it, because the application has only the
+            // old token.
             turns.lose(grant.token(), Validity.Loss.UNCERTAIN);
             return turns.sendRelease(turns.lock().grantFields(token)).thenApply(released -> false);
         }

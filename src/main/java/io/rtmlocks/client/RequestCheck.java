@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * service ends a client that keeps sending malformed frames. Limits that depend on the settings of the service are left to it.
  */
 final class RequestCheck {
-    /** @param expected completes "must be" in an error */
+    /** @param expected describes the valid values; follows the words "must be" in the error message */
     private record Rule(String field, int code, String expected, Predicate<Object> isValid) {}
 
     static final long SAFE_INTEGER_MAX = (1L << 53) - 1;

@@ -5,18 +5,20 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Sends requests as fast as the service takes them. It does nothing until the service refuses a request for its rate. From then on requests
- * wait here in their order, and leave one by one: a refusal lengthens the pause between them, each reply shortens it a little.
+ * Paces requests to match the service's rate limit. It is inactive until the service refuses a request because of that limit. From then on,
+ * requests are queued here and sent one at a time. Each refusal lengthens the pause between them, and each other reply shortens it a
+ * little.
  *
  * <p>A request that keeps or frees a lock does not wait behind that backlog. If the service refuses one all the same, such requests get
  * every other turn, so that a program that renews without a pause neither floods the service nor starves its other calls.
  *
- * <p>When the backlog lasts, it logs a warning, because the program would only get slower. Confined to the event loop.
+ * <p>A lasting backlog is logged as a warning, because the program would otherwise slow down without any explanation. Confined to the event
+ * loop.
  */
 final class RequestPace {
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
 
-    /** The pace of the default limit of {@code acquireLock}. */
+    /** The initial pause between requests. It matches the default limit of 10 acquires per second. */
     private static final double FIRST_PAUSE_MILLIS = 100;
 
     private static final double PAUSE_MILLIS_MAX = 1_000;
@@ -24,7 +26,7 @@ final class RequestPace {
     private static final double LONGER = 1.25;
     private static final double SHORTER = 0.98;
 
-    /** After so long without requests, the service takes several at once again. */
+    /** Pacing stops after this long without requests, because the service then accepts a burst again. */
     private static final long REST_MILLIS = 1_000;
 
     private static final long WARNING_AFTER_MILLIS = 10_000;
@@ -53,7 +55,7 @@ final class RequestPace {
         this.send = send;
     }
 
-    /** Whether the request has to wait. It is sent when it has its turn. */
+    /** Queues the request if it has to be paced, and returns whether it did. If not, the caller sends the request itself. */
     boolean holdsBack(Requests.Request request) {
         boolean waits = isActive
                 && switch (request.purpose()) {
@@ -75,7 +77,7 @@ final class RequestPace {
         }
     }
 
-    /** The service refuses the request for its rate. */
+    /** Queues a request that exceeded the rate limit for a retry, and slows down. */
     void onRefused(Requests.Request request) {
         enqueue(request);
         long now = loop.nowMillis();
@@ -88,7 +90,7 @@ final class RequestPace {
             latestRefusalMillis = now;
             loop.schedule((long) pauseMillis, this::sendNext);
         } else if (now - latestRefusalMillis >= pauseMillis) {
-            // Requests that left together are refused together.
+            // Slow down at most once per pause, because one burst of requests causes many refusals.
             latestRefusalMillis = now;
             pauseMillis = Math.min(PAUSE_MILLIS_MAX, pauseMillis * LONGER);
         }

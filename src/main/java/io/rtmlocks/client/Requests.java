@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests without a reply, in the order made. Each takes effect at most once: it is sent again with its id, by which the service
- * recognises it (protocol/locks.md#rules, rule 6).
+ * The client's unanswered requests, in the order in which they were made. Each takes effect at most once: it is sent again with its id, by
+ * which the service recognises it (protocol/locks.md#rules, rule 6).
  *
  * <pre>
  * state   | input                                      | next state
@@ -76,7 +76,7 @@ final class Requests {
             return sentMillis;
         }
 
-        /** The {@linkplain Requests#sendCount count} at that time, this request included. */
+        /** The value of {@link Requests#sendCount} just after this request was first sent. */
         long sendNumber() {
             return sendNumber;
         }
@@ -103,7 +103,7 @@ final class Requests {
             "renewToken",
             "ping");
 
-    /** The service limits their rate (reference/limits.md). {@code acquireLock} has a limit of its own. */
+    /** The operations that share one rate limit (reference/limits.md). {@code acquireLock} has a separate limit. */
     static final Set<String> LIMITED = Set.of(
             "setLock",
             "cancelAcquire",
@@ -118,13 +118,13 @@ final class Requests {
 
     private static final long BACKOFF_MILLIS = 500;
 
-    /** After so many replies -14009 in a row to a request, the client tries the next node. */
+    /** After a request has been refused as unavailable (-14009) this many times in a row, the client tries the next node. */
     private static final int UNAVAILABLE_REPLIES_MAX = 3;
 
     /** A cluster with nodes of 0.3.0 refuses this field of {@code setLock}. The request is then sent again without it. */
     private static final String DROPPED_DURING_UPGRADE = "temporary";
 
-    /** A longer round trip was a stall, and says nothing about the next one. */
+    /** The cap on the measured round-trip time. A longer round trip indicates a stall, and does not predict the next one. */
     private static final long ROUND_TRIP_MILLIS_MAX = 1_000;
 
     private final Scheduler scheduler;
@@ -163,7 +163,7 @@ final class Requests {
         return ++lastId;
     }
 
-    /** How many requests have been sent. It orders requests and replies also within a millisecond. */
+    /** How many requests have been sent. Serves as a logical clock that orders requests and replies within the same millisecond. */
     long sendCount() {
         return sendCount;
     }
@@ -184,7 +184,10 @@ final class Requests {
         return request;
     }
 
-    /** For a request that later ones must not overtake. It fails if no shard has decided it, and the next connection forgets it. */
+    /**
+     * Starts a request that is never resent, because a retry could take effect after later requests. A temporary refusal fails it, and a
+     * reconnect drops it.
+     */
     Request startWithoutRetry(String operation, Map<String, ?> fields) {
         Request request = startWithoutTimeout(operation, fields);
         request.isRetried = false;
@@ -257,7 +260,7 @@ final class Requests {
         }
     }
 
-    /** An upgrade may take long, and a wait can be changed in another way meanwhile. */
+    /** Whether to fail instead of retrying until an upgrade is over. A {@code changeWait} can be replaced by a new acquire. */
     private static boolean hasFallback(Request request, LocksException refusal) {
         return refusal.isUpgrading() && request.operation.equals("changeWait");
     }
@@ -268,7 +271,8 @@ final class Requests {
         retryListener.accept(refusal);
         // The request had no effect, so this attempt does not count.
         request.sends -= refusal.isWithoutEffect() ? 1 : 0;
-        // The allowance refuses no release and no proof, so those must not queue behind a request that it has refused.
+        // The per-user work limit never refuses releases or confirmations of a lock. A refusal by that limit is
+        // therefore retried separately, so that it does not slow down the queue that those requests use.
         if (pace != null && refusal.isRateLimited() && !(pace == otherPace && refusal.isOverAllowance())) {
             pace.onRefused(request);
             return;
@@ -297,7 +301,10 @@ final class Requests {
         }
     }
 
-    /** Why a request has no reply, null if the service may be about to reply. Without a request: why no request would have one. */
+    /**
+     * Explains what keeps a request from being answered, or returns null if a reply may be on its way. If {@code request} is null, checks
+     * only that there is a connection.
+     */
     @Nullable
     LocksException outageOf(@Nullable Request request) {
         if (outage != null) {
@@ -328,7 +335,10 @@ final class Requests {
         }
     }
 
-    /** The service has closed the connection for a frame that is too large. A retry of that request would end the next one as well. */
+    /**
+     * Fails the longest sent request, after the service has closed the connection because a frame was too large. Resending that request
+     * would close the next connection too.
+     */
     void failLongest(String reason) {
         all().stream()
                 .filter(Request::wasSent)
@@ -354,7 +364,7 @@ final class Requests {
         forget(request);
         int code = request.wasSent() ? LocksException.OUTCOME_UNKNOWN : LocksException.UNAVAILABLE;
         LocksException failure = new LocksException(request.operation, code, reason, "");
-        // A refusal without effect does not speak for another send of the request.
+        // Report the last refusal, unless it claims that nothing changed while another attempt may have taken effect.
         LocksException refusal = request.undecided;
         boolean isRefusalTrue = refusal != null && !(request.wasSent() && refusal.isWithoutEffect());
         request.completeExceptionally(isRefusalTrue ? refusal : failure);

@@ -10,14 +10,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time, randomness and threads of one client. Calls of the user go to the event loop; results and listeners leave it, because the
- * user's code may block.
+ * The time, randomness and threads of one client. The user's calls run on the event loop. Results and listeners are delivered on other
+ * threads, because the user's code may block.
  *
- * <p>The client runs no code of the user but through this class: listeners, the token supplier, and the stages that depend on a result.
- * That code may throw anything or call the client, because it never runs in the middle of a task of the event loop. Thread-safe.
+ * <p>The client runs all of the user's code through this class: listeners, the token supplier, and the stages that depend on a result. That
+ * code may throw anything or call the client, because it never runs in the middle of a task of the event loop. Thread-safe.
  */
 final class Scheduler {
-    /** With a longer delay, a scheduled executor of Java 17 or 21 can put a due task behind the timer (JDK-8338765). */
+    /** The longest timer delay. With a longer one, a scheduled executor of Java 17 or 21 can fail to run due tasks (JDK-8338765). */
     static final long WAIT_NANOS_MAX = Long.MAX_VALUE / 2;
 
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
@@ -58,7 +58,7 @@ final class Scheduler {
         return result;
     }
 
-    /** Runs the beginning of a call on the thread of the user. An argument that it refuses fails the result, as if the service had. */
+    /** Runs the call on the current thread. If it rejects an argument, returns a failed future, as for a refusal by the service. */
     static <T> CompletableFuture<T> checked(Supplier<CompletableFuture<T>> call) {
         try {
             return call.get();
@@ -67,12 +67,12 @@ final class Scheduler {
         }
     }
 
-    /** The nearest time that a timer can wait, which is from zero to 146 years. */
+    /** Limits a duration to the range that a timer supports, which is from zero to 146 years. */
     static Duration clamp(Duration time) {
         return Duration.ofNanos(Math.max(0, Math.min(WAIT_NANOS_MAX, TimeUnit.NANOSECONDS.convert(time))));
     }
 
-    /** The failure of an earlier stage comes wrapped, and the user gets its cause. */
+    /** Completes {@code result} with the value or the failure, unwrapping a {@link CompletionException} first. */
     static <T> void complete(CompletableFuture<T> result, T value, @Nullable Throwable failure) {
         if (failure == null) {
             result.complete(value);

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks that a session has or waits for, and the proofs that extend their validities. Confined to the event loop, except {@link
- * #request}.
+ * The locks that a session has or waits for, and the {@link Validity} of each grant, which logins, heartbeats and queries extend. Confined
+ * to the event loop, except {@link #request}.
  */
 final class SessionLocks {
     private static final long NEVER = Long.MIN_VALUE / 2;
@@ -24,12 +24,15 @@ final class SessionLocks {
     /** Timers stand still while a program is suspended. Frequent checks report the loss soon after it wakes. */
     private static final long CHECK_MILLIS = 500;
 
-    /** A validity needs no query of the shard while it lasts for so many heartbeats, or a new one for this part of its ttl. */
+    /**
+     * A grant needs no confirmation from its shard while it stays valid for this many heartbeat intervals. For a new grant, the fraction
+     * {@link #ENOUGH_OF_VALIDITY} of its full validity is also enough.
+     */
     private static final double ENOUGH_HEARTBEATS = 1.5;
 
     private static final double ENOUGH_OF_VALIDITY = 0.75;
 
-    /** The service acknowledges only recent heartbeats. */
+    /** How many heartbeat replies are remembered. The service acknowledges only recent ones. */
     private static final int HEARTBEATS_MAX = 64;
 
     private final Scheduler scheduler;
@@ -86,8 +89,9 @@ final class SessionLocks {
     }
 
     /**
-     * The service sends no event for the grants that their owner ends with a commit. The request need not name them, so it must not cross
-     * an acquire: nobody could tell whether it has ended the new grant.
+     * Sends a raw {@code commitLock}, and ends the affected grants locally, because the service sends the owner no event for them. The
+     * commit is refused while an acquire of one of its locks is pending: a commit need not carry a fencing token, so the client could not
+     * tell whether it has ended the new grant.
      */
     private CompletableFuture<Frame> commit(Map<String, Object> fields) {
         List<LockRef> named = LockRef.allOf(fields);
@@ -141,7 +145,7 @@ final class SessionLocks {
 
     // Replies and events
 
-    /** A time before the service sent what arrives now. */
+    /** A lower bound for the time at which the service sent any frame that arrives now. */
     long acknowledgedMillis() {
         return acknowledgedMillis;
     }
@@ -163,7 +167,10 @@ final class SessionLocks {
         }
     }
 
-    /** The list lacks the locks of shards that have forgotten the session, and of those that did not reply in time. */
+    /**
+     * Confirms the grants that the login reply lists as held, and queries the others. A grant can be missing either because its shard has
+     * forgotten the session, or merely because that shard did not answer in time.
+     */
     private void onResumed(List<Frame> held, long sentMillis) {
         validities().forEach(Validity::doubt);
         for (Frame grant : held) {
@@ -207,12 +214,12 @@ final class SessionLocks {
         confirmDoubted();
     }
 
-    /** Heartbeats say nothing about the locks of a shard that the login reply lacked. */
+    /** Whether the grant's shard may have been unavailable during the login, in which case heartbeats do not cover the grant. */
     private boolean isUnreported(Validity validity) {
         return requests.isLoginPartial() && validity.isDoubted();
     }
 
-    /** A heartbeat lists all grants of the session: the others have ended, and these need no other proof. */
+    /** Handles a heartbeat that lists the session's grants: confirms the listed ones, and treats the missing ones as lost. */
     private void onHeld(List<Frame> held) {
         Set<Validity> listed =
                 held.stream().flatMap(grant -> validityOf(grant).stream()).collect(Collectors.toSet());
@@ -225,9 +232,11 @@ final class SessionLocks {
     }
 
     /**
-     * The service may keep a lock beyond the end at which this client has given it up, such as when a take-over is withdrawn at the last
-     * moment. Its owner was told that the service took it, and need not close the grant. Also releases the lock of a thread that has
-     * died while a closed client waits for it.
+     * Releases the grants that this client has ended by its own clock, at their {@link LatestEnd}. The service may still keep such a lock,
+     * for example if a take-over was withdrawn at the last moment. The application was told that the service took the lock, and so may
+     * never close the grant.
+     *
+     * <p>While the client is closing, also releases the locks of threads that have died.
      */
     private void releaseExpired() {
         for (LockTurns lock : List.copyOf(locks.values())) {
@@ -247,7 +256,7 @@ final class SessionLocks {
         return Optional.ofNullable(locks.get(LockRef.of(frame)));
     }
 
-    /** Nothing may use the locks any more, though the service may keep them for a time. */
+    /** Reports all grants as lost, without releasing them. The service may keep the locks for a while. */
     void endAll(String cause) {
         validities().forEach(validity -> validity.end(new Validity.Loss(cause, null)));
     }
@@ -270,7 +279,7 @@ final class SessionLocks {
         return endOfWork;
     }
 
-    /** Whether the client is ending, which also ends the grants that are still on their way. */
+    /** Whether the client is closing or closed. Any grant that arrives from then on is released at once. */
     boolean isClosed() {
         return closer != null;
     }
@@ -289,12 +298,12 @@ final class SessionLocks {
         return locks.values().stream().flatMap(lock -> lock.heldValidity().stream());
     }
 
-    /** When the first grant has only half of its validity left. */
+    /** The earliest time at which a held grant has only half of its ttl left. */
     long halfValidMillis() {
         return earliest(Validity::halfValidMillis);
     }
 
-    /** When the ttl of the first grant ends. */
+    /** The earliest time at which the ttl of a held grant runs out. */
     long validUntilMillis() {
         return earliest(Validity::ttlEndMillis);
     }
@@ -314,7 +323,7 @@ final class SessionLocks {
         return validity;
     }
 
-    /** Whether a call can have the new validity without a query of the shard. */
+    /** Whether a new grant is valid for long enough to be returned to the caller without first being confirmed by the shard. */
     boolean isLongEnough(Validity validity) {
         return validity.ttlLeftMillis()
                 >= Math.min(ENOUGH_HEARTBEATS * heartbeatMillis, ENOUGH_OF_VALIDITY * validity.validMillis());
@@ -331,7 +340,7 @@ final class SessionLocks {
                 });
     }
 
-    /** Ends the validities that are over. Runs before each frame, which could extend them. */
+    /** Ends the validities that have run out. Runs before each frame is handled, so that a late frame cannot revive one. */
     void checkValidities() {
         heldValidities().forEach(Validity::endIfOver);
         scheduleCheck();
@@ -339,7 +348,10 @@ final class SessionLocks {
 
     // Queries of the shards
 
-    /** Queries the locks for which the next heartbeat proves nothing, or comes too late. No proof revives a validity that has ended. */
+    /**
+     * Asks the shards to confirm the grants that are unconfirmed since a reconnect, or that could expire before the next heartbeat. Grants
+     * that have already expired are skipped, because their loss is final.
+     */
     void confirmDoubted() {
         Predicate<Validity> needsProof = validity -> validity.leftMillis() > 0
                 && (validity.isDoubted() || validity.ttlLeftMillis() < ENOUGH_HEARTBEATS * heartbeatMillis);

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client, over as many connections as it takes: login, heartbeats, events and logout. It joins the connection, the
+ * The session of a client, over as many connections as it takes: login, heartbeats, events and logout. It ties together the connection, the
  * requests, the locks and the subscriptions.
  *
  * <p>After each login, in this order: expired grants end, subscriptions are renewed, requests without a reply are sent again. When
@@ -37,10 +37,10 @@ final class SessionProtocol {
     private final LoginToken token;
     private @Nullable String resumeToken;
 
-    /** The logins with this resume token. By their number the service refuses one that arrives after a later one. */
+    /** The number of logins sent with this resume token. The service uses it to refuse a login that a later one has overtaken. */
     private int loginAttempts;
 
-    /** Why there is no login yet. A retry does not replace the reason of the failure before it. */
+    /** The reason for the last change of state, for the error if the first login times out. Starting a retry does not overwrite it. */
     private String lastReason = "connecting";
 
     SessionProtocol(ClientBuilder.Settings settings, Scheduler scheduler, Transport transport) {
@@ -156,7 +156,7 @@ final class SessionProtocol {
         }
     }
 
-    /** Replies at once: the reply tells both sides until when the locks are safe. */
+    /** Answers a heartbeat at once, because both the client and the service measure the validity of the locks from this answer. */
     private void onHeartbeat(Frame heartbeat) {
         long repliedMillis = scheduler.loop().nowMillis();
         connection.send(Frame.write(Map.of("op", "heartbeat", "n", heartbeat.number("n"))));
@@ -202,7 +202,7 @@ final class SessionProtocol {
         });
     }
 
-    /** Completes with the reply, or with null if there is nobody to ask. */
+    /** Sends the logout and completes with its reply, or with null if the client never logged in or is permanently disconnected. */
     private CompletableFuture<?> logOut() {
         if (resumeToken == null || connection.isOver()) {
             return CompletableFuture.completedFuture(null);

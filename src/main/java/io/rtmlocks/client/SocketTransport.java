@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls null for the JDK's default
  */
 record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Transport {
-    /** For each step until the WebSocket is open. */
+    /** The timeout for each step of opening a WebSocket: the TCP connection, and each read during the handshakes. */
     private static final int STEP_MILLIS_MAX = 10_000;
 
     private static final int PORT = 80;
@@ -36,7 +36,7 @@ record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Trans
         ClientThread.daemon("rtm-locks-reader", () -> run(url, listener)).start();
     }
 
-    /** From the connection to its end. Only this thread calls the listener. */
+    /** The body of the reader thread: connects, and reads until the connection ends. Only this thread calls the listener. */
     private void run(URI url, Listener listener) {
         try (java.net.Socket tcp = connect(url)) {
             tcp.setSoTimeout(STEP_MILLIS_MAX);
@@ -80,7 +80,7 @@ record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Trans
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(tcp, hostOf(url), tcp.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        // Java tells the server only names with a dot by itself.
+        // By default, Java sends the server name (SNI) only if it contains a dot.
         if (url.getHost().matches("[A-Za-z0-9-]+")) {
             parameters.setServerNames(List.of(new SNIHostName(url.getHost())));
         }

@@ -10,26 +10,29 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Whose turn it is among the calls of one client. A call waits in the queues of all its locks, and has its turn when all of them are free
- * and it is first in each, as at the service (protocol/locks.md, "Several locks at once").
+ * Decides the order in which the acquire calls of one client are sent to the service. A call waits in a local queue for each of its locks.
+ * It has its turn when no other call uses any of them and it is first in each queue, as at the service (protocol/locks.md, "Several locks
+ * at once").
  *
- * <p>The service lets a session overtake a list that is waiting for that session. A client cannot tell which task makes a call, so any call
- * overtakes a list that is waiting for an earlier call. Once only overtakers are in its way, the list is closed, so that it cannot starve.
- * An overtaker may need another of its locks, though: after a time that doubles, the list opens again until the present owners are done.
- * {@code locks/lock-turns.js} has the same rule. Confined to the event loop.
+ * <p>A call for several locks is a <i>list</i>. If a task holds A and then wants B, while a list waits for A and B, strict order would
+ * deadlock. The client cannot tell which task makes a call, so a list that waits for an earlier call is <i>open</i>: any call may overtake
+ * it. Once only overtakers block the list, it is <i>closed</i> to further ones, so that it cannot starve. An overtaker may need another of
+ * the list's locks, though. After a delay that doubles each time, the list therefore reopens until the current owners are done.
+ *
+ * <p>{@code locks/lock-turns.js} has the same rule. Confined to the event loop.
  */
 final class TurnOrder {
     /** The place of one call in the order. */
     static final class Place {
         private long arrival;
 
-        /** The arrivals of the later calls that were in the way of this list when it opened again. */
+        /** The arrival numbers of the calls that blocked this list when it last reopened. It stays open until they are done. */
         private List<Long> awaited = List.of();
 
         private long closedMillis = FIRST_CLOSED_MILLIS;
         private Optional<Runnable> timer = Optional.empty();
 
-        /** Grows with each call that joins the queues. */
+        /** The call's sequence number: a call that joins the queues later has a higher one. */
         long arrival() {
             return arrival;
         }
@@ -60,10 +63,10 @@ final class TurnOrder {
     }
 
     /**
-     * Decides about a call that will not wait for other calls. If it is next, it moves to the front of its queues, because an open list
-     * that it has overtaken may close before the locks are free.
+     * Checks whether a call that must not wait for other calls is next in line. If so, moves it to the front of its queues. Otherwise a
+     * list that it has overtaken could close, and block it, before the locks are free.
      *
-     * @return whether the call has its turn as soon as the service has replied to those before it
+     * @return whether the call gets its turn as soon as the service has answered the pending requests for its locks
      */
     boolean admitIfNext(AcquireCall call) {
         boolean isNext = usersOf(call).findAny().isEmpty() && isFirst(call);
@@ -77,7 +80,10 @@ final class TurnOrder {
         inOneStep(() -> changed.addAll(locks));
     }
 
-    /** Makes the change, and then gives calls their turns. A call may end at once, so this is a loop where recursion would overflow. */
+    /**
+     * Makes the change, and then starts the calls whose turn has come. A started call may end at once and cause further changes. Those are
+     * handled in a loop, because recursion could overflow the stack.
+     */
     void inOneStep(Runnable change) {
         if (isInStep) {
             change.run();
@@ -113,7 +119,7 @@ final class TurnOrder {
         call.place().cancelTimer();
         for (LockTurns lock : call.turns()) {
             lock.reserveFor(call);
-            // The lists behind it are open now.
+            // Lists that wait for this lock may now be overtaken, so check the queues of their other locks again.
             lock.waiting().stream()
                     .filter(other -> other.turns().size() > 1)
                     .forEach(list -> changed.addAll(list.turns()));
@@ -147,7 +153,7 @@ final class TurnOrder {
                 && usersOf(call).anyMatch(arrival -> arrival < place.arrival || place.awaited.contains(arrival));
     }
 
-    /** The arrivals of the calls that have one of the locks of this call. */
+    /** The arrival numbers of the calls that hold or are acquiring any lock that this call wants. */
     private static LongStream usersOf(AcquireCall call) {
         return call.turns().stream().flatMapToLong(lock -> lock.userArrival().stream());
     }

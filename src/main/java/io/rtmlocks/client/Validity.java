@@ -8,9 +8,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time for which a lock surely belongs to this client: its ttl, from the moment when the client sent something that the service has
- * proved to have received (protocol/sessions.md#heartbeats), but not beyond the {@link LatestEnd} of the grant. The end of a validity is
- * final. Thread-safe.
+ * The time for which this client can be sure that it owns a lock. It lasts for the lock's ttl, counted from when the client sent the latest
+ * message that the service has acknowledged (protocol/sessions.md#heartbeats), but not beyond the grant's {@link LatestEnd}. Once a
+ * validity has ended, nothing revives it. Thread-safe.
  */
 final class Validity {
     /**
@@ -25,7 +25,7 @@ final class Validity {
         static final Loss SESSION_LOST = new Loss("SESSION_LOST", null);
     }
 
-    /** Clocks differ in speed. */
+    /** The client relies on only 98% of each second, in case its clock runs slower than the service's. */
     private static final long VALID_MILLIS_PER_SECOND = 980;
 
     private static final long MILLIS_PER_SECOND = 1_000;
@@ -43,10 +43,10 @@ final class Validity {
     /** See {@link Grant#keptFor}. */
     private long keptUntilMillis;
 
-    /** The session was resumed and the shard has not confirmed the lock since, so heartbeats prove nothing. */
+    /** Whether the shard has yet to confirm the lock after a reconnect. Until it does, an acknowledged heartbeat is not enough. */
     private boolean isDoubted;
 
-    /** When this client ended the validity at its latest end. */
+    /** When this client ended the validity because its {@link LatestEnd} had passed. */
     private long expiredMillis = LatestEnd.NONE;
 
     /**
@@ -62,7 +62,7 @@ final class Validity {
         this.confirmedMillis = requestedMillis;
     }
 
-    /** How much of a time of the service has surely not passed there when it has passed here. */
+    /** Shortens a duration from the service by the margin for clock drift, so that it ends here no later than there. */
     static long surely(long millis) {
         return millis * VALID_MILLIS_PER_SECOND / MILLIS_PER_SECOND;
     }
@@ -75,7 +75,7 @@ final class Validity {
         return latestEnd;
     }
 
-    /** The service has received something that was sent at this time, and the lock belonged to this client then. */
+    /** Restarts the ttl from {@code sentMillis}: the service has received a message sent then, while this client owned the lock. */
     synchronized void confirm(long sentMillis) {
         isDoubted = false;
         confirmedMillis = Math.max(confirmedMillis, sentMillis);
@@ -90,8 +90,8 @@ final class Validity {
     }
 
     /**
-     * The node stops or restarts. The service waits for this client for {@code returnMillis}, counted from a moment when the client was
-     * online, or from the request if that is later.
+     * Extends the validity because the node is stopping or restarting. The service then keeps the lock for {@code returnMillis}, counted
+     * here from when the client was last known to be online, or from the acquire request if that is later.
      */
     synchronized void onDraining(long returnMillis, long onlineMillis) {
         returnUntilMillis = Math.max(returnUntilMillis, Math.max(onlineMillis, requestedMillis) + surely(returnMillis));
@@ -122,7 +122,7 @@ final class Validity {
         return leftUntil(Math.min(ttlEndMillis(), latestEnd.millis()));
     }
 
-    /** As {@link #leftMillis}, without the latest end. */
+    /** Like {@link #leftMillis}, but considers only the ttl, and ignores any maximum hold time or take-over. */
     synchronized long ttlLeftMillis() {
         return leftUntil(ttlEndMillis());
     }
@@ -161,12 +161,12 @@ final class Validity {
         return latestEnd.loss();
     }
 
-    /** Whether the validity reached its latest end at least so long ago. */
+    /** Whether the validity was ended by its {@link LatestEnd} at least {@code millis} ago. */
     synchronized boolean hasExpiredFor(long millis) {
         return expiredMillis <= loop.nowMillis() - millis;
     }
 
-    /** Only the first end counts. */
+    /** Ends the validity. Has no effect if it has already ended. */
     void end(Loss loss) {
         end.complete(loss);
     }

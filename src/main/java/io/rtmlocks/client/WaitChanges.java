@@ -6,8 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * The {@code changeWait} requests of a session. One follows the reply to the other, so that a retry cannot undo a later change. A node of
- * an earlier release counts each as a malformed frame, and so gets only one on a connection. Confined to the event loop.
+ * Sends the {@code changeWait} requests of a session, one at a time, so that a retry cannot undo a later change. A node of an earlier
+ * release counts this operation as a malformed frame, so after one such refusal no more are sent on that connection. Confined to the event
+ * loop.
  */
 final class WaitChanges {
     private final Requests requests;

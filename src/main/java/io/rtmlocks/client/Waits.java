@@ -31,7 +31,7 @@ final class Waits {
         }
     }
 
-    /** The thread stays interrupted. */
+    /** Keeps waiting after an interrupt, and restores the thread's interrupt flag afterwards. */
     static <T> T uninterruptibly(CompletableFuture<T> result) {
         try {
             new Blocker(result, Scheduler.WAIT_NANOS_MAX).awaitUninterruptibly();
@@ -41,7 +41,7 @@ final class Waits {
         }
     }
 
-    /** For a result that has a time limit. An interrupt ends the wait with a {@link LocksException}, and the call goes on. */
+    /** Waits for a request that has its own timeout. An interrupt throws a {@link LocksException}, but does not cancel the request. */
     static <T> T forReply(CompletableFuture<T> result) {
         try {
             new Blocker(result, Scheduler.WAIT_NANOS_MAX).await();
@@ -55,12 +55,12 @@ final class Waits {
         }
     }
 
-    /** For an end, which interrupted threads wait for as well. Never throws. */
+    /** Waits until the future is done or the limit has passed, even if the thread is interrupted. Never throws, so it suits cleanup. */
     static void atMost(Duration limit, CompletableFuture<?> end) {
         new Blocker(end, limit.toNanos()).awaitUninterruptibly();
     }
 
-    /** The failure with the stack of the caller: that of the event loop would not help. */
+    /** Recreates the failure on the calling thread, whose stack trace is more useful than that of the event loop. */
     private static RuntimeException failure(Exception wrapper) {
         Throwable cause = wrapper.getCause();
         return cause instanceof LocksException refusal ? refusal.copy() : new IllegalStateException(cause);

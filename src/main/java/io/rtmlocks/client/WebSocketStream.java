@@ -30,14 +30,14 @@ import java.util.concurrent.TimeUnit;
  * any thread may send, and a thread of this class writes.
  */
 final class WebSocketStream implements Transport.Socket, AutoCloseable {
-    /** Firewalls refuse requests without one. */
+    /** Sent with the handshake, because some firewalls refuse requests without a {@code User-Agent} header. */
     static final String USER_AGENT = "rtm-locks-java/"
             + Objects.requireNonNullElse(WebSocketStream.class.getPackage().getImplementationVersion(), "0");
 
     /** Far above the largest snapshot of a channel. */
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
-    /** For the node to close the connection after a close frame. */
+    /** How long the node has to close the connection after this client's close frame. */
     private static final int CLOSE_MILLIS_MAX = 2_000;
 
     /** A constant of the RFC. */
@@ -84,7 +84,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
     }
 
     /**
-     * Makes a WebSocket of the HTTP connection (section 4 of the RFC). Sends no {@code Origin} header, because this client is not a page.
+     * Performs the WebSocket opening handshake (section 4 of the RFC). Sends no {@code Origin} header, because this client is not a page.
      *
      * @throws IOException if the server refuses, with its HTTP status
      */
@@ -209,7 +209,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
         ClientThread.runAfter(ended, Duration.ofMillis(CLOSE_MILLIS_MAX), this::disconnect);
     }
 
-    /** The reader has ended. Frames that wait for the writer still leave. */
+    /** Called when the reader has finished. Waits briefly for the writer to send the frames that are still queued. */
     @Override
     public void close() {
         writer.shutdown();
@@ -221,7 +221,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
         ended.complete(null);
     }
 
-    /** Ends a reader and a writer that wait for the node. */
+    /** Closes the TCP socket, which unblocks the reader and writer threads. */
     private void disconnect() {
         try {
             tcp.close();

@@ -45,7 +45,10 @@ public final class ResolvedSettings {
 
         private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[A-Za-z_][\\w.]*([-:?+=][^}]*)?}");
 
-        /** Whether the file refers to a variable. Expanding it could open another folder than a release that took it literally. */
+        /**
+         * Whether a value from the file contains a placeholder for an environment variable. Such a value is refused instead of expanded: an
+         * earlier release took it literally, so expanding it could silently switch the node to another data folder.
+         */
         boolean hasPlaceholder() {
             return source.contains(ConfigFile.LINE) && PLACEHOLDER.matcher(text).find();
         }

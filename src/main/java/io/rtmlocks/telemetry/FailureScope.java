@@ -4,8 +4,9 @@ package io.rtmlocks.telemetry;
 import java.util.function.Consumer;
 
 /**
- * What an unexpected failure ends: the smallest unit that can be rebuilt, so that nothing continues after a half-done step. An
- * {@link Error} ends the process in every scope, see {@link Failures}. A command that throws in the lock table is skipped instead.
+ * The part of a node that is shut down after an unexpected failure. It is the smallest unit that can be rebuilt, so that nothing continues
+ * after a half-done step. An {@link Error} ends the process in every scope, see {@link Failures}. A command that throws in the lock table
+ * is skipped instead.
  */
 public enum FailureScope {
     /** One session's frame or effect failed. Its client resumes the session, which every shard then confirms again. */
@@ -22,7 +23,7 @@ public enum FailureScope {
     /**
      * Runs a step, and reports what it throws.
      *
-     * @param end ends the unit after a failure. What it throws goes to the enclosing scope
+     * @param end shuts down the affected part after a failure. What it throws goes to the enclosing scope
      */
     public void run(Runnable step, Consumer<Throwable> end) {
         try {
@@ -33,12 +34,12 @@ public enum FailureScope {
         }
     }
 
-    /** Runs a step whose unit is over when it throws. */
+    /** Runs a step, and reports what it throws. For steps that need no cleanup after a failure. */
     public void run(Runnable step) {
         run(step, failure -> {});
     }
 
-    /** Logs and counts a failure whose unit the caller ends. Any thread may call this. */
+    /** Logs and counts a failure. The caller is responsible for shutting down the affected part. Any thread may call this. */
     public void report(Throwable failure) {
         Failures.report(this, failure);
     }

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs and counts the unexpected failures of this process, and ends it when no {@link FailureScope} is enough. Thread-safe.
+ * Logs and counts the unexpected failures of this process, and ends the process if a failure cannot be contained in a {@link FailureScope}.
+ * Thread-safe.
  *
  * <p>The process ends only if it has {@linkplain #setExit set an exit}. Nodes that run within another program, such as a test, go on.
  */
@@ -25,7 +26,7 @@ public final class Failures {
     /** A constant, because Java creates the string of a mere literal at its first use, when the heap may have no room for it. */
     private static final String OUT_OF_MEMORY = "Java ran out of memory or threads";
 
-    /** Causes can form a cycle. */
+    /** Limits the search through a chain of causes, which can be cyclic. */
     private static final int CAUSES_MAX = 16;
 
     private static final Map<FailureScope, Long> COUNTS = new ConcurrentHashMap<>();
@@ -73,7 +74,7 @@ public final class Failures {
         }
     }
 
-    /** Java also reports a thread that it cannot start in this way. */
+    /** Whether the failure is, or was caused by, an {@link OutOfMemoryError}. Java also throws that if it cannot start a thread. */
     public static boolean isOutOfMemory(@Nullable Throwable failure) {
         return hasCause(failure, OutOfMemoryError.class);
     }
@@ -107,7 +108,10 @@ public final class Failures {
         return COUNTS.getOrDefault(scope, 0L);
     }
 
-    /** Reports what reaches this Vert.x outside any scope. Without a handler, it drops what the listener of a plain promise throws. */
+    /**
+     * Installs handlers that report the uncaught exceptions of this Vert.x instance. Each event loop thread needs one too, or Vert.x would
+     * silently drop exceptions from the listeners of a promise that has no context.
+     */
     public static void reportUncaught(Vertx vertx) {
         vertx.exceptionHandler(Failures::onUncaught);
         ((VertxInternal) vertx)
@@ -124,7 +128,7 @@ public final class Failures {
         }
     }
 
-    /** For the last stage of a chain that nobody waits for. A future swallows what its callbacks throw. */
+    /** Reports a failure of the last stage in a chain of futures that nobody waits for. The exception would otherwise go unnoticed. */
     @SuppressWarnings("FutureReturnValueIgnored") // this stage only reports
     public static void reportIfFailed(CompletionStage<?> last) {
         last.whenComplete((result, failure) -> {

@@ -101,7 +101,7 @@ public final class LogLines extends EncoderBase<ILoggingEvent> {
     /** Exempts a method from the build's check for uses of the machine's time zone. */
     private @interface InLocalTime {}
 
-    /** Text is for the people at this machine. The JSON format, which programs read, has UTC. */
+    /** The text format uses local time, because people read it. The JSON format, which programs read, uses UTC. */
     @InLocalTime
     private static String localTime(ILoggingEvent event) {
         return TIME_FORMAT.format(event.getInstant().atZone(ZoneId.systemDefault()));

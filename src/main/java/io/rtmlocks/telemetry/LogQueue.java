@@ -27,7 +27,7 @@ public final class LogQueue implements AutoCloseable {
 
     static final int LINES_MAX = 4_096;
 
-    /** What {@link #flush} keeps for a reader that is too slow for all lines. */
+    /** How many of the newest lines {@link #flush} keeps if the log's reader is too slow to take all of them. */
     static final int LAST_LINES = 32;
 
     private static final long FLUSH_STEP_MILLIS = 1_000;
@@ -191,7 +191,7 @@ public final class LogQueue implements AutoCloseable {
             logger.detachAppender(this);
         }
 
-        /** The target writes what it has buffered, and closes its file. */
+        /** Waits for the queued lines, and then stops the wrapped appender, so that it flushes and closes its file. */
         @Override
         public void stop() {
             awaitWritten();
@@ -206,7 +206,8 @@ public final class LogQueue implements AutoCloseable {
                 return;
             }
             event.prepareForDeferredProcessing();
-            // For patterns such as %line. The event keeps the result, which only this thread's stack can give.
+            // Capture the caller's location for patterns such as %line now, because the writer thread has another
+            // stack.
             event.getCallerData();
             if (event instanceof LoggingEvent own && own.getKeyValuePairs() != null) {
                 own.setKeyValuePairs(
@@ -216,7 +217,7 @@ public final class LogQueue implements AutoCloseable {
         }
     }
 
-    /** A value such as a collection may change before its line is written. */
+    /** Converts the value to a string now, because a mutable value such as a collection may change before its line is written. */
     private static KeyValuePair frozen(KeyValuePair pair) {
         return pair.value instanceof Number || pair.value instanceof Boolean
                 ? pair

@@ -23,7 +23,7 @@ public final class LogThrottle {
         this.monotonicNanos = monotonicNanos;
     }
 
-    /** @param entry what makes the line different from others */
+    /** @param entry a key for the line; lines with the same key count as repetitions */
     public synchronized boolean shouldLog(String entry) {
         long nowNanos = monotonicNanos.getAsLong();
         long repeatAfterNanos = TimeUnit.SECONDS.toNanos(REPEAT_AFTER_SECONDS);

@@ -68,7 +68,8 @@ public final class Meters {
      * @param value called at each scrape, on a worker thread
      */
     public void observe(Metric metric, LongSupplier value, String... labelValues) {
-        // Micrometer refers weakly to the observed object, so the registry stands in for it.
+        // Micrometer holds only a weak reference to the observed object. Pass the registry, which is not collected
+        // while in use.
         if (metric.kind() == Metric.Kind.COUNTER) {
             FunctionCounter.builder(metric.prometheusName(), registry, unused -> value.getAsLong())
                     .tags(tags(metric, labelValues))

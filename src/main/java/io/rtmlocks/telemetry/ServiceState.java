@@ -9,14 +9,15 @@ import java.util.List;
  * What a node can do for its clients now. Health checks, metrics, the operators' page and the command line all show this one value.
  *
  * @param problems the worst first
- * @param isServing whether a load balancer should send clients to the node. It may be not ready, if no other node does better
+ * @param isServing whether a load balancer should send clients to the node. This can be true for a node that is not ready, if no other node
+ *     is in a better state
  * @param stopProblem why the service would be interrupted if the node stopped now; empty if it may stop
  */
 public record ServiceState(List<Problem> problems, boolean isServing, String stopProblem) implements Described {
 
     public static final ServiceState READY = new ServiceState(List.of(), true, "");
 
-    /** The worst first. */
+    /** The overall status of a node. The constants are ordered from worst to best. */
     public enum Status {
         /** The node cannot serve every channel, or the cluster cannot rely on it. */
         NOT_READY("not ready"),
@@ -102,7 +103,7 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
         return status() != Status.NOT_READY;
     }
 
-    /** That of the worst problem, empty for none. */
+    /** The reason for the worst problem, or an empty string if there is no problem. */
     public String reason() {
         return problems.isEmpty() ? "" : problems.get(0).reason;
     }

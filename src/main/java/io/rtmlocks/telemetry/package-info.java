@@ -2,7 +2,8 @@
 /**
  * Metrics and logs: the lists of all metrics and log events, and their encoding.
  *
- * <p>{@link FailureScope} says what an unexpected failure ends. These places are the boundaries of the scopes:
+ * <p>{@link FailureScope} lists the parts of a node that can be shut down after an unexpected exception. The exceptions of each part are
+ * caught in these places:
  *
  * <ul>
  *   <li>a connection: {@code ClientSocket.runOrClose}, {@code EffectHandler}

@@ -39,7 +39,8 @@ final class MemorySession {
     private String resumeToken = "";
     private long logins;
 
-    // The token and the attempt of the last login, whose reply may be lost
+    // The resume token and attempt number of the last login. That token stays valid, because the reply may have been
+    // lost.
     private @Nullable String usedToken;
     private int usedAttempt;
 

@@ -38,7 +38,7 @@ import net.javacrumbs.shedlock.support.LockException;
 public final class RtmLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = System.getLogger(RtmLockProvider.class.getName());
 
-    /** The service keeps a lock for so long after its release. */
+    /** The longest minimum hold time that the service accepts. For a longer {@code lockAtLeastFor}, this process holds the lock. */
     private static final Duration MIN_HOLD_MAX = Duration.ofDays(1);
 
     /** The tasks that run in a thread, the innermost one last. */
@@ -47,14 +47,17 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private final LocksClient client;
     private final String channel;
 
-    /** Has a thread only while a lock is held. That of {@link CompletableFuture} would keep the application's class loader for ever. */
+    /**
+     * Runs the timers that release locks. Its thread ends when no lock is held, unlike the timer thread of {@link CompletableFuture}, which
+     * would keep the application's class loader alive forever.
+     */
     private final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, task -> {
         Thread thread = new Thread(task, "rtm-locks-shedlock");
         thread.setDaemon(true);
         return thread;
     });
 
-    /** The longest ttl of the service, once a task has asked for more. */
+    /** The service's maximum ttl. It is unknown, and treated as unlimited, until the service has capped the ttl of a task. */
     private volatile Duration longestTtl = Duration.ofSeconds(Long.MAX_VALUE);
 
     /**
@@ -100,7 +103,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    /** The service counts whole seconds; this process ends the lock in time. */
+    /** Converts ShedLock's durations to the whole seconds that the service needs. A local timer releases the lock at the exact time. */
     private AcquireOptions terms(LockConfiguration configuration) {
         Duration atMost = Duration.ofSeconds(configuration.getLockAtMostFor().toSeconds() + 1);
         Duration ttl = atMost.compareTo(longestTtl) < 0 ? atMost : longestTtl;
@@ -110,7 +113,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         return isKeptByService ? terms.minHold(atLeast) : terms;
     }
 
-    /** A lock that existed before has the ttl of that time. */
+    /** Raises the ttl to {@code lockAtMostFor} if the lock already existed with a shorter one, and warns if the service caps it. */
     private void keepWhileOffline(Grant grant, LockConfiguration configuration) {
         Duration atMostFor = configuration.getLockAtMostFor();
         if (grant.ttl().compareTo(atMostFor) >= 0 || grant.ttl().compareTo(longestTtl) >= 0) {
@@ -128,7 +131,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    /** A task from its lock to its unlock, also when its lock is extended. */
+    /** One run of a task, from lock to unlock. Extending the lock creates a new {@code HeldLock}, but keeps this object. */
     private static final class Task {
         private final Grant grant;
         private final Deque<Task> tasksOfThread;
@@ -139,7 +142,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
                 TASKS.set(new ConcurrentLinkedDeque<>());
             }
             tasksOfThread = TASKS.get();
-            // Nobody unlocks a task whose extension has failed, or that is left to expire.
+            // Drop earlier tasks whose grants have ended. A task is never unlocked if its extension fails or it is left
+            // to expire.
             tasksOfThread.removeAll(tasksOfThread.stream()
                     .takeWhile(task -> task.grant.validFor().isZero())
                     .toList());
@@ -148,7 +152,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
 
         void end() {
             tasksOfThread.remove(this);
-            // Another thread may unlock the task, and have tasks of its own.
+            // Check the current thread's list, because unlock may be called on another thread, which has its own tasks.
             if (TASKS.get() == null || TASKS.get().isEmpty()) {
                 TASKS.remove();
             }
@@ -158,7 +162,10 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private final class HeldLock extends AbstractSimpleLock {
         private final Task task;
 
-        /** Completes with whether to release the grant. Cancelling it would leave its timers behind. */
+        /**
+         * Completes with true to release the grant, or with false when an extension replaces this object. It is never cancelled, because
+         * only normal completion cancels its timers.
+         */
         private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
         HeldLock(LockConfiguration configuration, Task task) {
@@ -178,12 +185,14 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         protected void doUnlock() {
             task.end();
             Duration left = Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
-            // The clock of ShedLock counts whole milliseconds, the start of a task may not.
+            // Compare whole milliseconds, because ShedLock's clock is truncated to them while a task's start time may
+            // not be.
             if (left.toMillis() <= task.grant.keptFor().toMillis()) {
                 task.grant.close();
                 end.complete(true);
             } else {
-                // The service ends the lock in time if this process does not live so long.
+                // Hold the lock for the remaining time. The maximum hold time frees it if this process dies before
+                // then.
                 var unused = task.grant.renewAsync(AcquireOptions.EXISTING.maxHold(left.plusSeconds(1)));
                 endAfter(left);
             }

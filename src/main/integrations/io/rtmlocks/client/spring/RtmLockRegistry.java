@@ -88,7 +88,7 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
         return HAS_DISTRIBUTED_LOCKS ? SpringLock.create(client, channel, name) : new RtmLock(client, channel, name);
     }
 
-    /** Forgets the unused locks that were last obtained at least so many milliseconds ago. The registry also does this by itself. */
+    /** Forgets the unused locks that were last obtained at least {@code age} milliseconds ago. The registry also does this by itself. */
     @Override
     public synchronized void expireUnusedOlderThan(long age) {
         long nowNanos = System.nanoTime();
@@ -123,7 +123,7 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
         }
     }
 
-    /** Nothing else names this class, so that Java loads it only where its interface exists. */
+    /** A separate class, so that Java loads it only if this version of Spring Integration has {@code DistributedLock}. */
     private static final class SpringLock extends RtmLock implements DistributedLock {
         private SpringLock(LocksClient client, String channel, String name) {
             super(client, channel, name);

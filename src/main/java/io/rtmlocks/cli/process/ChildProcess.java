@@ -96,7 +96,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         passOn(signal, this::running);
     }
 
-    /** Passes a signal on to the command alone. It could end the command's children, which do not expect it. */
+    /** Passes a signal on to the command but not to its children, which may have no handler and would be killed by it. */
     public void signal(ProcessSignals.Kind signal) {
         passOn(signal, () -> process.isAlive() ? Set.of(process.toHandle()) : Set.of());
     }

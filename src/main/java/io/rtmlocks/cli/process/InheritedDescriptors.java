@@ -163,7 +163,7 @@ public final class InheritedDescriptors {
         for (Descriptor each : descriptors) {
             if (each.mode() == WRITE_ONLY && (each.flags & APPEND) == 0 && Files.isRegularFile(each.path())) {
                 try {
-                    // The manifest of the jar opens this package.
+                    // Reflection is allowed here because the jar's manifest opens sun.nio.ch.
                     Object descriptor = Class.forName("sun.nio.ch.IOUtil")
                             .getMethod("newFD", int.class)
                             .invoke(null, each.number);

@@ -106,7 +106,7 @@ public class ProcessFamily {
                 || ProcessStatus.of(each.pid()).map(ProcessStatus::hasEnded).orElse(false));
     }
 
-    /** @param children by parent. The entries that this call has followed are removed */
+    /** @param children the child processes of each parent. This method removes the entries that it visits */
     private void addWithDescendants(List<ProcessHandle> roots, Map<ProcessHandle, List<ProcessHandle>> children) {
         Queue<ProcessHandle> found = new ArrayDeque<>(roots);
         while (!found.isEmpty()) {

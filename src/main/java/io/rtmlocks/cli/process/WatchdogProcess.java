@@ -127,7 +127,8 @@ public final class WatchdogProcess {
         long deadlineMillis = NO_DEADLINE;
         while (true) {
             long leftMillis = deadlineMillis - BootClock.systemMillis();
-            // After a suspension of this process, later deadlines may still be in the pipe.
+            // Always wait briefly for input: if this process was suspended, a newer deadline may be waiting in the
+            // pipe.
             String order =
                     orders.poll(Math.max(READ_MILLIS, Math.min(leftMillis, CHECK_MILLIS)), TimeUnit.MILLISECONDS);
             if (END_OF_ORDERS.equals(order)) {

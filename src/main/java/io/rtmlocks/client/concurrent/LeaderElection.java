@@ -161,7 +161,7 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    /** The interrupt for a loss must not end the next wait. */
+    /** Ends the leadership and clears the interrupt that signalled its loss, which would otherwise abort the next acquire. */
     private synchronized void end() {
         leadership = null;
         boolean wasInterrupted = Thread.interrupted();

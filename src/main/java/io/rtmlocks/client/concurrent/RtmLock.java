@@ -155,7 +155,10 @@ public class RtmLock implements Lock {
                 });
     }
 
-    /** A lock that existed before may have a shorter ttl. A caller that gets an exception does not unlock. */
+    /**
+     * Raises the ttl of a lock that already existed with a shorter one. Unlocks if that fails, because a caller that gets an exception will
+     * not call {@code unlock}.
+     */
     private void extendOrUnlock(@Nullable Duration ttl) {
         try {
             grant().filter(held -> ttl != null && held.ttl().compareTo(ttl) < 0).ifPresent(held -> renew(ttl));
@@ -202,7 +205,7 @@ public class RtmLock implements Lock {
         }
     }
 
-    /** A grant may have been lost by the time it arrives. */
+    /** Returns whether a new grant is still valid, and releases it if not. A grant may have been lost by the time it arrives. */
     private static boolean keepIfValid(Grant acquired) {
         boolean isValid = !acquired.validFor().isZero();
         if (!isValid) {
@@ -219,7 +222,7 @@ public class RtmLock implements Lock {
         }
         lostHolds.set(Objects.requireNonNullElse(lostHolds.get(), 0) + local.getHoldCount());
         grant = null;
-        // The service may keep the lock for this client, though the client could not rely on it any more.
+        // Release the lost grant anyway, because the service may still count this client as the owner.
         var unused = lost.releaseAsync();
         while (local.isHeldByCurrentThread()) {
             local.unlock();

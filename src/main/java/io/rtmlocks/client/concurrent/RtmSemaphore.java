@@ -77,7 +77,7 @@ public final class RtmSemaphore {
         return client.tryAcquire(channel, name, options.timeout(time));
     }
 
-    /** A lock that exists keeps its number when it is acquired. */
+    /** Sets the number of permits on first use. This takes a separate request, because acquiring does not change an existing lock. */
     private void setNumber() throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();

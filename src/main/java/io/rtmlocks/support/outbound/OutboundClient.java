@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboundClient {
 
-    /** NAT gateways and firewalls forget idle connections without telling either side, and many servers close them after 5 s. */
+    /** How long an idle connection is kept. NAT gateways and firewalls drop idle ones silently, and many servers do so after 5 s. */
     private static final int KEEP_ALIVE_SECONDS = 4;
 
     /**
@@ -80,7 +80,7 @@ public final class OutboundClient {
     /** @param body empty in the response to {@link #post} */
     public record Response(int status, MultiMap headers, Buffer body) {}
 
-    /** Blocks, on a thread of its own. */
+    /** Looks up the addresses of a host. It may block, because it is called on a separate thread. */
     @FunctionalInterface
     interface Resolver {
         InetAddress[] resolve(String host) throws UnknownHostException;
@@ -137,7 +137,7 @@ public final class OutboundClient {
         return String.valueOf(cause.getMessage());
     }
 
-    /** Blocks the first time. */
+    /** Returns the event loop that all clients share. The first call blocks while it starts Vert.x. */
     private static synchronized Context eventLoop() {
         if (eventLoop == null) {
             Vertx vertx = Vertx.vertx(new VertxOptions()
@@ -151,7 +151,7 @@ public final class OutboundClient {
         return eventLoop;
     }
 
-    /** Blocks the first time. */
+    /** Returns the HTTP client. The first call creates it, and blocks while it reads any TLS files. */
     private synchronized HttpClient http() throws IOException {
         if (http == null) {
             HttpClientOptions options = new HttpClientOptions()
@@ -237,7 +237,7 @@ public final class OutboundClient {
             return result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure)));
         }
 
-        /** Blocks. */
+        /** Does the blocking work, such as the DNS lookup, and then continues on the event loop. */
         @SuppressWarnings("FutureReturnValueIgnored") // orTimeout returns the same future
         private void prepare(Supplier<Map<String, String>> headers) {
             try {

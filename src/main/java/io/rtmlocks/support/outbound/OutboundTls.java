@@ -45,7 +45,7 @@ final class OutboundTls {
     private OutboundTls() {}
 
     /**
-     * Blocks the first time.
+     * Returns the authorities in the file. The first call for a file blocks while it is read.
      *
      * @throws IllegalArgumentException if the file cannot be used
      */

@@ -114,7 +114,7 @@ public final class WatchedFile<T> implements Supplier<T> {
             if (!content.equals(contentInUse)) {
                 T next = reader.apply(previous);
                 if (!content.equals(readContent())) {
-                    return false; // The reader may have seen a part of a write.
+                    return false; // The files changed while they were being parsed.
                 }
                 value = next;
                 contentInUse = content;
@@ -138,7 +138,7 @@ public final class WatchedFile<T> implements Supplier<T> {
             try {
                 content.add(ByteBuffer.wrap(TextFile.read(file).bytes()));
             } catch (UnreadableFileException e) {
-                content.add(ByteBuffer.allocate(0)); // The reader gives the reason.
+                content.add(ByteBuffer.allocate(0)); // Parsing the file will report why it is unreadable.
             }
         }
         return content;

@@ -32,7 +32,7 @@ public record AlignedTimers(Vertx vertx, LongSupplier nanos) {
         return scheduleMeasured(periodMillis, lateMillis -> task.run());
     }
 
-    /** The same, and tells the task for how many milliseconds it has had to wait for its context. */
+    /** Like {@link #schedulePeriodic}, but tells the task by how many milliseconds each run is late. */
     public PeriodicTask scheduleMeasured(long periodMillis, LongConsumer task) {
         PeriodicTask periodicTask = new PeriodicTask(periodMillis, task);
         periodicTask.scheduleNext();

@@ -21,7 +21,7 @@ public final class BootClock implements LongSupplier {
     /** After a suspension the clock is wrong for at most this time. */
     private static final long COMPARISON_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Above the resolution of the uptime, and of small corrections of the wall clock. */
+    /** Smaller gaps do not count as a suspension: the uptime's resolution or a correction of the wall clock can cause them. */
     private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final String UPTIME = "/proc/uptime";
@@ -61,7 +61,8 @@ public final class BootClock implements LongSupplier {
     private synchronized void addSuspension(long now) {
         comparedAt = now;
         long referenceNow = reference.getAsLong() - referenceOffset;
-        // Read last: a thread that the system stops between the two reads must not find a suspension.
+        // Read nanoTime after the reference clock, so that a delay between the two reads is not mistaken for a
+        // suspension.
         long missedNanos = referenceNow - nanoTime.getAsLong();
         if (missedNanos > suspendedNanos + TOLERANCE_NANOS) {
             suspendedNanos = missedNanos;
@@ -71,7 +72,7 @@ public final class BootClock implements LongSupplier {
     private static LongSupplier uptimeOrWallClock() {
         LongSupplier wallClock = () -> TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
         try {
-            // Not a channel: that would be closed for good when a thread is interrupted while it reads the clock.
+            // Avoid a FileChannel, which is closed permanently if a thread is interrupted while reading from it.
             RandomAccessFile uptime = new RandomAccessFile(UPTIME, "r");
             readUptime(uptime);
             return withFallback(() -> readUptime(uptime), wallClock);

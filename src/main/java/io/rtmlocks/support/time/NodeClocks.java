@@ -24,10 +24,10 @@ public record NodeClocks(LongSupplier utcMillis, LongSupplier nanos, LongSupplie
             ManagementFactory.getThreadMXBean()::getCurrentThreadCpuTime,
             new SecureRandom());
 
-    /** A process that has not run for so long counts as suspended. */
+    /** A process that has not run for this long counts as suspended. */
     private static final long PROCESS_PAUSE_MILLIS = 3_000;
 
-    /** Clocks by which work takes no CPU time. */
+    /** Creates clocks whose CPU time is always zero. */
     public NodeClocks(LongSupplier utcMillis, LongSupplier nanos, Random random) {
         this(utcMillis, nanos, () -> 0, random);
     }

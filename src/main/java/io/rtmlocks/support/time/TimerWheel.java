@@ -21,7 +21,7 @@ public final class TimerWheel {
     /** An action that waits for its time. */
     public static final class Timer {
 
-        /** Has no action. */
+        /** A placeholder for a timer that is not set. Cancelling it does nothing. */
         public static final Timer NONE = new Timer();
 
         /** The tick in which this action is due. */
@@ -65,7 +65,7 @@ public final class TimerWheel {
      */
     private static final long DISTANT_MILLIS = 600_000;
 
-    /** The fractional parts of its multiples are spread evenly, for any number of timers. */
+    /** Used to stagger periodic timers: the fractional parts of its multiples are spread evenly, for any number of timers. */
     private static final double GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
     private final Vertx vertx;
