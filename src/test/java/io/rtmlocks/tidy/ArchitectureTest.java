@@ -43,6 +43,7 @@ class ArchitectureTest {
     /** Every package of the project, and the other packages that it may use. A sub-package counts as a package of its own. */
     private static final Map<String, List<String>> ALLOWED_DEPENDENCIES = parse("""
             shard.storage:
+            support:
             support.text:
             lock.version:
             lock.model:        lock.version
