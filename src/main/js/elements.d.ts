@@ -214,9 +214,10 @@ export class RtmLockElement extends HTMLElement {
   /** What the element is doing. */
   readonly state: FormState;
   /**
-   * Whether the user may change and submit the form. Without a mode, that is so only while the page has the lock and the form is current.
-   * It stays true during a brief outage, for as long as the lock is valid; a submission then waits for the connection or is refused.
-   * The fields accept input earlier: from the start, until the form is stale or somebody else is known to have the lock.
+   * Whether the user may change and submit the form. Without `lock-on-edit`, `warn-only` or `fail-open`, that is true only while the page
+   * has the lock and the form is current. It stays true during a brief outage, for as long as the lock is valid; a submission then waits
+   * for the connection or is refused. The fields accept input earlier: from the start, until the form is stale or somebody else is known to
+   * have the lock.
    */
   readonly editable: boolean;
   /** Resolves to a fresh ticket, for a request that your own script sends. Rejects unless the page gets the lock and may save. */

@@ -20,8 +20,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  *
  * Values are compared without regard to the order of keys. If a save got no answer and the page has had the lock ever since, the backend
  * may also have trimmed its strings. It may have set other fields too, such as a timestamp, if the version is a counter that has grown by
- * exactly one and every field that the save changed is stored. Newer edits then take those fields over. Any other difference
- * is a conflict.
+ * exactly one and every field that the save changed is stored. Those fields are then copied into the user's newer edits. Any other
+ * difference is a conflict.
  *
  * **Saving.** The handle saves before `release`, `give`, an `update` to another lock, an idle release, `logout` and a `withLock` that joins
  * it, and waits for that save. It also saves two seconds before an announced end of its grant. If the app uses tickets, it saves five
@@ -58,7 +58,7 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * await lock.release();
  */
 export function lockHandle<Value = any>(rtm: RTM, options?: Loose<HandleOptions<NotInferred<Value>>> | null): LockHandle<Value>;
-/** The same. `ReturnType<typeof lockHandle>` reads this signature, and so has an untyped value. */
+/** Creates the handle of a lock. This overload exists so that the value type of `ReturnType<typeof lockHandle>` is `any`. */
 export function lockHandle<Value = any>(
   rtm: RTM, options?: Loose<HandleOptions<StatedOrAny<Value>>> | null,
 ): LockHandle<StatedOrAny<Value>>;
@@ -89,7 +89,7 @@ export interface ResponseError<Body = any> extends Error {
 
 /** The options of a handle that load and save a document. You can also call them yourself, with the grant of a `withLock`. */
 export interface DocumentAccess<Value> {
-  /** Reads the document as its owner. */
+  /** Reads the document while holding its lock. */
   load: (grant: Grant) => Promise<Versioned<Value>>;
   /** Reads the document without the lock. */
   preview: (lock: LockRef) => Promise<Versioned<Value>>;
@@ -111,7 +111,7 @@ export interface DocumentAccess<Value> {
  * @example const lock = lockHandle(rtm, { channel: "documents", lockName: "7", ...documentAt("/documents/7"), saveAfterMs: 1000 });
  */
 export function documentAt(url: DocumentUrl, options?: DocumentOptions & { json?: false }): DocumentAccess<string>;
-/** The same for a value of another type, which travels as JSON. */
+/** Returns the `load`, `preview` and `save` for a document that is not a string, and is sent as JSON. */
 export function documentAt<Value = any>(url: DocumentUrl, options: DocumentOptions): DocumentAccess<Value>;
 
 /** The changes to one document that the backend has not confirmed. */
@@ -130,7 +130,7 @@ export interface UnsavedEdits {
   drafts: Draft[];
   /** Why the edits are not saved, if something has failed or the lock was lost. */
   error?: HandleState["error"];
-  /** Drops the edits and deletes the drafts. It works without `this`. */
+  /** Drops the edits and deletes the drafts. The method does not use `this`, so you can pass it as a callback. */
   discard(): void;
 }
 

@@ -30,7 +30,7 @@ export function lockHandle(rtm, initial) {
    */
   const closing = new Map();
   const store = createStore(() => {
-    // After a freeze, the app may read the state before any timer has ended the grant.
+    // When a frozen page resumes, the app may read the state before the timer that ends an expired grant has fired.
     if (current) port.grants.check();
     return current?.editing.state() ?? OFF;
   });

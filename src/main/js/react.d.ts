@@ -14,7 +14,10 @@ export interface LockState<Value = any>
     Pick<LockHandle<Value>, "acquire" | "release" | "save" | "edit" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give"> {
   /** Whether this page holds the lock: `status` is `held` or `ending`. */
   mine: boolean;
-  /** Whether `owner` is known. It is false until the service has answered, and while it cannot. Do not show the lock as free then. */
+  /**
+   * Whether `owner` is known. It is false until the service has answered, and while the service is unreachable. Do not show the lock as
+   * free then.
+   */
   ownerKnown: boolean;
   /** The user ID of the owner, or an empty string if the lock is free. It needs the right `subscribe`, like the next three fields. */
   owner: string;

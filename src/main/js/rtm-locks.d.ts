@@ -8,11 +8,14 @@ export type ChannelType = number | "MESSAGE" | "STREAM";
 /** The type of a channel as it appears in replies and events. */
 export type ChannelTypeName = "MESSAGE" | "STREAM";
 
-/** A name as a call takes it. An integer stands for its digits, and an object for its JSON. Replies and events have the string. */
+/**
+ * A name that you pass to a call. An integer is converted to its digits, and an object to the result of its `toJSON`. Replies and events
+ * contain the resulting string.
+ */
 export type Name = string | number | bigint | { toJSON(): string | number };
 
 /**
- * Options as a call takes them: a name may be any `Name`, and an optional one may be `null`, which means its default.
+ * The options that you pass to a call. A name may be any `Name`, and an optional property may be `null`, which selects its default.
  *
  * A call checks its arguments by the service's rules. A bad argument gives the error that the service would send, and has no effect.
  * For example, an invalid `releaseLock` leaves you with the lock.
@@ -157,8 +160,8 @@ export interface GrantSignal {
    * Returns the number of milliseconds from now during which the lock can neither expire nor reach an end that the client knows about.
    * Returns 0 once that time has run out.
    *
-   * The client counts only 98 % of each time, because clocks drift. It stops a further 400 ms before a known end, such as the maximum hold
-   * time, because a browser cannot detect that its device has slept for less than that.
+   * The client counts only 98 % of each duration, because clocks drift. It stops a further 400 ms before a known end, such as the maximum
+   * hold time, because a browser cannot detect that its device has slept for less than that.
    */
   validForMs(): number;
   /**
@@ -913,7 +916,7 @@ export type LockLostCause =
   | "MAX_HOLD"
   /** The deadline of a lock that is not `renewable` has come. */
   | "DEADLINE"
-  /** A handle gave way to a waiter after `idleMs`. */
+  /** A handle released the lock for a waiter, because its own user was inactive for `idleMs`. */
   | "IDLE"
   /** This client released the lock or handed it over, as with a handle's `give`. After a hand-over, `to` names the recipient. */
   | "RELEASED"
@@ -1130,8 +1133,8 @@ export interface LockApi {
    * list their locks. Do not acquire any other lock inside the function.
    *
    * While this call waits for an earlier call of the same client, later calls may overtake it, because the earlier call may need them to
-   * finish. Once only such overtakers are in its way, it holds further calls back for a second, and twice as long each time, so that it
-   * gets its turn.
+   * finish. To avoid starvation, once this call is blocked only by calls that overtook it, it stops further calls from overtaking for a
+   * second. That period doubles each time.
    * @example
    * await rtm.lock.withLock({ channel: "shop", lockNames: ["cart", "stock"], create: true }, async ({ locks: [cart, stock] }) => {
    *   await move(cart.fencingToken, stock.fencingToken);
@@ -1187,24 +1190,24 @@ export interface LockApi {
 
 /** The status of a handle, which `lockHandle` from `rtm-locks/handle` creates. */
 export type LockStatus =
-  /** It neither has nor wants the lock. */
+  /** The handle neither has nor wants the lock. */
   | "idle"
-  /** It has asked and has no answer yet, or `load` is running. */
+  /** The handle has asked for the lock and has no answer yet, or `load` is running. */
   | "pending"
-  /** It is in the queue. */
+  /** The handle is waiting in the lock's queue. */
   | "waiting"
   | "held"
-  /** It is about to lose or release the lock, and makes its last save. */
+  /** The handle is about to lose or release the lock, and is making its last save. */
   | "ending";
 
 /** What a handle is doing, in words for the user. Unlike `status`, it says why the handle is `pending`, and when it is offline. */
 export type LockPhase =
   | Exclude<LockStatus, "pending">
-  /** It has asked for the lock and has no answer yet. */
+  /** The handle has asked for the lock and has no answer yet. */
   | "connecting"
-  /** It has the lock, and is loading the data. */
+  /** The handle has the lock, and is loading the data. */
   | "loading"
-  /** It has or wants the lock, and the service cannot be reached. An owner stays `editable` until its grant ends. */
+  /** The handle has or wants the lock, and the service cannot be reached. An owner stays `editable` until its grant ends. */
   | "offline";
 
 /** The data that a lock protects, as `load` returns it and `save` gets it. */
@@ -1215,10 +1218,10 @@ export interface Versioned<Value = any> {
   version: any;
 }
 
-/** `any` in place of `unknown`, which `ReturnType` and `Parameters` put in for a value type that is not stated. */
+/** Turns `unknown` into `any`. `ReturnType` and `Parameters` infer `unknown` if the app has not specified a value type. */
 export type StatedOrAny<Value> = unknown extends Value ? any : Value;
 
-/** The same type, in a place from which TypeScript does not infer it. */
+/** Equals `Value`, but prevents TypeScript from inferring the type argument from this position. */
 export type NotInferred<Value> = [Value][Value extends unknown ? 0 : never];
 
 /**
@@ -1228,20 +1231,24 @@ export type NotInferred<Value> = [Value][Value extends unknown ? 0 : never];
 export type Loaded<Value = any> = { value: Value; version?: any } | { value?: undefined; version?: any } | null | void;
 
 /**
- * The result of `load` and `preview`, which is checked only if you state the value type. Without one, the last member of the union is
- * `any`, and accepts everything. With one, no value fits that member. A row with a column `version` passes for `{ version }`.
+ * The return type of `load` and `preview`, which is checked only if you specify the value type. If you do not, the last member of the union
+ * becomes `any` and accepts everything. If you do, nothing matches that member. Note that a database row with a `version` column is
+ * accepted as `{ version }`.
  */
 type LoadResult<Value> = Loaded<Value> | PromiseLike<Loaded<Value>> | (Value & { value: never; version: never });
 
-/** A value that the user has edited and that could not be saved. It stays until it is discarded, passed to `edit`, or found stored. */
+/**
+ * A value that the user has edited and that could not be saved. It stays until it is discarded, passed to `edit`, or the handle finds the
+ * same value in the stored data.
+ */
 export interface Draft<Value = any> {
   /** What was passed to `edit`. */
   value: Value;
   /** The stored value that the user began with, if it is known. Compare it with `value` to see what the user has changed. */
   base?: Value;
-  /** Whether it outlives a reload. It does not if `sessionStorage` is missing or full. */
+  /** Whether the draft survives a reload. False if `sessionStorage` is missing or full. */
   stored: boolean;
-  /** Removes the draft for good. It works without `this`. */
+  /** Deletes the draft permanently. The method does not use `this`, so you can pass it as a callback. */
   discard(): void;
 }
 
@@ -1259,7 +1266,7 @@ export interface HandleOptions<Value = any>
    * Any other result, such as the text itself, gives the handle no value. An `edit` is saved all the same, with a warning in the console.
    * A failed `Response` counts as an error, as it does for `save`.
    *
-   * An app that uses `touch` shows the data here. Edits made until that has finished are a conflict.
+   * If your app uses `touch`, display the data in this function. Edits made before the function has finished count as a conflict.
    */
   load?: (grant: Grant) => LoadResult<Value>;
   /**
@@ -1282,19 +1289,28 @@ export interface HandleOptions<Value = any>
    * `position` changes. It needs `load`, and never replaces unsaved edits. It gets no grant, so it cannot send a ticket.
    */
   preview?: (lock: LockRef) => LoadResult<Value>;
-  /** Also save when this time has passed since the latest edit, or five times as long since the first unsaved one. */
+  /** Also save once the user has made no edit for this long. If the user keeps editing, save after five times this long at the latest. */
   saveAfterMs?: number;
   /** Called once for each of the `drafts`, even after the handle has been released or switched off. */
   onDraft?: (draft: Draft<Value>) => void;
   /** Do not ask for the lock until `acquire`, `edit` or `touch` is called. */
   manual?: boolean;
-  /** The stored value, if the app knows it without the lock. The handle shows it, and bases early edits on it. */
+  /**
+   * The stored value, if the app already knows it. The handle shows this value, and bases edits on it that are made before the lock is
+   * granted.
+   */
   value?: Value;
-  /** Defaults to true. With false, a busy lock is a refusal and a lost lock is not taken again. Unsaved edits are then given up. */
+  /**
+   * Whether to wait in the queue. Defaults to true. With false, the request fails if the lock is busy, and a lost lock is not acquired
+   * again. Unsaved edits are then given up.
+   */
   wait?: boolean;
-  /** Give way after this time without an edit, if somebody is waiting. The handle saves first, and is `idle` afterwards. */
+  /** Release the lock after this time without an edit, if somebody is waiting. The handle saves first, and is `idle` afterwards. */
   idleMs?: number;
-  /** How long `endsAt` warns before the handle gives way. Defaults to 30,000, or half of `idleMs` if that is less. */
+  /**
+   * How long before a release for inactivity the handle sets `endsAt` as a warning. Defaults to 30,000, or half of `idleMs` if that is
+   * less.
+   */
   idleWarningMs?: number;
   /**
    * For an app that uses `touch`: tells whether the stored data is still what the page showed before the user's unsaved edits. It is called
@@ -1306,15 +1322,15 @@ export interface HandleOptions<Value = any>
    */
   isCurrent?: (grant: Grant) => boolean | Promise<boolean>;
   /**
-   * Called when the lock is lost or refused, and when the handle ends with edits that `save` has not stored. If there is no other reason
-   * for that, the cause is `NOT_SAVED`.
+   * Called when the lock is lost or refused, and when the handle ends with edits that `save` has not stored. If no other error explains the
+   * unsaved edits, the cause is `NOT_SAVED`.
    */
   onLost?: (reason: LockLostError | RtmError) => void;
   /**
    * For an app that uses `touch`: called when unsaved edits are given up because they may be based on old data, or `load` is about to
-   * replace them. Keep a copy for the user here. It is called again for each edit during `load`. Without it, `onLost` gets the error with
-   * the cause `CONFLICT`, which is also in `error` until the next save. Without `onLost`, it is also called when the handle ends with
-   * unsaved edits, and the reason goes to the console.
+   * replace them. Keep a copy for the user here. It is called again for each edit during `load`. If you omit `onConflict`, `onLost` gets an
+   * error with the cause `CONFLICT`, which is also in `error` until the next save. If you omit `onLost`, `onConflict` is also called when
+   * the handle ends with unsaved edits, and the reason goes to the console.
    */
   onConflict?: (grant: Grant) => void;
 }
@@ -1335,7 +1351,7 @@ export interface HandleState<Value = any> {
   version?: any;
   /** The lock that this state is about, or null if the handle is off. */
   lock: LockRef | null;
-  /** Where the handle stands with the lock. */
+  /** Whether the handle is idle, or is requesting, waiting for, holding or giving up the lock. */
   status: LockStatus;
   /** The grant while the status is `held` or `ending`. */
   grant: Grant | null;
@@ -1350,11 +1366,14 @@ export interface HandleState<Value = any> {
   /** Whether a take-over by this page is under way. */
   takingOver: boolean;
   /**
-   * The latest end of the grant, if it has one, on the clock of `Date.now()`: use it for a countdown. It follows every change, and is up to
-   * 2 % early, because clocks differ in speed.
+   * When the grant ends at the latest, if it has a time limit, on the clock of `Date.now()`: use it for a countdown. It follows every
+   * change, and is up to 2 % early, because clocks differ in speed.
    */
   expiresAt?: number;
-  /** A warning: the hold ends at this time, on the clock of `Date.now()`. A maximum hold time is announced 30 seconds ahead. */
+  /**
+   * Set when the user should be warned that the lock is about to end: the time of that end, comparable with `Date.now()`. For a maximum
+   * hold time, it is set 30 seconds ahead.
+   */
   endsAt?: number;
   /** When `editable` becomes false. With autosave, that is up to five seconds before `endsAt`, to leave time for the last save. */
   editableUntil?: number;
@@ -1407,12 +1426,13 @@ export interface LockHandle<Value = any> {
    */
   save(): Promise<boolean>;
   /**
-   * Replaces the value with what the user has made of it. The handle saves it, or else keeps it as a draft. The idle time starts again, and
-   * an `idle` handle asks for the lock.
+   * Replaces the value with the user's edited value. The handle saves it, or else keeps it as a draft. The idle time starts again, and an
+   * `idle` handle asks for the lock.
    */
   edit(value: Value): void;
   /**
-   * The same for an app that keeps the text itself. After the first `edit`, it only reports that the user is active.
+   * Reports an edit without passing the value, for an app that keeps the text itself. Once you have called `edit`, `touch` only reports
+   * that the user is active.
    *
    * In a component, prefer `edit`. A change that is made together with an unmount or a change of the lock is never rendered, so a `save`
    * that reads the component's state misses it.
@@ -1433,7 +1453,7 @@ export interface LockHandle<Value = any> {
 
 /** Who owns a lock. It is a new object after each change of this lock, and only then. */
 export interface OwnerState {
-  /** Unless it is `ready`, the other properties describe a free lock. */
+  /** Whether the owner is known. Unless the status is `ready`, the other properties describe a free lock. */
   status: "loading" | "ready" | "error";
   /** Why the lock cannot be watched. If it is `retryable`, the store goes on trying. */
   error?: RtmError;
@@ -1447,7 +1467,7 @@ export interface OwnerState {
   note?: string;
   /** The owner's display name and avatar. */
   profile?: Profile;
-  /** The same for each of the first 20 `users`, in their order. */
+  /** The display names and avatars of the first 20 `users`, in the same order. */
   profiles?: (Profile | undefined)[];
   /** Whether this tab holds the lock; false as soon as its grant is lost. Use it for display only: a write needs the grant. */
   mine: boolean;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The client of the lock service for browsers. rtm-locks.d.ts has its API.
+ * The browser client of the lock service. Its API is documented in rtm-locks.d.ts.
  *
  * The folders are layers, and a module imports only from its own layer and those below it. .ci/linters/eslint.config.js enforces that.
  *

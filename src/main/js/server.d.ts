@@ -79,7 +79,7 @@ export interface WebhookEvent {
   type: "hold.started" | "hold.ended" | "journal.started" | "journal.gap" | (string & {});
   /** The time of the event in ISO 8601. */
   timestamp: string;
-  /** The events of a hold have all of these fields. */
+  /** The details of the event. `hold.started` and `hold.ended` have all of these fields. */
   data: {
     channel?: string;
     channelType?: ChannelTypeName;
@@ -91,7 +91,7 @@ export interface WebhookEvent {
   };
 }
 
-/** The methods work without `this`. They reject with a `TypeError` for a bad argument. */
+/** The result of `createBackend`. Its methods do not use `this`, and reject with a `TypeError` for a bad argument. */
 export interface Backend {
   /**
    * Signs a login token with HS256.

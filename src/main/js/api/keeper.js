@@ -23,7 +23,7 @@ export function createKeeper(session, options, listener) {
     if (error !== reported && !isHolding(claim)) onRefusal((reported = error));
   };
 
-  /** Whether the lock changed hands before a grant that ended too soon to be reported. The next grant then reports the change. */
+  /** Set if a grant with `changedHands` ended before the listener was told of it. The next grant then gets `changedHands` instead. */
   let hasMissedChange = false;
   const onGrant = (/** @type {Grant} */ grant) => {
     if (hasMissedChange) grant.changedHands = true;

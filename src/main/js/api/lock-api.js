@@ -19,7 +19,7 @@ import { blockerOf, isHolding } from "../locks/lock-turns.js";
  *   & { isAwaitedBy?: (holder: Claim) => boolean, onClaim?: (claim: Claim) => void }} TaskOptions
  */
 
-/** A nested call is refused after it has waited this long for the task that made it and is awaiting it. */
+/** A nested `withLock` is refused as a deadlock once it has waited this long for the outer `withLock`, whose function is awaiting it. */
 const NESTED_MS = 2000;
 /** If a call has waited this long for another call of the same client, the console warns that it may be waiting for itself. */
 const SUSPICIOUS_MS = 10_000;

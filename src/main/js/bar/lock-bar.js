@@ -40,7 +40,7 @@ export function createLockBar(container) {
   const actions = {
     resume: () => lock.acquire(),
     retry: () => (lock.grant ? lock.save() : lock.acquire()),
-    // Unlike `touch`, this never counts as an edit.
+    // Use `acquire` to restart the idle time, because `touch` could count as an edit.
     keepEditing: () => lock.acquire(),
     ask: () => lock.ask(say({ text: "askMessage" })).then(() => (context.hasAsked = true)),
     moveHere: () => takeOver(true),
@@ -69,7 +69,7 @@ export function createLockBar(container) {
       draft.discard();
     };
     return {
-      // All drafts are of the same value, so they have the same key.
+      // A handle has one value instead of separate fields, so all its drafts get the same key.
       draft: { key: "", kind: "", label: "", text },
       use: lock.editable && restored !== undefined ? use : undefined,
       discard: draft.discard,

@@ -27,7 +27,7 @@ const locks = new Map();
 let notice;
 let isWatching = false;
 
-/** The drafts of an earlier page are left out, because the user was asked about them when that page was left. */
+/** The unsaved edits by lock. Drafts of an earlier page are left out, because the user was warned about them when leaving that page. */
 const unsavedByLock = () =>
   new Map(unsavedEdits().filter(({ stage }) => stage !== "earlierPage").map((edits) => [identityOf(edits.lock), edits]));
 

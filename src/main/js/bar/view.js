@@ -73,7 +73,8 @@ function problemOf(state, { failure, settledError }) {
   if (state.phase === "offline" && isOnlyOutage) return { text: state.grant ? "offline" : "unreachable" };
   // The error of a conflict lasts until the next save, but there is nothing to say once the user has dealt with the draft.
   if (line?.text === "conflict" && error === settledError && !state.drafts.length) return undefined;
-  // The edits of a failed last save have become a draft.
+  // If an idle handle has drafts, the error came from its last save. It only looks like a failed load because drafts do not count as
+  // `unsaved`.
   return line?.text === "loadFailed" && state.phase === "idle" && state.drafts.length ? { ...line, text: "saveFailed" } : line;
 }
 
@@ -93,17 +94,18 @@ export function handleView(state, context) {
   const isStuck = !grant && phase !== "connecting" && phase !== "loading";
   if (unsaved && isStuck) shown.warnings.unshift({ text: "unsavedKept" });
   else if (unsaved && problem?.text !== "saveFailed") shown.notes.unshift({ text: "unsaved" });
-  // Without a value, the handle may not know about the app's edits.
+  // Say "saved" only if the handle has the value. Otherwise the app may have edits that the handle does not know about.
   else if (!unsaved && grant && value !== undefined && !drafts.length && !problem) shown.notes.unshift({ text: "saved" });
-  // A page can have many bars, so only one with a warning floats.
+  // `acceptsInput` keeps the bar from floating merely because the editor is read-only. A page can have many bars, so only one with a
+  // warning should float.
   return { ...shown, acceptsInput: true };
 }
 
 const textOf = (/** @type {unknown} */ value) => (typeof value === "string" ? value : (JSON.stringify(value) ?? ""));
 
 /**
- * How to show a draft, and the value that restores it. There is no such value if it would undo a later change. Of a record, only the fields
- * that the user has changed count.
+ * Returns the text to show for a draft, and the value to pass to `edit` to restore it. `restored` is undefined if restoring would undo a
+ * later change. For an object, only the fields that the user has changed are shown and restored.
  * @param {Pick<Draft, "value" | "base">} draft @param {unknown} current @returns {{ text: string, restored?: unknown }}
  */
 export function draftView({ value, base }, current) {

@@ -42,8 +42,8 @@ function orRefusal(read) {
 }
 
 /**
- * Copies the options as JSON would, so `NaN`, `Infinity` and functions become unset. A guard (unknown-options.js) keeps such a value
- * instead, so that its check fails.
+ * Copies the options as JSON would, so `NaN`, `Infinity` and functions become unset. An option that protects data, such as `fencingToken`
+ * (see `GUARDS`), keeps its invalid value, so that the call is refused instead of running unprotected.
  * @param {string} call @param {Json} given @param {(string | undefined)[]} taken @returns {Options}
  */
 function copyOf(call, given, taken = CHECKS[call].map(({ field }) => field)) {

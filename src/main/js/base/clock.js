@@ -17,7 +17,10 @@ export const VALID_PART = 0.98;
 /** Browsers round both clocks, some to 100 ms, so a difference below this does not count as a jump. */
 const JUMP_MS_MIN = 200;
 
-/** The longest sleep that can go unnoticed. Before it, the clocks may have drifted apart by almost `JUMP_MS_MIN` in the other direction. */
+/**
+ * The longest sleep of the device that `now` can miss. It is twice the threshold, because the clocks may already have drifted apart by
+ * almost `JUMP_MS_MIN` in the other direction.
+ */
 export const UNNOTICED_MS_MAX = 2 * JUMP_MS_MIN;
 
 /**
@@ -26,7 +29,7 @@ export const UNNOTICED_MS_MAX = 2 * JUMP_MS_MIN;
  */
 const DIALOG_MS_MIN = 1000;
 
-/** A browser's timer with a longer delay fires at once. */
+/** The longest delay of `setTimeout`. With a longer one, the timer fires immediately. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;
 
 const wallAheadMs = () => Date.now() - performance.now();

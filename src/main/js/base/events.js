@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How the SDK calls the app: listeners of events, and stores. */
+/** Utilities for calling the app's code safely: event listeners, and stores with subscribers. */
 import { inItsZone } from "./clock.js";
 import { requireFunction } from "./errors.js";
 
@@ -27,7 +27,7 @@ export function safely(run) {
 }
 
 /**
- * Wraps a callback of the app, so that it runs through `safely` and in the Angular zone that it comes from.
+ * Wraps a callback of the app, so that it runs through `safely` and in the Angular zone in which it was registered.
  * @template {unknown[]} A
  * @param {(...args: A) => unknown} callback
  */

@@ -11,7 +11,10 @@ import { warnOnce } from "./warnings.js";
 /** @import { Json } from "./internal.js" */
 
 const TYPOS_MAX = 2;
-/** A shorter name may have only one typo, or it would resemble unrelated words. */
+/**
+ * From this length on, an option's name is recognized with up to `TYPOS_MAX` typos. A shorter name may have only one, or it would match
+ * unrelated words.
+ */
 const LONG_NAME_MIN = 10;
 
 /** The names that some call accepts, or that occur in an object that the SDK returns. */
@@ -32,7 +35,10 @@ const KNOWN = new Set([
 
 const OF_WRITE = ["channelType", "lockName", "fencingToken", "ticket", "majorRevision"];
 
-/** The guards of each operation, and of the objects inside a request. @type {Record<string, string[] | undefined>} */
+/**
+ * The guards (options that protect against data loss) of each operation, and of the objects inside a request.
+ * @type {Record<string, string[] | undefined>}
+ */
 export const GUARDS = {
   setChannelMetadata: OF_WRITE,
   updateChannelMetadata: OF_WRITE,

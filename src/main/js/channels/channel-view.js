@@ -19,7 +19,10 @@ import { startTimer } from "../base/clock.js";
  * @property {(lock: ChannelRef & { lockName: string }) => boolean} asksFor
  */
 
-/** The service delays the event of the next owner by at most 200 ms. */
+/**
+ * How long a change that may be transient is held back. It exceeds the 200 ms by which the service may delay the event about the next
+ * owner.
+ */
 const SETTLE_MS = 250;
 
 /** @type {LockView} */

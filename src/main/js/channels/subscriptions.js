@@ -60,7 +60,7 @@ const textOf = ({ withLock = true, withStorage = false, withQueue = false }) => 
  * @param {(channel: ChannelRef) => boolean} parts.hasLocksIn whether the session may own or wait for a lock there
  * @param {() => boolean} parts.isLoggedIn
  * @param {() => boolean} parts.isEnded
- * @param {(run: () => void) => void} parts.revive undoes a logout
+ * @param {(run: () => void) => void} parts.revive allows the client to connect again after a logout, and then calls `run`
  */
 export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedIn, isEnded, revive }) {
   /** @type {Map<string, Channel>} */
@@ -152,7 +152,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     const wanted = optionsOf(channel, own);
     muted.delete(channel);
     if (!wanted && !(sent && isLoggedIn())) return void (channels.get(channelKeyOf(ref)) === channel && channels.delete(channelKeyOf(ref)));
-    // A watch connects by itself. The app's own subscription waits for the next login.
+    // Only a watcher makes the client connect. If just the app's own `subscribe` uses the channel, wait for the next login.
     if (isEnded() || !(watchers.size || isLoggedIn())) return;
     const finish = (/** @type {Promise<Reply>} */ request) => void request.then(() => sync(channel), (e) => onFailure(channel, e));
     if (!wanted && !hasLocksIn(ref)) return finish(unsubscribe(channel, false));
@@ -214,7 +214,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
 
     // Events from the session
 
-    /** @param {LockEvent} event @returns whether it is for the app's listeners too */
+    /** @param {LockEvent} event @returns whether the event should also be passed to the app's listeners */
     onLockEvent(event) {
       const channel = channels.get(channelKeyOf(event));
       if (!channel) return true;
@@ -223,7 +223,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       return event.eventType !== "QUEUE" || !!channel.own?.withQueue;
     },
 
-    /** This client has got or lost a grant. @param {GrantRef} grant */
+    /** Updates the channel's watchers after this client has received or lost a grant. @param {GrantRef} grant */
     onOwnGrant(grant) {
       const channel = channels.get(channelKeyOf(grant));
       channel?.view.onOwnGrant(grant);
@@ -244,7 +244,10 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
       if (!channel.own) sync(channel);
     },
 
-    /** Unsubscribes from the muted channels in which the client no longer has or wants a lock. */
+    /**
+     * Unsubscribes from the channels that stayed subscribed only for the sake of a lock, once the client neither holds nor wants a lock
+     * there.
+     */
     tidy: () => [...muted].forEach(sync),
 
     onLogin() {

@@ -13,7 +13,7 @@ import { MARKER, ownAttributeOf } from "./read-only.js";
 const page = globalThis;
 
 /**
- * A `setReadOnly` that leaves an editor read-only if the app has made it so.
+ * Creates a `setReadOnly` function that undoes only its own change, so an editor that the app made read-only stays read-only.
  * @param {() => boolean} isReadOnly @param {(isReadOnly: boolean) => void} set
  */
 const readOnlySwitch = (isReadOnly, set, isLocked = false) => (/** @type {boolean} */ locks) => {
@@ -215,7 +215,8 @@ const frame = (element) => ({
     listen();
     element.addEventListener("load", listen);
     addEventListener("blur", function onBlur() {
-      // The window outlives the frame, and would keep it and its form in memory. A frame that returns is attached again.
+      // Remove this listener once the frame is gone, or the window would keep the frame and its form in memory. If the frame is inserted
+      // again, the adapter attaches again.
       if (!element.isConnected) return removeEventListener("blur", onBlur);
       if (element !== element.getRootNode().activeElement) return;
       // `document.open` removes the frame's listeners without an event, so add them again whenever the user enters the frame.

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Infers from how a rendering was reached, such as by a link, Back or a submission, whether it shows the stored data. Pure. */
+/**
+ * Pure functions that infer whether a form shows the stored data from how the user reached it, such as by a link, Back or a submission. A
+ * *rendering* is one copy of the form as the server produced it.
+ */
 /** @import { Basis } from "./ledger.js" */
 
 /**
@@ -8,7 +11,8 @@
  *
  * What the earlier renderings of a lock's form in this tab have recorded.
  * @typedef {object} Trail
- * @property {Basis | null} [basis] the basis of the latest rendering; null if the browser may have refilled it with outdated values
+ * @property {Basis | null} [basis] identifies the stored data behind the latest rendering; null if the browser may have refilled it with
+ *   outdated values
  * @property {number} [values] the hash of the values in the latest rendering that showed stored data
  * @property {string} [entry] the key of the latest rendering's entry in the tab's history
  * @property {boolean} [isMixed] the renderings did not all show the same data
@@ -72,7 +76,7 @@ export function arrive(trail, { basis, version, values }, { navigation, entry, i
 }
 
 /**
- * Returns the trail for a page that has been restored from the back/forward cache.
+ * Returns the form's history (`Trail`) to store when its page is restored from the back/forward cache.
  * @param {Arrival} arrival @param {Trail} trail @returns {Trail}
  */
 export const returnTo = (arrival, { isMixed }) => ({ ...arrival.trail, isMixed });

@@ -52,7 +52,7 @@ const CSS = `
   button:hover { background: color-mix(in srgb, currentColor 10%, transparent) }
   :focus-visible { outline: 2px solid; outline-offset: 2px }`;
 
-/** The same rules for a host without a shadow tree. @param {string} tag */
+/** Rewrites the style sheet for a host element that has no shadow tree. @param {string} tag */
 const cssWithin = (tag) => `:where(${tag}) { ${CSS.replace(/:host(?:\((.*?)\))?/g, "&$1")} }`;
 
 let bars = 0;
@@ -65,7 +65,11 @@ function create(tag, attributes, ...children) {
   return element;
 }
 
-/** Leaves equal texts alone, so that a screen reader does not repeat them. @param {Element} parent @param {[string, string][]} lines */
+/**
+ * Shows the lines in `parent`. Unchanged lines are not touched, so that a screen reader does not repeat them.
+ * @param {Element} parent
+ * @param {[string, string][]} lines
+ */
 function showLines(parent, lines) {
   lines.forEach(([part, text], i) => {
     const line = parent.children[i] ?? parent.appendChild(create("div", { part }));
@@ -130,7 +134,7 @@ export function createBar(host, { say, onAction, onDraftSettled, region }) {
     if (floats && "showPopover" in bar && !bar.matches(":popover-open")) bar.showPopover();
   };
 
-  /** The technical cause of a failure is for developers. @param {Line[]} lines */
+  /** Logs the technical causes of failures to the console, because they are meant for developers, not for users. @param {Line[]} lines */
   const logReasons = (lines) => {
     const reasons = lines.flatMap(({ reason }) => reason ?? []).join("; ");
     if (reasons && reasons !== loggedReasons) console.warn(`rtm-locks: ${(loggedReasons = reasons)}`);
@@ -158,13 +162,13 @@ export function createBar(host, { say, onAction, onDraftSettled, region }) {
     const title = create("div", { part: "draft-label", id: `${id}-${i}` }, mayBeSaved ? say({ text: "sentDraft", label: name }) : name);
     const notes = hasChanged ? [create("div", { part: "draft-note" }, say({ text: "changedSince" }))] : [];
     const content = draft.text || say({ text: kind === "checkbox" ? "uncheckedDraft" : "emptyDraft" });
-    // A long text scrolls, also with the keyboard.
+    // `tabindex` lets keyboard users scroll a long text.
     const text = create("div", { part: "draft-text", tabindex: "0" }, content);
     return create("div", { part: "draft", role: "group", "aria-labelledby": title.id },
       create("div", { class: "rtm-text" }, title, ...notes, text), create("div", { part: "actions" }, ...choices.map(choose)));
   };
 
-  /** Of several drafts of one field, the latest is used. */
+  /** The drafts that can be restored. If a field has several, only the latest is included. */
   const usable = () => [...new Map(offers.filter(({ use }) => use).map((offer) => [idOf(offer.draft), offer])).values()];
 
   const useAll = () => {
@@ -198,7 +202,7 @@ export function createBar(host, { say, onAction, onDraftSettled, region }) {
       showLines(status, [view.message, ...view.notes].map((line, i) => [i ? "note" : "message", say(line)]));
       logReasons([view.message, ...view.warnings]);
       showLines(alert, view.warnings.map((line) => ["warning", say(line)]));
-      // The page's styles for alerts would make even an empty one visible.
+      // Remove the alert element while it is empty, because the page's own styles for alerts could make it visible.
       if (region && !view.warnings.length) alert.remove();
       else if (region && !alert.parentNode) status.after(alert);
       ACTIONS.forEach((text, i) => {

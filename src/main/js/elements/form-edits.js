@@ -92,8 +92,8 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     },
 
     /**
-     * Reads these parts into the ledger. A change of an invisible field counts as an edit only if no other change explains it, because such
-     * a field may merely mirror an editor or count rows.
+     * Records the current values of these fields and widgets in the ledger. A change of an invisible field counts as an edit only if no
+     * other change explains it, because the field may merely mirror an editor or count rows.
      * @param {Part[]} some @param {(part: Part) => Cause} causeOf @param {Part} [origin] where the user has acted
      * @returns {Cause[]} the cause of each change
      */

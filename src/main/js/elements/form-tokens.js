@@ -15,7 +15,7 @@ const CARRIERS = "input[type=hidden][name], meta[name]";
 /** @param {string} name */
 export const isTokenName = (name) => TOKEN_NAMES.has(name) || TOKEN_ENDING.test(name);
 
-/** Whether a hidden field or a `<meta>` has a token instead of stored data. @param {Element} carrier */
+/** Whether a hidden field or a `<meta>` holds an anti-forgery token instead of stored data. @param {Element} carrier */
 export const hasToken = (carrier) => isTokenName(carrier.getAttribute("name") ?? "") || carrier.hasAttribute(MARKER);
 
 const attributeOf = (/** @type {Element} */ carrier) => (carrier.localName === "meta" ? "content" : "value");

@@ -31,9 +31,10 @@
  * @property {boolean} [showsSubmission] see arrival.js
  * @property {boolean} [hadOutage] the page has been without a connection since the rendering
  * @property {boolean} hadOtherOwner somebody else has had the lock since the rendering, or since the latest check
- * @property {boolean} [sawOtherEditor] in that time, the page has seen another editor while it was not waiting for the lock. The form is
- *   then stale if the server cannot be asked.
- * @property {boolean} comparesValues somebody else may have had the lock in that time, or a later page of the tab may have saved
+ * @property {boolean} [sawOtherEditor] since the rendering or the latest check, the page has seen another editor while it was not waiting
+ *   for the lock. The form is then stale if the server cannot be asked.
+ * @property {boolean} comparesValues the next check must also compare field values, because somebody else may have had the lock, or a later
+ *   page of the tab may have saved
  * @property {number} checks how many checks have begun
  */
 
@@ -53,7 +54,7 @@ export function afterHandleChange(form, { status, grant }) {
   const hadOtherOwner = form.hadOtherOwner || !isFirst;
   const mayHaveMissedOwner = !isUnbroken && (form.isFromCache || !!form.showsSubmission || !!form.hadOutage);
   const comparesValues = form.comparesValues || hadOtherOwner || mayHaveMissedOwner;
-  // A tab that was opened from the owner's tab has a copy of its token, so the token alone does not rule out another editor.
+  // A tab that was opened from the owner's tab has a copy of its fencing token, so the token alone does not rule out another editor.
   const isContinued = isUnbroken && !hadOtherOwner && !form.sawOtherEditor && !form.isFromCache;
   const next = { ...form, token, hadOtherOwner, comparesValues };
   if (!form.hasVersion && hadOtherOwner) return { ...next, status: "stale" };

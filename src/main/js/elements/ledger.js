@@ -98,7 +98,7 @@ const wasSent = (/** @type {Edit} */ { sent, value }) => isSame(sent?.value, val
 /** @param {Edit} edit @param {unknown} stored */
 const isBasedOn = ({ before, sent }, stored) => isAlike(before, stored) || (!sent?.isReplaced && isAlike(sent?.value, stored));
 
-/** The fields that a new edit inherits when its value replaces this edit, as when the user restores a draft. @param {Edit} edit */
+/** The properties that a new edit inherits when its value replaces this edit, as when the user restores a draft. @param {Edit} edit */
 const historyAfter = ({ basis, before, sent }) => ({ basis, before, sent: sent && { ...sent, isReplaced: true } });
 
 /** @param {Drafts | undefined} drafts @returns {Edit[]} */
@@ -176,7 +176,11 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     return true;
   };
 
-  /** Applies the first two rows of the table above. @param {Edit} draft @returns whether the form shows its value */
+  /**
+   * If the form already shows a draft's value, deletes the draft as saved or turns it back into an edit.
+   * @param {Edit} draft
+   * @returns whether the form shows its value
+   */
   const absorb = (draft) => {
     const own = fields.get(idOf(draft));
     // Fall back on the name, because a new row of a list gets another key when it is saved.
@@ -199,7 +203,7 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     return edit ? isAlike(edit.value, stored) || isBasedOn(edit, stored) : isAlike(fields.get(idOf(id))?.value, stored);
   };
 
-  /** Applies the last two rows of the table above. @param {Edit} draft @returns {Verdict} */
+  /** Decides whether a draft can be restored with "Use", or can only be shown for copying. @param {Edit} draft @returns {Verdict} */
   const judge = (draft) => {
     const isOfThisData = draft.basis === rendering.basis;
     const found = fields.get(idOf(draft));

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `<rtm-lock>`. Every change, of the lock or of the form, leads to `render`, which asks the pure modules and shows their answer. */
+/**
+ * The `<rtm-lock>` element. Every change of the lock or the form calls `render`, which computes the view with pure modules such as view.js
+ * and freshness.js, and updates the DOM.
+ */
 import { warnOnce } from "../base/warnings.js";
 import { clearingListeners, createDrafts } from "../handle/drafts.js";
 import { lockHandle } from "../handle.js";
@@ -67,7 +70,7 @@ const TICKET_MS = 5000;
 const START_MS = 20_000;
 /** If an automatic reload has not replaced the form after this time, the element offers the reload button. */
 const RELOAD_MS = 5000;
-/** Long enough for a field with the current time in seconds to change. */
+/** The pause between two fetches that look for fields that change by themselves. It is long enough for a timestamp in seconds to change. */
 const CLOCK_TICK_MS = 1000;
 
 /** @template T @param {Promise<T>} promise @param {number} ms @param {Error} error @returns {Promise<T>} */
@@ -185,7 +188,8 @@ export class RtmLockElement extends BaseElement {
       // A new sign-in usually comes with a new anti-forgery token.
       const hasSignedIn = this.#news.outage?.text === "tokenFailed" && outage?.text !== "tokenFailed";
       if (hasSignedIn && this.#form) this.#fetchLatest(this.#form).catch(() => {});
-      // With `fail-open`, only the first page of an outage waits for a silent service.
+      // With `fail-open`, assume that the service is still down if the tab's last attempt failed, so that not every page waits for a
+      // timeout.
       this.#news.outage = outage ?? (wasDown && this.#modes.failOpen ? { text: "unreachable" } : undefined);
       if (rtm && rtm !== this.#lock?.rtm) this.#join(rtm, lock);
       this.render();
@@ -198,8 +202,8 @@ export class RtmLockElement extends BaseElement {
       const handle = this.#view.acceptsInput && !signal.aborted ? this.#lock?.handle : undefined;
       if (handle?.status !== "idle" || (!handle.state.error && this.#form?.ledger.hasEdits())) handle?.touch();
     };
-    // Only the first answer of a script to the user's input counts as activity, because a script may go on changing a
-    // field on a timer. With `lock-on-edit`, any answer still asks for the lock.
+    // When a script changes a field in response to the user's input, only its first change counts as activity, because it may go on
+    // changing the field on a timer. With `lock-on-edit`, later changes still ask for the lock.
     let awaitsAnswer = true;
     return watchUserActions(this, {
       parts: () => this.#form?.edits.parts() ?? [],
@@ -332,7 +336,8 @@ export class RtmLockElement extends BaseElement {
     const isSameUser = !known?.userId || !this.#lock || known.userId === this.#lock.rtm.userId;
     const isInPlace = !!known && isSameLock && isSameUser && known.rendering.form === element;
     if (!isInPlace || known.rendering.version !== version) return this.#begin(isInPlace);
-    // The app's scripts may still be building the form. Some of them also copy what the user types into its HTML.
+    // Keep reading the rendered values again, because the app's scripts may still be building the form. Stop once the user edits, because
+    // some scripts copy the typed text into the form's HTML.
     const isUntouched = !known.ledger.hasEdits() && !this.#actions?.isActing();
     if (this.#freshness.status === "unknown" && !known.fetched && isUntouched) Object.assign(known.rendering, renderingOf(this));
     return known;
@@ -367,7 +372,7 @@ export class RtmLockElement extends BaseElement {
     if (token && token !== memory.read().token) memory.write({ token });
     if (!form.knowsOwner && owner.state.status === "ready") {
       form.knowsOwner = true;
-      // With `lock-on-edit`, the user may have typed already, and the tab goes on editing after "save and continue".
+      // With `lock-on-edit`, ask for the lock now if the user has already typed, or if the tab still holds it after "save and continue".
       if ((owner.state.mine || form.ledger.hasEdits()) && handle.status === "idle" && status !== "stale") handle.acquire();
     }
     const hasNoTurn = warnOnly || (handle.status === "idle" && form.knowsOwner) || (failOpen && !!this.#news.outage && !token);
@@ -418,7 +423,7 @@ export class RtmLockElement extends BaseElement {
     return request;
   }
 
-  /** @param {Form} form @param {Rendering} latest the first answer of the server since this rendering */
+  /** @param {Form} form @param {Rendering} latest the result of the first fetch since the form was rendered */
   #compare(form, latest) {
     const { rendering, arrival, ledger, edits, former } = form;
     if (form !== this.#form || !this.#actions) return;
@@ -434,8 +439,9 @@ export class RtmLockElement extends BaseElement {
   }
 
   /**
-   * If only hidden values differ that look like tokens, this fetches the form once more. One that has changed again, such as a random key
-   * or the current time, is no evidence of a save.
+   * Whether the form still matches `latest`, the copy fetched from the server. If the only differences are hidden values that look like
+   * tokens, this fetches the form once more. A value that has changed again, such as a random key or the current time, is no evidence of a
+   * save.
    * @param {Form} form @param {Rendering} latest
    */
   async #isCurrent(form, latest) {
@@ -474,7 +480,8 @@ export class RtmLockElement extends BaseElement {
     const isCurrent = latest && (await this.#isCurrent(form, latest));
     if (form !== this.#form || !latest) return;
     if (isJustRendered && isCurrent) form.stored = latest;
-    // A value that changes by itself would otherwise keep the form stale for as long as somebody else is there.
+    // For a form that was just rendered, ignore differences in values if the version matches. Otherwise a value that changes by itself,
+    // such as the time, would keep the form stale for as long as somebody else is editing.
     if (isCurrent || (isJustRendered && showsSameData(form.rendering, latest))) return;
     this.#freshness = afterOtherData(this.#freshness);
     this.render();
@@ -513,7 +520,7 @@ export class RtmLockElement extends BaseElement {
     this.#news.confirming++;
     this.#report(undefined);
     const ticket = this.#modes.warnOnly ? undefined : await this.#ticket().catch(() => undefined);
-    // Without a grant, nothing tells the page that another editor has saved.
+    // Without a grant, the page is not told when another editor saves, so check with the server before submitting.
     const mayHaveRival = !ticket && this.#view.isTicketOptional && this.#freshness.comparesValues;
     if (mayHaveRival && this.#form) await this.#checkWithoutTurn(this.#form);
     await Promise.all([this.#form?.fetched, pendingRenderings()]);

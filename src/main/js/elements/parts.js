@@ -30,7 +30,10 @@ import { identitiesOfRows, rowIn, rowOf } from "./rows.js";
 const RETRY_MS = 200;
 const RETRIES_MAX = 150;
 
-/** The fields that have ever been secret, because a "Show password" button changes a field's type. @type {WeakSet<Element>} */
+/**
+ * The fields that have ever been secret. They are remembered because a "Show password" button changes a field's type.
+ * @type {WeakSet<Element>}
+ */
 const secrets = new WeakSet();
 
 /** @param {Element} element */

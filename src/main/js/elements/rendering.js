@@ -22,7 +22,8 @@ let requests = Promise.resolve();
 export const pendingRenderings = () => requests;
 
 /**
- * The form element and its version. A new rendering begins when either changes. The version of an ignored form belongs to another record.
+ * The form element and its version. A new rendering begins when either changes. Forms with `data-rtm-ignore` are skipped, because their
+ * version belongs to another record.
  * @param {Element} host
  */
 export const identityOf = (host) => ({

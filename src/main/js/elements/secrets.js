@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Recognizes credentials and payment data, which no draft may contain. Pure. A false alarm costs only the draft of one field. */
+/**
+ * Pure functions that recognize credentials and payment data, which no draft may contain. A false positive only means that one field gets
+ * no draft.
+ */
 
 const CREDENTIAL = /pass ?(word|phrase|code)|\b(passwd|pwd|otp|one time code|secret|api key)\b/;
 const PAYMENT = /\b(cvv|cvc|csc|iban|security code|credit ?card|(card|cc|account|routing) ?(number|num|no|exp\w*))\b/;

@@ -63,7 +63,7 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
     if (waiting.has(request)) return;
     waiting.add(request);
     const ticket = await getTicket(source);
-    // A form ignores a submission while it is still dispatching the previous one.
+    // Wait for the next task, because a form ignores a submission while it is still dispatching the previous one.
     await new Promise((resolve) => setTimeout(resolve));
     waiting.delete(request);
     if (ticket === undefined || signal.aborted) return;

@@ -27,7 +27,7 @@ import { isForm, isGuardedBy } from "./fields.js";
  * @property {() => void} onActivity
  */
 
-/** Reading an editor with a long text is too slow for each keystroke, so a widget is read this long after an action begins. */
+/** A widget is read this long after the user's action begins, because reading a long text at every keystroke would be too slow. */
 const WIDGET_ACTION_MS = 250;
 const TYPING_EVENTS = ["beforeinput", "input", "paste", "cut", "drop"];
 const OTHER_EVENTS = ["change", "keydown", "keypress", "keyup", "pointerdown", "pointerup", "mousedown", "click", "dblclick", "touchend"];
@@ -84,7 +84,7 @@ export function watchUserActions(host, form, signal) {
 
   /** @param {Event} event from outside the element's form */
   const noteOtherTyping = ({ type, target, isTrusted }) => {
-    // A browser that restores a field fires `input` too, but does not focus it.
+    // Require the focus, because the browser also fires `input` when it restores a field's value.
     hasTypedElsewhere ||= isTrusted && TYPING_EVENTS.includes(type) && target instanceof Element && !!target.closest(":focus");
   };
 

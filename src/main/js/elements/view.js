@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the elements say and offer in each situation. Pure: it names texts and buttons, and knows no DOM. */
+/** Pure functions that choose the messages and buttons of the elements for each situation. They do not use the DOM. */
 import { NO_TICKET_MS } from "../handle/timetable.js";
 /** @import { BarTextName } from "../bar.js" */
 /** @import { FormState, TextName } from "../elements.js" */
@@ -30,7 +30,7 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {boolean} [offersTakeOver]
  * @property {boolean} [hasAsked]
  * @property {number} [confirming] how many requests wait for their ticket
- * @property {boolean} [isReplaceable] loading the latest version would cost the user nothing
+ * @property {boolean} [isReplaceable] loading the latest version would lose none of the user's input
  * @property {boolean} [hasWaited] the page has waited for the lock since the form was rendered
  * @property {boolean} [mayHaveOldValues] see arrival.js
  * @property {boolean} [isLoading] the element has just begun to load the latest version by itself
@@ -157,7 +157,7 @@ export function whileWaiting({ owner, offersTakeOver, hasAsked }, { position, ta
   return shown;
 }
 
-/** With `lock-on-edit`, before the first edit. @param {Situation} situation */
+/** The view of a form with `lock-on-edit` before the user's first edit. @param {Situation} situation */
 function whileReading(situation) {
   const { owner, offersTakeOver } = situation;
   const acceptsInput = mayType(situation);
@@ -190,7 +190,8 @@ function mainView(situation) {
   const { freshness, modes, handle, outage } = situation;
   if (freshness.status === "stale") return whileStale(situation);
   if (modes?.warnOnly) return whileOnlyWarning(situation);
-  // The handle's error is no sign of an outage. Even a retryable one, such as a refused move, came from the service.
+  // Only the state of the connection indicates an outage. An error of the handle does not: even a retryable one, such as a refused
+  // take-over, is an answer from the service.
   const isDown = !!outage && !isRefused(situation);
   if (modes?.failOpen && isDown) return view("unlocked", { text: "unlocked" }, { acceptsInput: true });
   return handle?.grant ? whileHeld(situation, handle) : withoutLock(situation);

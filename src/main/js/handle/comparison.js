@@ -44,9 +44,9 @@ const parseCollapsed = (json = "null") => parseTrimmed(json.replace(/ +/g, " "))
 export const isSameExceptForSpace = (a, b) => isSameValue(parseCollapsed(a), parseCollapsed(b));
 
 /**
- * Adds to the newer edits the fields that are stored differently than a save has sent them, so that the next save does not undo those.
+ * Copies the fields that the backend changed during a save into the user's newer edits, so that the next save does not revert them.
  * @param {string | undefined} sentJson @param {string | undefined} storedJson
- * @param {unknown} edited @returns {unknown} nothing if the user has changed one of those fields too
+ * @param {unknown} edited @returns {unknown} the merged value, or undefined if the user has changed one of those fields too
  */
 export function carryOver(sentJson, storedJson, edited) {
   const [sent, stored, mine] = [sentJson, storedJson, JSON.stringify(edited)].map(parseTrimmed);
@@ -57,13 +57,17 @@ export function carryOver(sentJson, storedJson, edited) {
   return { ...edited, ...Object.fromEntries(fields.map((key) => [key, exact[key]])) };
 }
 
-/** The letters and digits of a value, which a backend keeps when it normalizes space, case or markup. @param {unknown} value */
+/**
+ * Reduces a value to its letters and digits, so that a comparison ignores the backend's changes to whitespace, case or markup.
+ * @param {unknown} value
+ */
 const lettersOf = (value) =>
   `${JSON.stringify(value, sortKeys)}`.toLowerCase().replace(/\\[nrt]|<[^<>]*>|&#?\w+;|[^\p{L}\p{N}]/gu, "");
 
 /**
- * Whether a response shows the document without the changes of a save: with a value from before it, or with other words. Other words do
- * not count if the document has moved, because the response is then most likely the save's own.
+ * Whether the document in a response lacks the changes that a save sent: a changed field still has its old value, or its text differs from
+ * what was sent. Different text is ignored after a redirect to another path (`hasMoved`), because the response then most likely answers the
+ * save itself.
  * @param {{ body?: unknown, hasMoved?: boolean }} response @param {string | undefined} baseJson @param {string | undefined} sentJson
  */
 export function lacksChanges({ body, hasMoved }, baseJson, sentJson) {

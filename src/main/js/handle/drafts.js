@@ -27,7 +27,10 @@ const LIFETIME_MS = 24 * 60 * 60 * 1000;
 const PAGE = `${Date.now()}${Math.random()}:`;
 let editors = 0;
 
-/** By client and key: the entries, as JSON, that the storage has refused. @type {WeakMap<object, Map<string, string>>} */
+/**
+ * The entries that could not be written to `sessionStorage`, as JSON, by client and storage key.
+ * @type {WeakMap<object, Map<string, string>>}
+ */
 let unstoredByClient = new WeakMap();
 let clearings = 0;
 
@@ -55,8 +58,8 @@ function sweep() {
 const withoutBases = (/** @type {Entry[]} */ entries) => JSON.stringify(entries.map(({ base, ...entry }) => entry));
 
 /**
- * Makes room in a full storage, because the user's own text matters more than the values on which drafts were based. If that does not help,
- * the bases are put back.
+ * Calls `store`. If the storage is full, removes the `base` of every draft and tries again, because the user's own text matters more. If
+ * that fails too, the bases are restored.
  * @param {() => boolean | undefined} store
  */
 function storeWithoutBases(store) {
@@ -68,7 +71,7 @@ function storeWithoutBases(store) {
   return false;
 }
 
-/** The users and locks for which the tab has stored the values of handles. */
+/** Lists the users and locks for which handles have left drafts or backups in this tab. */
 export const storedDocuments = () => (storedKeys() ?? []).flatMap((key) => {
   const [kind, userId, lockKey] = tryTo(() => JSON.parse(key.slice(PREFIX.length))) ?? [];
   return kind === "value" ? [{ userId: `${userId}`, lock: lockOfKey(lockKey) }] : [];

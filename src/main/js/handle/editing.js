@@ -15,9 +15,10 @@
  * | LOADING, HOLDING | the same with `wait: false` or at a deadline, or a `manual` handle hands it over | IDLE | `leaveClaim` |
  * | all but IDLE | a departure finishes; see below | IDLE | `leaveClaim` |
  *
- * In HOLDING, the handle saves `saveAfterMs` after an edit. It also saves when the app calls `save`, the page is hidden, a task begins,
- * somebody begins to take the lock over, or the grant's latest end is near. With `autosave: false`, only a call of `save` counts. The
- * handle refreshes its copy when other code in the page has written, or when a save conflicts.
+ * In HOLDING, the handle saves `saveAfterMs` after an edit. It also saves when the app calls `save`, the page is hidden, a task such as
+ * `withLock` begins under the same lock, somebody begins to take the lock over, or the grant is near its *latest end* (the end of its
+ * maximum hold time or of a take-over's notice). With `autosave: false`, it saves only when the app calls `save`. The handle refreshes its
+ * copy when other code in the page has written, or when a save conflicts.
  *
  * A *departure* is the wait for the last save before the handle gives up the lock. It is separate from the state, because it can begin in
  * ASKING or LOADING too: edits made there still need the grant to be saved. The handle gives up after `RETRYING_MS_MAX`, or after
@@ -94,12 +95,15 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   /** Assigned only in the section "Transitions". @type {State} */
   let state = { name: "IDLE" };
-  /** There is none in IDLE. @type {Departure | undefined} */
+  /** Set while the handle waits for its last save before giving up the lock. Never set in IDLE. @type {Departure | undefined} */
   let departure;
-  /** Those of the latest grant. @type {import("./tickets.js").GrantTickets | undefined} */
+  /** Provides the tickets for the most recent grant. @type {import("./tickets.js").GrantTickets | undefined} */
   let grantTickets;
   let isClosed = false;
-  /** Whether edits of text that the app keeps have been given up since the latest save. They leave no draft. */
+  /**
+   * Whether edits reported with `touch` have been given up since the last save. The handle does not have their text, so they leave no
+   * draft.
+   */
   let hasLostText = false;
 
   // Calls of the app that are in progress. Each can span several states.
@@ -156,7 +160,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     return isWaiting() ? "waiting" : "pending";
   };
 
-  /** Without autosave there is no last save to make time for, so the user can press Save until the grant ends. */
+  /** Without autosave, no time has to be reserved for a final save, so the user can edit and press Save until the grant ends. */
   const isEditable = () => status() === "held" || (status() === "ending" && options().autosave === false && !departure && !isGiving);
 
   /** @returns {LockPhase} */
@@ -168,7 +172,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     return granted && !granted.signal.reason ? "loading" : "connecting";
   };
 
-  /** A missing login token comes first, because it makes everything else fail. */
+  /** The error to show in the state. A missing login token takes precedence, because it makes everything else fail. */
   const shownError = () => (state.claim && port.tokenError()) ?? problems.error() ?? settings.error() ?? state.claim?.state.obstacle;
 
   // Transitions
@@ -216,7 +220,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     departure = undefined;
     isTakingOver = false;
     const costsEdits = !keepsEdits && abandonEdits();
-    // Without `load`, the app itself keeps the data current after a clean release, and always if the handle does not wait.
+    // Without `load`, the app is responsible for keeping the data current after a release with everything saved, and always with
+    // `wait: false`. Forget the last grant, so that another owner in between does not cause a conflict.
     if (!options().load && (!waits() || (finished?.reason === "RELEASE" && isSaved))) copy.forget();
     listen("delete");
     const released = claim?.leave(member, staysReserved);
@@ -367,7 +372,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   // Loading and saving
 
-  /** Retries of the first load must not hide that it has replaced the user's text. */
+  /**
+   * Whether the first load has reported a conflict. Retries of the load must keep that error, because it tells the user that their text was
+   * replaced.
+   */
   const showsConflict = () => state.name === "LOADING" && Object(problems.error()).detail?.cause === "CONFLICT";
 
   /** @param {Grant} grant */
@@ -375,14 +383,16 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const areProblemsUnchanged = problems.mark();
     try {
       await copy.refresh(grant, () => state.grant === grant);
-      // Either an earlier attempt at this refresh has failed, or the refresh may have found that a failed save was stored after all.
+      // A successful refresh makes the current error obsolete in two cases: the error came from an earlier attempt to load, or from a save
+      // that turned out to be stored after all.
       const isResolved = !showsConflict() && (state.name === "LOADING" || !isUnsaved());
       if (state.grant === grant && areProblemsUnchanged() && isResolved) problems.clearError();
     } catch (thrown) {
       const error = /** @type {RtmError} */ (thrown);
       if (state.grant !== grant) return;
       const isRetried = state.name === "LOADING" ? isTemporary(error) && now() < state.until : !!options().load || isTemporary(error);
-      // If the signal has aborted, the grant either ends or proves to be valid, so that is no reason to stop.
+      // A failure after the signal has aborted does not stop the handle. Either the grant ends, which `onLoss` handles, or it proves to be
+      // valid and the refresh is retried.
       if (!isRetried && !grant.signal.aborted) return stop(error);
       if (state.name === "HOLDING" || !(grant.signal.aborted || showsConflict())) problems.setError(error);
       saveRequests.failAll();
@@ -410,7 +420,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     return state.name === "HOLDING" && maySave() && edits.isDue(isUrgent) ? save : undefined;
   };
 
-  /** Waits for this handle's turn among the writers of the page, and does the work that is due then. */
+  /** Waits until no other code in the page is loading or saving under this lock, and then runs the refresh or save that is due. */
   const takeTurn = () => {
     if (isAwaitingTurn) return;
     isAwaitingTurn = true;
@@ -443,7 +453,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (isSurelyUnsaved()) {
       saveRequests.failAll();
       copy.giveUp();
-      // This makes `load` replace the text that the app keeps.
+      // Mark the copy as outdated, so that `load` runs again and replaces the discarded text in the app's editor.
       if (!copy.hasEditedValue()) copy.forget();
       problems.clearError();
     }
@@ -468,7 +478,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   // Departures
 
   /**
-   * Begins a departure. One that is under way gets the new reason and a new time limit, unless it is a RELEASE or a CLOSE.
+   * Begins a departure: the wait for the last save before the lock is given up. If a departure is already in progress, it gets the new
+   * reason and a new time limit, unless its reason is RELEASE or CLOSE.
    * @param {Departure["reason"]} reason @returns {Promise<boolean>} whether everything was saved
    */
   const depart = (reason) => {
@@ -508,7 +519,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     } else stay();
   };
 
-  /** Ends the departure without leaving the claim. */
+  /** Ends the wait for the last save, but keeps the lock or the place in the queue. */
   const stay = () => {
     departure?.done.resolve(!owesSave());
     departure = undefined;
@@ -535,7 +546,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   // Doing what is due
 
-  /** Updates the timetable, and acts on it. @param {Holding} held @returns {number[]} the moments at which to look again */
+  /** Updates the timetable, and acts on it. @param {Holding} held @returns {number[]} the moments at which `advance` must run again */
   const followTimetable = ({ claim, grant, timetable }) => {
     const end = port.grants.endOf(grant);
     const isWanted = claim.state.waiters.some(({ online }) => online);
@@ -546,14 +557,18 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     // The same user is taking the lock over in another tab, so hand it over without waiting for the notice period.
     if (isNewEnd && end?.revokedBy === grant.owner) queueMicrotask(() => give(grant.owner).catch(ignore));
     if (now() >= givesWayAt && !departure) {
-      // The app must see each grant, even one that gives way at once.
+      // Notify the app first, so that it sees the grant even if the handle releases it immediately for inactivity.
       onChange();
       depart("GIVE_WAY");
     }
     return [...warningsAt, givesWayAt, lastSaveAt];
   };
 
-  /** A departing handle takes a grant only to make its last save. @param {Asking} asking @param {number} moment */
+  /**
+   * Starts using the claim's grant, if it has arrived. A handle that is giving up the lock does so only if it still has edits to save.
+   * @param {Asking} asking
+   * @param {number} moment
+   */
   const takeGrantIfReady = (asking, moment) => {
     const { claim } = asking;
     const needsGrant = !departure || (owesSave() && moment < departure.until);

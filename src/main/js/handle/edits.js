@@ -5,7 +5,7 @@ import { isTemporary } from "./results.js";
 /** The pause after a failure, doubled after each further one. */
 const RETRY_MS = 1000;
 const RETRY_MS_MAX = 30_000;
-/** The longest pause while a time limit is running, so that a backend that is back in time gets another request. */
+/** The longest pause if the handle will soon give up. It is short, so that a backend that recovers before then still gets a retry. */
 const URGENT_RETRY_MS_MAX = 4000;
 /** How often the last save before a release is tried. Temporary failures do not count. */
 const SAVE_TRIES = 3;

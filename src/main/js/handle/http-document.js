@@ -5,7 +5,7 @@ import { VERSION_HEADER, bodyOf, saveResponses } from "./results.js";
 /** @import { Grant, LockRef, Versioned } from "../rtm-locks.js" */
 
 const TICKET_HEADER = "Lock-Ticket";
-/** Conflict and Precondition Failed. */
+/** The HTTP statuses that report a version conflict: Conflict and Precondition Failed. */
 const CONFLICTS = [409, 412];
 const EXPLANATION_LENGTH_MAX = 300;
 /** Browsers allow a page 64 KiB for all unfinished requests that may outlive it. Some of that is left for beacons. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Previews the stored value for a handle that waits, once for each position that it has in the queue. */
+/** Calls the app's `preview` while a handle waits for the lock, and again whenever its position in the queue changes. */
 import { startTimer } from "../base/clock.js";
 import { isTemporary } from "./results.js";
 /** @import { HandleOptions } from "../rtm-locks.js" */

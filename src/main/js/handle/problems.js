@@ -5,7 +5,7 @@ import { guarded } from "../base/events.js";
 
 /** @param {() => HandleOptions} options @param {() => boolean} hasEditedValue whether unsaved edits can become a draft */
 export function createProblems(options, hasEditedValue) {
-  /** Replaced at every change, which `mark` relies on. @type {Pick<HandleState, "lost" | "error">} */
+  /** Every change creates a new object, so that `mark` can detect changes by identity. @type {Pick<HandleState, "lost" | "error">} */
   let current = {};
   /** The latest grant of the handle, even after it has ended. @type {Grant | undefined} */
   let latestGrant;

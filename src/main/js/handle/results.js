@@ -12,13 +12,16 @@ const ERROR_STATUS = /^[45]\d\d$/;
 const TEMPORARY_STATUS = /^(408|429|5\d\d)$/;
 
 /**
- * By grant, the details of the latest response to a `save` of `documentAt`, which itself returns only a version or "conflict". `hasMoved`
- * means that a redirect has led to the document at another path, as with a trailing slash.
+ * The details of the last response to a `save` of `documentAt`, by grant. They are kept here because `save` returns only a version or
+ * "conflict". `hasMoved` means that the request was redirected to another path, for example to add a trailing slash.
  * @type {WeakMap<object, { status: number, body: unknown, redirected: boolean, hasMoved: boolean }>}
  */
 export const saveResponses = new WeakMap();
 
-/** Whether a failure may end by itself. `fetch` reports network failures and timeouts under these two names. @param {unknown} error */
+/**
+ * Whether a retry may succeed. `fetch` reports a network failure as a `TypeError`, and a timeout as a `TimeoutError`.
+ * @param {unknown} error
+ */
 export function isTemporary(error) {
   const { retryable, status, name } = Object(error);
   return !!(retryable ?? (TEMPORARY_STATUS.test(`${status}`) || name === "TypeError" || name === "TimeoutError"));
@@ -36,8 +39,8 @@ const isResponse = (result) => typeof Object(result).ok === "boolean" && typeof 
   && !!Object(result).headers;
 
 /**
- * Some HTTP libraries report a failure with only `ok` and `status`. A save with such a result must never count as stored, whereas a loaded
- * record may have columns with these names.
+ * Whether a callback's result is a failed HTTP response. Some HTTP libraries report a failure with only `ok` and `status`, which is enough
+ * to fail a save. The test for a load is stricter, because a loaded record may have columns with these names.
  * @param {string} name of the callback @param {unknown} result
  */
 function isFailure(name, result) {
@@ -63,7 +66,7 @@ export async function requireSuccess(name, result) {
 export const fieldOf = (result, name) => Object.getOwnPropertyDescriptor(Object(result), name)?.value;
 
 /**
- * Whether the result of `load` looks like a mistake, such as a bare text or a database row. This is a guess, so it may only warn.
+ * Whether the result of `load` looks like a mistake, such as a bare text or a database row. This is a guess, so use it only for a warning.
  * @param {unknown} result
  */
 export function isMisshapen(result) {
@@ -73,7 +76,8 @@ export function isMisshapen(result) {
 }
 
 /**
- * Whether the result of `save` looks like a failure, such as `{ errors }`, or like no version. This is a guess, so it may only warn.
+ * Whether the result of `save` looks like a failure, such as `{ errors }`, or does not look like a version. This is a guess, so use it only
+ * for a warning.
  * @param {unknown} result @param {unknown} version the one that `save` was given
  */
 export function looksLikeFailure(result, version) {

@@ -20,7 +20,10 @@ import { identityOf } from "../base/values.js";
 /** @type {QueueEntry[]} */
 export const NO_WAITERS = [];
 
-/** A claim that has waited this long behind a call of its own client says so, because the app may never release that call's grant. */
+/**
+ * After waiting this long behind another call of the same client, the handle shows an error, because the app may have forgotten to release
+ * that call's grant.
+ */
 const OWN_CALL_MS = 5000;
 
 /** @param {HandlePort} port @param {Member} first @param {() => void} onOver */
@@ -77,7 +80,10 @@ function createSharedClaim(port, first, onOver) {
     waiters: NO_WAITERS,
     /** Whether the claim is queued behind another claim of the same client. */
     isQueued: !!blocker,
-    /** The error that explains such a wait. It is set at once if the other claim belongs to a handle or to `keepLock`. */
+    /**
+     * The error that tells the app that it is waiting for its own client. It is set immediately if the blocking claim belongs to a handle
+     * or to `keepLock`.
+     */
     obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
   };
 

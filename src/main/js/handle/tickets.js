@@ -11,7 +11,7 @@ import { NO_TICKET_MS } from "./timetable.js";
 /** @import { Grant } from "../rtm-locks.js" */
 
 const GRACE_MS = 1000;
-/** While the user edits, the spare is replaced at this age. With the default ttl, it has not expired by then. */
+/** While the user edits, the spare ticket is renewed once it is this old. With the default ttl, it is still valid at that age. */
 const SPARE_AGE_MS_MAX = 5000;
 
 /**
@@ -25,7 +25,7 @@ export function createTickets({ now, grants }, { saves, onChange }) {
   /** @param {Grant} grant */
   const of = (grant) => {
     let [spare, askedAt, isLeaving] = ["", -Infinity, false];
-    /** Resolves the calls that are waiting for the service. @type {Set<(ticket: string) => void>} */
+    /** The `resolve` functions of the `ticket()` calls that are waiting for the service. @type {Set<(ticket: string) => void>} */
     const waiting = new Set();
 
     const ask = async () => {

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The times at which a handle warns its user, makes its last save and gives way to a waiter. Each grant has its own timetable. */
+/**
+ * The times at which a handle warns its user, makes its last save and releases an idle lock for a waiter. Each grant has its own timetable.
+ */
 /** @import { HandleOptions, HandleState } from "../rtm-locks.js" */
 
 /** How long before the end of a grant the user is warned. It is also the default of `idleWarningMs`. */
 const WARNING_MS = 30_000;
-/** How long before a grant's latest end the last save begins. */
+/** How long before a grant reaches its time limit the last save begins. */
 const LAST_SAVE_MS = 2000;
-/** The service issues no ticket if less than this time remains until a grant's latest end. */
+/** The service issues no ticket if less than this time remains until the grant reaches its time limit. */
 export const NO_TICKET_MS = 3000;
 
 /** @param {() => number} now */
@@ -14,7 +16,10 @@ export function createTimetable(now) {
   let [knownCause, lastSaveMs, wantedAt] = ["", 0, Infinity];
   let touchedAt = now();
   let isLastSaveDue = false;
-  /** The moments behind the wall-clock times in `shown`. Each is converted only once, because the result can vary by a millisecond. */
+  /**
+   * The `now()` times from which the wall-clock times in `shown` were computed. Each is converted only once, because a second conversion
+   * can differ by a millisecond and would look like a change.
+   */
   let [shownExpiry, shownWarning] = [Infinity, Infinity];
   /** @type {Pick<HandleState, "expiresAt" | "endsAt" | "endCause" | "editableUntil">} */
   const shown = {};
@@ -24,14 +29,14 @@ export function createTimetable(now) {
   return {
     shown,
     isWanted: () => wantedAt < Infinity,
-    /** Whether the grant's latest end was near at the latest `update`. */
+    /** Whether the most recent `update` found the grant so close to its time limit that the last save must begin. */
     isLastSaveDue: () => isLastSaveDue,
     /** Restarts the idle time. */
     touch: () => void (touchedAt = now()),
 
     /**
      * @param {HandleOptions} options
-     * @param {{ at?: number, cause?: string, revokedBy?: string }} end the latest end of the grant
+     * @param {{ at?: number, cause?: string, revokedBy?: string }} end when the grant ends at the latest, and why
      * @param {{ isWanted: boolean, needsTicket: boolean }} situation whether a waiter is online, and whether a save needs a ticket
      */
     update({ idleMs = Infinity, idleWarningMs = Math.min(WARNING_MS, idleMs / 2), autosave }, end, { isWanted, needsTicket }) {

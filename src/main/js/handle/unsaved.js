@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The page's answer to "is anything unsaved?". A handle stays listed here while it has edits or drafts, even after it has closed. */
+/** Tracks the unsaved edits of the whole page. A handle stays listed here while it has edits or drafts, even after it has closed. */
 import { forEachListener, guarded } from "../base/events.js";
 import { ignore } from "../base/promises.js";
 import { identityOf } from "../base/values.js";
@@ -15,7 +15,7 @@ import { clearingListeners, createDrafts, storedDocuments } from "./drafts.js";
  * @property {() => void} [forgetLostText] stops listing edits that were given up without a draft
  */
 
-/** If several sources have the same document, the first of their stages in this order counts. */
+/** In order of precedence: if several sources report the same document, the stage that comes first here is shown. */
 const STAGES = ["pending", "givenUp", "earlierPage"];
 
 /** Limits the memory of a long-running program that never discards its drafts. The handle that has been quiet longest is forgotten. */
@@ -32,11 +32,14 @@ export function reportUnsaved(source) {
   const wasListed = sources.delete(source);
   if (source.describe()) sources.add(source);
   if (sources.size > SOURCES_MAX) sources.delete([...sources][0]);
-  // Even a handle that has nothing unsaved may have removed the draft of another.
+  // Notify even if this handle has nothing unsaved, because it may have removed a draft that another handle lists.
   if (wasListed || sources.size) forEachListener(listeners, (listener) => listener());
 }
 
-/** A new save of a document settles the edits that were given up without a draft. @param {UnsavedEdits["lock"]} lock */
+/**
+ * Called after a successful save. Stops listing the document's earlier edits that were given up without a draft.
+ * @param {UnsavedEdits["lock"]} lock
+ */
 export function reportSaved(lock) {
   for (const { describe, forgetLostText } of sources) if (identityOf(describe()?.lock ?? {}) === identityOf(lock)) forgetLostText?.();
 }

@@ -58,19 +58,28 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   let edited;
   /** The values of the unsaved edits that a save may have stored. @type {Set<string | undefined>} */
   const sent = new Set();
-  /** Those of them whose save was neither confirmed nor refused. @type {Set<string | undefined>} */
+  /** The values in `sent` whose save was neither confirmed nor refused. @type {Set<string | undefined>} */
   const unanswered = new Set();
   /** The latest grant under which the copy was current. @type {{ token: number, otherPages: number } | undefined} */
   let verified;
-  /** The lock's stamp in writers.js when the copy was last current. @type {number | undefined} */
+  /**
+   * The value of `writers.stampOf(lock)` when the copy was last current. It differs once other code in the page has written.
+   * @type {number | undefined}
+   */
   let seenStamp;
-  /** The latest save, if only a refresh can tell why it was not confirmed. @type {{ under: Grant, response?: object } | undefined} */
+  /**
+   * Set if the last save reported a conflict or was redirected without proof of success. The next refresh finds out what is stored.
+   * @type {{ under: Grant, response?: object } | undefined}
+   */
   let refused;
   /** Whether a refused save has been repeated at once, because only the version had changed. */
   let hasRepeated = false;
   /** The latest `load` has returned something of an unexpected shape. */
   let isLoadMisshapen = false;
-  /** The running `load`. After a timeout, it counts until it ends or a later refresh succeeds. @type {{ under: Grant } | undefined} */
+  /**
+   * Set while `load` runs. After a timeout, it stays set until that `load` ends or a later refresh succeeds.
+   * @type {{ under: Grant } | undefined}
+   */
   let loading;
   /** The latest option `value`. `isNew` is true until the copy has adopted or replaced it. @type {Content & { isNew?: boolean }} */
   let offered = {};
@@ -80,7 +89,10 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   const changed = () =>
     refusal("save", FAILED, "the latest edits were not saved, because somebody else may have changed the data", "CONFLICT");
   const notAccepted = () => refusal("save", FAILED, "the backend did not accept the latest edits", "NOT_SAVED");
-  /** An app that uses `touch` shows the data itself, so its `load` may return anything. */
+  /**
+   * Warns if `load` did not return `{ value, version }`. An app that uses only `touch` gets no warning, because it displays the data
+   * itself.
+   */
   const warnOfMisshapenLoad = () => {
     if (!isLoadMisshapen || !edited) return;
     warnOnce("load did not return { value, version }, so the handle has no value to show, and an edit replaces all of the stored data. "
@@ -145,7 +157,11 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
 
   const verify = (/** @type {Grant} */ { fencingToken }) => void (verified = { token: fencingToken, otherPages: writers.otherPages() });
 
-  /** The values of this copy's saves that explain the stored data. @param {Content & { version: unknown }} stored @param {Grant} under */
+  /**
+   * Returns the sent values that match the stored data, and whose save may therefore have succeeded.
+   * @param {Content & { version: unknown }} stored
+   * @param {Grant} under
+   */
   const landedSaves = (stored, under) => {
     const wasOnlyWriter = follows(under) && seenStamp === writers.stampOf(lock);
     const isNormalized = (/** @type {string | undefined} */ json) => unanswered.has(json) && isResultOf(json, { ...base, version }, stored);
@@ -184,7 +200,10 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     return hasFailed ? Object.assign(notAccepted(), refused?.response) : undefined;
   };
 
-  /** A `load` that was no longer awaited has replaced the app's text, so the copy needs another refresh. */
+  /**
+   * Called when a `load` finishes after its timeout or after its grant has ended. It may have put outdated text into the app's editor, so
+   * the copy needs another refresh.
+   */
   const onLateLoad = () => {
     if (edited) return;
     verified = undefined;
@@ -257,13 +276,13 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     version: () => version,
     /** Whether the unsaved edits can become a draft. */
     hasEditedValue: () => !!edited,
-    /** The grant under which the app's `load` may be about to replace its text. */
+    /** If a running `load` may replace the text in the app's editor, returns the grant that was passed to that `load`. */
     replacingUnder: () => (edited ? undefined : loading?.under),
 
     /** Forgets under which grant the copy was current, because the app keeps the data up to date by itself until the next grant. */
     forget: () => void (verified = undefined),
 
-    /** Treats this page's writes as known. That is right for an app that keeps its text and saves it by itself. */
+    /** Prevents the page's own writes so far from causing a refresh. An app that keeps and saves its text by itself already knows them. */
     acceptWrites: () => void (seenStamp = writers.stampOf(lock)),
 
     /** Notes that the app may be saving the edited value by itself, so that finding it in a refresh is not a conflict. */

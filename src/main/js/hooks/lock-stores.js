@@ -23,7 +23,8 @@ import { lockHandle } from "../handle.js";
  * @property {State} initial the state on a server, and before the first subscriber
  * @property {() => State} get the same object until something changes
  * @property {(listener: () => void) => () => void} subscribe
- * @property {(options: Options, mark?: object) => void} [setOptions] for newer options with the same key; see `Rerender`
+ * @property {(options: Options, mark?: object) => void} [setOptions] updates the options without changing their key; `Rerender` explains
+ *   `mark`
  */
 
 /**
@@ -216,12 +217,17 @@ export function lockStore(rtm, firstOptions, rerender) {
   let options = withNextRender(firstOptions);
   let subscribers = 0;
   let wasSubscribed = false;
-  /** The actions to repeat if the component subscribes again now. @type {Set<() => void>} */
+  /**
+   * The actions that were called just now, while the component was unsubscribed. They run again if it resubscribes immediately, as in
+   * React's StrictMode.
+   * @type {Set<() => void>}
+   */
   const repeats = new Set();
 
   /**
-   * Runs an action, which `autoFocus` and the effects of children can call before the component subscribes. The first time, that starts the
-   * handle early. A component that has unsubscribed may be gone for good, so the action is repeated only if it subscribes again right away.
+   * Runs an action, even if the component is not subscribed: `autoFocus` and the effects of children can call it earlier. Before the first
+   * subscription, this starts the handle early. After an unsubscribe, the component may be gone for good, so the action is repeated only if
+   * it subscribes again right away.
    * @template T @param {() => T} action
    */
   const run = (action) => {
@@ -254,7 +260,7 @@ export function lockStore(rtm, firstOptions, rerender) {
     edit: (value) => void run(() => handle.edit(value)),
     touch,
     takeOver: (how) => void run(() => handle.takeOver(how)),
-    // A release by itself is not repeated, because it belongs to the cleanup of an effect.
+    // Repeat a release only if it follows another action that will be repeated. A release on its own comes from the cleanup of an effect.
     release: async () => (repeats.size ? run(release) : release()),
     save,
     cancelTakeOver,

@@ -3,11 +3,14 @@
 /** @import { ClaimOptions, Fields } from "../base/internal.js" */
 /** @import { Claim } from "./lock-turns.js" */
 
-/** Serializes the time limits. They form the prefix of a page claim's `terms`, so that a change of only the note can be recognized. */
+/** Serializes a claim's time limits. They come first in its `terms`, so comparing that prefix shows whether only the note has changed. */
 export const timesOf = (/** @type {ClaimOptions} */ { maxHoldSeconds, keepSeconds, minHoldSeconds }) =>
   `${[maxHoldSeconds, keepSeconds, minHoldSeconds]} `;
 
-/** The options that the app can change on a page claim, in the form that the state machine uses. @param {ClaimOptions} options */
+/**
+ * The options that the app can change while `keepLock` or a handle is running, in the form that the state machine uses.
+ * @param {ClaimOptions} options
+ */
 export const changeablePartOf = (options) =>
   ({ waits: !!options.retry, creates: options.create, terms: timesOf(options) + (options.note ?? "") });
 

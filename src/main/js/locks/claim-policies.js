@@ -31,7 +31,7 @@ import { NO_SUCH_LOCK, WAITS_ALREADY, causeOf, inUse } from "../base/errors.js";
 /** After a loss with one of these causes, the service may still regard this client as the owner. */
 const MAY_STILL_OWN = ["UNCERTAIN", "PAGE_HIDDEN", "SESSION_LOST"];
 
-/** The lock was removed during the wait, and the next acquire creates it again. @param {Claim} claim @param {RtmError} error */
+/** Whether the lock was removed during the wait, and another acquire would create it again. @param {Claim} claim @param {RtmError} error */
 const canRecreate = ({ waits, creates }, error) => waits && creates && error.errorCode === NO_SUCH_LOCK;
 
 /**
@@ -44,8 +44,8 @@ const takeOverFieldsOf = ({ takeOver }, { retry }) => ({ takeOver, retry: retry 
 const inUseIfWaiting = ({ waits }, error) => (!waits && error.errorCode === WAITS_ALREADY ? inUse() : error);
 
 /**
- * A key that is equal for readers that can share one acquire request. Only readers of the same lock are compared, so the key leaves out the
- * lock's name. A reader that listens to the queue gets no key, because it needs its own request.
+ * A key that is equal for readers (claims in shared mode) that can share one acquire request. Only readers of the same lock are compared,
+ * so the key leaves out the lock's name. A reader that listens to the queue gets no key, because it needs its own request.
  * @param {ClaimOptions} options
  */
 const readerKeyOf = ({ channel, channelType, lockName, signal, onWaiting, onWanted, ...fields }) => {

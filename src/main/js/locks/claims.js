@@ -29,8 +29,8 @@ import { createReleases } from "./releases.js";
  * @property {(reply: AcquireReply) => void} [onLateGrant] called if the lock is granted after the claim was withdrawn
  * @property {number} [begunAt] when `begin` returned
  * @property {Timer} [pause]
- * @property {Timer} [opening] reopens a closed list; see lock-turns.js
- * @property {number} closedMs how long the list stays closed the next time
+ * @property {Timer} [opening] when it fires, other claims may again overtake this claim for several locks; see lock-turns.js
+ * @property {number} closedMs the delay of the next `opening` timer
  * @property {number} [deadlineAt] the end of the latest grant, if the claim must not ask again after it
  * @property {Timer} [deadline]
  */
@@ -69,7 +69,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   /** @type {WeakMap<Claim, Claimant>} */
   const claimants = new WeakMap();
   const claimantOf = (/** @type {Claim} */ claim) => /** @type {Claimant} */ (claimants.get(claim));
-  /** The active page claims. @type {Set<Claim>} */
+  /** The active page claims, which are those of `keepLock` and of handles. @type {Set<Claim>} */
   const pages = new Set();
   let isRunning = false;
 
@@ -298,8 +298,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   const releaseOne = async (fields) => {
     const lock = lockRefOf(fields);
     const heldToken = lock.fencingToken ?? machine.tokenOf(lock);
-    // The grant stays until the reply if the service may refuse the release. That applies to a hand-over, and to a
-    // fencing token that this client has not received.
+    // If the service may refuse the release, keep the grant until the reply arrives. It may refuse a hand-over, or a release with a fencing
+    // token that this client has not received.
     const endsAtOnce = !fields.to && (heldToken ?? 0) <= (machine.tokenOf(lock) ?? Infinity);
     return inFlight(lock, async () => {
       if (endsAtOnce) machine.onGone(lock);

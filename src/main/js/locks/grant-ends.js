@@ -15,12 +15,16 @@ import { keyOf, lockRefOf } from "../base/lock-ref.js";
  * @typedef {{ lock: GrantRef, bounds: Bound[], learnedAt: number, revocation?: Revocation }} End
  */
 
-/** The client asks the shard again if its bound may be too early by more than both this time and this fraction of the time left. */
+/**
+ * The client's estimate of a grant's end errs on the early side. It asks the shard for a better one if the error may exceed both this time
+ * and the fraction `SLACK_PART` of the time left.
+ */
 const SLACK_MS_MAX = 500;
 const SLACK_PART = 0.05;
 
 /**
- * The earliest local time at which a grant can end. The service enforces these ends on time, whereas a ttl may expire late.
+ * Converts a remaining time from the service into the earliest local time at which the grant can end. It includes a safety margin, because
+ * the service enforces these limits punctually, whereas a ttl may expire late.
  * @param {number} madeAt the service counts from this moment or a later one
  * @param {number} endsInMs
  */
@@ -73,7 +77,10 @@ export function createGrantEnds(roundTripMs) {
       return { cause: end?.bounds.some(({ at, isNotice }) => isNotice && at === endsAt(lock)) ? "UNCERTAIN" : "MAX_HOLD" };
     },
 
-    /** Whether the known bound is much earlier than the end that the service has just reported. @param {StatedGrant} lock */
+    /**
+     * Whether the client's cautious estimate of the grant's end is much earlier than the end that the service has just reported.
+     * @param {StatedGrant} lock
+     */
     isVague: (lock) =>
       boundOf(now(), lock.endsInMs ?? Infinity) - endsAt(lock) > Math.max(SLACK_MS_MAX, SLACK_PART * (lock.endsInMs ?? 0)),
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The locks that this client may trust, and for how long.
+ * Tracks the grants that this client holds, and how long each is safe to use.
  *
  * A grant is valid for its ttl, counted from its *base*; nobody else can get the lock during that time. The base is the moment at which the
  * client sent something that the service is known to have received (protocol/sessions.md#heartbeats): an answered acquire or login, an
- * acknowledged heartbeat, or a query of the shard. A grant is never valid beyond its latest end (grant-ends.js).
+ * acknowledged heartbeat, or a query of the shard. A grant is never valid beyond its *latest end*, which a maximum hold time or a take-over
+ * sets (grant-ends.js).
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
@@ -23,8 +24,8 @@
  * | any | its latest end has come | ended: `MAX_HOLD` or `DEADLINE`, or `REVOKED` after the notice of a take-over |
  * | any | lost, released, replaced, logged out, page hidden | ended: that cause |
  *
- * After an unsubscribe, the ttl of the channel's locks may be running. Heartbeats then count only once the shard has said that it is
- * stopped.
+ * After an unsubscribe, the service may be counting down the ttl of the channel's locks. Heartbeats then extend a grant only once the shard
+ * has confirmed that the countdown has stopped.
  *
  * Reading `aborted` of a signal checks the clocks, so the code of a page that was frozen finds it aborted before any timer has run.
  */
@@ -38,7 +39,10 @@ import { boundOf, createGrantEnds } from "./grant-ends.js";
 /** @import * as Api from "../rtm-locks.js" */
 
 const VALID_MS_PER_SECOND = 1000 * VALID_PART;
-/** A new grant goes to the app without a query of the shard if its validity lasts for this part of its ttl, or for this many heartbeats. */
+/**
+ * A new grant must remain valid for this fraction of its ttl, or for `ENOUGH_HEARTBEATS` heartbeat intervals. Otherwise the client asks the
+ * shard to confirm it before the app gets it.
+ */
 const ENOUGH_OF_TTL = 0.75;
 const ENOUGH_HEARTBEATS = 1.5;
 /** How often the clocks are checked while a lock is held. An app that only passes the signal to `fetch` never triggers a check itself. */
@@ -99,7 +103,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
    */
   const unsubscribed = new Map();
   let latestProof = 0;
-  /** Whether all logins of this page have been partial, in which case the next one may list more locks of the previous page. */
+  /** Whether a shard was down at every login of this page so far. If so, the next login may list more locks of the previous page. */
   let mayInheritMore = false;
   let checkedJumpAt = -Infinity;
   /** When the timer fires. No grant ends before then. */
@@ -118,7 +122,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   };
 
   /**
-   * The earliest ends that pending acquires can cause, by lock. An owner's acquire may shorten its maximum hold time as soon as it is sent.
+   * Returns, by lock, the earliest time at which an unanswered acquire with `maxHoldSeconds` could end the grant. An owner that acquires
+   * again may shorten its maximum hold time before the reply arrives.
    */
   const pendingCaps = () => {
     /** @type {Map<string, number>} */
@@ -138,7 +143,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
 
   const provenUntilOf = (/** @type {Grant} */ { base, validMs, awayUntil }) => Math.max(base + validMs, awayUntil);
 
-  /** Why the grant ends at its latest end. @param {Grant} grant */
+  /** The cause to report when the grant reaches its time limit: the maximum hold time, a deadline or a take-over. @param {Grant} grant */
   const reasonOf = ({ lock, hasDeadline }) => {
     const reason = ends.reasonOf(lock);
     return hasDeadline && reason.cause === "MAX_HOLD" ? { cause: "DEADLINE" } : reason;
@@ -198,7 +203,9 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
 
   const isTtlStopped = (/** @type {Grant} */ { lock, onlineAt }) => onlineAt > (unsubscribed.get(channelKeyOf(lock)) ?? -Infinity);
 
-  /** Extends these grants, which the service is known to have had for this session at `base` or later. */
+  /**
+   * Restarts the validity of these grants from `base`, a time at or after which the service is known to have held them for this session.
+   */
   const extend = (/** @type {StatedGrant[]} */ locks, /** @type {number} */ base) => {
     for (const lock of locks) {
       const grant = get(lock);
@@ -210,7 +217,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     }
   };
 
-  /** Checks these grants again and tells their listeners, after the service has reported their ends. */
+  /** Checks these grants again and tells their listeners, after the service has reported when they end. */
   const watchAnew = (/** @type {Ref[]} */ locks) => {
     watch(locks);
     for (const lock of locks) get(lock)?.onEndChange?.();
@@ -223,7 +230,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     watchAnew(locks);
   };
 
-  /** Notes that the service reports the ends of these grants. It may start to do so during a grant, if it is upgraded. */
+  /**
+   * Marks the grants whose time limits the service reports. Older releases do not, and send no `mode` either. An upgrade of the service can
+   * change this during a grant.
+   */
   const noteStated = (/** @type {StatedGrant[]} */ locks) => {
     for (const lock of locks) {
       const grant = get(lock);
@@ -235,7 +245,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     if (get(lock)?.isStated && ends.isVague(lock)) askShard(lockRefOf(lock), ends.learnedAt(lock)).catch(ignore);
   };
 
-  /** The base of a grant whose acquire was sent at this moment. */
+  /**
+   * The time from which a new grant's ttl counts: when its acquire was sent, or a later heartbeat or login that the service has
+   * acknowledged.
+   */
   const baseOf = (/** @type {number} */ sentAt) => (isLoginPartial() ? sentAt : Math.max(sentAt, latestProof));
 
   /**
@@ -264,7 +277,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     if (grant && grant.lock.fencingToken <= lock.fencingToken) end(grant, ending);
   };
 
-  /** The earliest moment at which a grant has only this part of its validity left. Only grants that another node could extend count. */
+  /**
+   * The earliest time at which any grant has only this fraction of its validity left. Ignores grants that moving to another node would not
+   * extend.
+   */
   const firstWithValidityLeft = (/** @type {number} */ part) => [...held.values()]
     .filter((grant) => !grant.isUnproven && isTtlStopped(grant))
     .reduce((first, grant) => Math.min(first, provenUntilOf(grant) - part * grant.validMs), Infinity);
@@ -277,7 +293,11 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     check,
     confirm,
 
-    /** Unlike `aborted`, this is false for a grant that may turn out to be valid. @param {Api.GrantSignal} grant */
+    /**
+     * Whether the grant has ended for good. `signal.aborted` alone is also true while the client is checking a grant that may still be
+     * valid.
+     * @param {Api.GrantSignal} grant
+     */
     hasEnded: ({ signal }) => signal.aborted && !!signal.reason,
 
     /**
@@ -292,7 +312,11 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       ends.retain((lock) => locks.has(keyOf(lock)));
     },
 
-    /** The latest end of a grant, if it has one. @param {GrantRef} lock @returns {{ at: number } & Ending | undefined} */
+    /**
+     * When and why a grant ends at the latest, or undefined if it has no time limit.
+     * @param {GrantRef} lock
+     * @returns {{ at: number } & Ending | undefined}
+     */
     endOf(lock) {
       const grant = get(lock);
       return grant?.isStated && ends.endsAt(lock) < Infinity ? { at: ends.endsAt(lock), ...reasonOf(grant) } : undefined;
@@ -308,7 +332,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     onSubscribed: (/** @type {Api.ChannelRef} */ channel) => void unsubscribed.delete(channelKeyOf(channel)),
     onUnsubscribing: (/** @type {Api.ChannelRef} */ channel) => void unsubscribed.set(channelKeyOf(channel), Infinity),
 
-    /** @param {Api.ChannelRef} channel @param {boolean} hadLocks whether the session may have had any there */
+    /** @param {Api.ChannelRef} channel @param {boolean} hadLocks whether the session may have had locks in the channel */
     onUnsubscribed(channel, hadLocks) {
       if (hadLocks) unsubscribed.set(channelKeyOf(channel), now());
       else unsubscribed.delete(channelKeyOf(channel));
@@ -369,13 +393,19 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       forEachListener(get(event)?.listeners, (onWanted) => onWanted(event));
     },
 
-    /** The service has received something that was sent at this moment, and counts the session as online. */
+    /**
+     * Extends the grants, because the service has acknowledged a frame that was sent at `sentAt`, which proves that the session was online
+     * then.
+     */
     onProof(/** @type {number} */ sentAt) {
       latestProof = sentAt;
       extend(locksOf((grant) => !grant.isDoubted), sentAt);
     },
 
-    /** The node is shutting down. The service keeps the locks that the latest proof covers until the given moment. */
+    /**
+     * Called when the node is shutting down, and promises to keep the locks until `until`. This applies only to grants that the last
+     * acknowledged heartbeat or login has extended.
+     */
     onReconnectWindow(/** @type {number} */ until) {
       for (const grant of held.values()) if (grant.base >= latestProof) grant.awayUntil = until;
     },
@@ -398,7 +428,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       confirm(locks, sentAt);
     },
 
-    /** The doubted grants of a channel that are missing from the shard's list. */
+    /** Returns the channel's grants that have been unconfirmed since the session was resumed, and are missing from the shard's list. */
     missingIn: (/** @type {Api.ChannelRef} */ channel, /** @type {StatedGrant[]} */ locks) =>
       locksOf(({ lock, isDoubted }) => isDoubted && channelKeyOf(lock) === channelKeyOf(channel)
         && !locks.some(({ fencingToken }) => fencingToken === lock.fencingToken)),

@@ -20,9 +20,11 @@ import { channelKeyIn, channelKeyOf, keyOf, lockRefOf, locksIn, modeOf, repliesI
 /** @import { AcquireReply, Fields, Ref, StatedGrant, StatedWait, Timer } from "../base/internal.js" */
 /** @import { ChannelRef, LoginReply, TakeOver } from "../rtm-locks.js" */
 
-/** Equals the default ttl, which is how long a lock would be kept for a page that is offline. */
+/** How long a reloaded page has to claim its inherited locks. It equals the default ttl, for which an offline page would keep them. */
 const RELOAD_CLAIM_MS = 10_000;
-/** Equals the time for which the service keeps the locks of a closed tab. */
+/**
+ * How long another page of the site has to claim the inherited locks. By default, the service keeps the locks of a closed tab equally long.
+ */
 const VISIT_CLAIM_MS = 2000;
 
 /** @param {StatedGrant | StatedWait | undefined} entry @returns {entry is StatedWait} */

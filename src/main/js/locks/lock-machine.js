@@ -99,7 +99,8 @@ export function createLockMachine() {
       changed.add(lock);
       if (phase === "ASKING" || phase === "HOLDING") lock.users.add(claim);
       else lock.users.delete(claim);
-      // Queued claims for several locks now wait for this one, so they may be overtaken. Check all their locks again.
+      // A queued claim for several locks may be overtaken once it has to wait for this claim. Its other locks may therefore have a claim
+      // that can start now, so mark them as changed.
       if (phase === "ASKING") for (const list of lock.claims.filter(isWaitingList)) list.locks.forEach((other) => changed.add(other));
     }
     if (phase === "PAUSED") orders.push({ type: "PAUSE", claim });
@@ -150,7 +151,8 @@ export function createLockMachine() {
         leave(claim, lock);
         // Forget the grant of a hidden page. If the session still has it, the next login reply lists it.
         if (cause === "PAGE_HIDDEN") return setGrant(lock);
-        // An abandoned acquire may have got a newer grant. The app does not know that one, so it cannot release it.
+        // Leave the release to the app only if it knows the session's current grant. An abandoned acquire may have received a newer grant,
+        // which the SDK has to release.
         lock.isLeftToApp = (claim.token ?? Infinity) >= (lock.token ?? 0);
         return;
       case "REMOVE":
@@ -173,8 +175,8 @@ export function createLockMachine() {
   };
 
   /**
-   * Moves a claim that does not wait ahead of the queued claims for several locks. It may overtake them now, but they could stop allowing
-   * that before its request is sent (see lock-turns.js), and it would then have to wait.
+   * Moves a claim that must not wait ahead of the queued claims for several locks. Those claims allow overtaking only at certain times (see
+   * lock-turns.js). If this claim stayed behind them, they could block it again before its request is sent.
    * @param {Claim} claim
    */
   const moveAheadOfLists = (claim) => {

@@ -98,7 +98,7 @@ export const isWaitingList = (/** @type {Claim} */ claim) => claim.locks.length 
 /** The claims that have one of the locks of this claim, or are asking for it. @param {Claim} claim */
 export const usersOf = ({ locks }) => locks.flatMap(({ users }) => [...users]);
 
-/** Whether this claim is a list that later claims may overtake. @param {Claim} claim */
+/** Whether this is a queued claim for several locks that later claims may currently overtake. @param {Claim} claim */
 const isOpenList = (claim) =>
   isWaitingList(claim) && usersOf(claim).some((user) => user.arrival < claim.arrival || claim.awaited?.includes(user));
 
@@ -106,9 +106,9 @@ const isOpenList = (claim) =>
 export const firstOf = ({ claims }) => claims.find((claim) => isQueued(claim) && !claim.isGuest && !isOpenList(claim));
 
 /**
- * Finds a deadlocked list that should cancel its wait. The deadlock may run through a task of this client that wants another lock of the
- * list. The service would let that task overtake the list, but it cannot see claims that are queued in the client. Lists that have already
- * given way do not give way to each other.
+ * Finds a deadlocked list (a claim for several locks) that should cancel its wait. The deadlock may run through a task of this client that
+ * wants another lock of the list. The service would let that task overtake the list, but it cannot see claims that are queued in the
+ * client. Lists that have already given way do not give way to each other.
  * @param {Lock} lock
  */
 export const listInTheWayOf = ({ users, claims }) =>
@@ -158,7 +158,10 @@ export function nextInTurn(lock) {
 /** The readers that share the outcome of a claim's acquire. @param {Claim} claim */
 export const ridersOf = ({ riders = [] }) => riders.filter((rider) => isQueued(rider) && !rider.isGuest && !blockerOf(rider));
 
-/** While a page claim holds the lock, the tasks that are waiting for the lock become guests of that claim. @param {Lock} lock */
+/**
+ * While `keepLock` or a handle holds the lock, lets the client's queued `withLock` calls use the same grant, as its *guests*.
+ * @param {Lock} lock
+ */
 export function admitGuests({ claims }) {
   const host = claims.find((claim) => claim.policy.admitsGuests && isHolding(claim));
   if (!host) return;
@@ -167,8 +170,9 @@ export function admitGuests({ claims }) {
 }
 
 /**
- * Whether the session has a grant that no claim wants. A claim that is asking counts as wanting it, because it may get this very grant. The
- * exception is a basic call once a task has ended: a call that the task's function has made does not keep the lock.
+ * Whether the session has a grant that no claim wants. A claim with an unanswered acquire counts as wanting it, because the reply may be
+ * this very grant. The exception is an `acquireLock` once the claim that held the grant has ended: a call made inside `withLock` must not
+ * prevent the release.
  * @param {Lock} lock
  */
 export const isUnwanted = ({ token, isLeftToApp, isUsed, claims }) =>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds out whether the client's grants are still valid (protocol/sessions.md#heartbeats). Normally, heartbeats prove that. When they prove
- * too little or come too late, the client asks the lock's shard.
+ * Finds out whether the client's grants are still valid (protocol/sessions.md#heartbeats). Normally, heartbeats prove that. If they do not
+ * cover a grant, or come too late, the client asks the lock's shard.
  */
 import { VALID_PART, isVisible, now } from "../base/clock.js";
 import { channelRefOf } from "../base/lock-ref.js";

@@ -54,8 +54,8 @@ export function createReleases({ requests, grants, start, onReleased }) {
         onEnded(lock, reply, to);
         return reply;
       };
-      // If the release was retried, its final refusal does not rule out that an earlier attempt ended a grant whose
-      // reply was lost.
+      // If the release was retried, an earlier attempt may have succeeded although the last one was refused. It may then have ended the
+      // grant of an acquire whose reply was lost, so mark the acquires that were sent more than once.
       const onRefusal = (/** @type {Request} */ { wasPostponed }) => !to && wasPostponed && markCrossing(lock, ({ sends }) => sends > 1);
       if (endsAtOnce) grants.lose({ ...lock, fencingToken: lock.fencingToken ?? 0 }, { cause: "RELEASED" });
       return start("releaseLock", { ...lock, to, keep }, { onReply, onRefusal }).promise;

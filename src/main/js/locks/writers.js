@@ -20,8 +20,8 @@ import { deferred } from "../base/promises.js";
  */
 
 /**
- * Beyond this many locks, one whose handles are all idle is evicted, because an app need not close its handles. The data of an evicted lock
- * counts as changed.
+ * The number of locks to track. A limit is needed because an app may never close its handles. Beyond it, a lock whose handles are all idle
+ * is evicted, and its data then counts as changed.
  */
 const LOCKS_MAX = 1000;
 
@@ -88,7 +88,7 @@ export function createWriters() {
     },
 
     /**
-     * Lets the handles save, and then gives a task its turn.
+     * Lets the lock's handles save, and then blocks their loads and saves while a task such as `withLock` runs.
      * @param {LockRef} lock @param {Promise<unknown>} ended ends the turn
      * @returns {Promise<unknown> | undefined} resolves when the turn begins; nothing if no handle uses the lock
      */
@@ -103,7 +103,10 @@ export function createWriters() {
     otherPages: () => otherPages,
     noteOtherPage: () => void otherPages++,
 
-    /** Whether a handle's callback is running. A task that it starts is part of that callback's turn. */
+    /**
+     * Whether a handle's callback, such as `save`, is running. A `withLock` that the callback starts must not wait for the callback to
+     * finish.
+     */
     isInCallback: () => isInCallback,
 
     /** @template T @param {() => T} callback */

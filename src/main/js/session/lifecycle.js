@@ -49,7 +49,7 @@ const STAYS_AFTER_MS = 2000;
 
 const scriptAtMs = performance.now();
 let loadedInMs = scriptAtMs;
-/** For how long the login waited for the user. */
+/** The time that passed before the user triggered the login. It does not count as loading time. */
 let idleMs = 0;
 
 const { navigator } = globalThis;
@@ -160,7 +160,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
       storedSession.open();
     },
 
-    /** The client has no session any more, or has passed it on. */
+    /** Stops watching the page. Called when the client's session has ended or has been passed on. */
     leave() {
       state = "OUT";
       watchPage(removeEventListener);

@@ -8,7 +8,8 @@ import { ignore } from "../base/promises.js";
 /**
  * @param {Pick<RTMOptions, "token" | "getToken">} options
  * @param {(token: string) => Promise<Reply>} send renews the token of the connection
- * @param {() => void} onRenewed not called for a renewal that a missing right has caused, or its listeners would retry in an endless loop
+ * @param {() => void} onRenewed called after a renewal, unless a missing right caused it: the listeners would then repeat the refused
+ *   request, and trigger renewals in an endless loop
  */
 export function createLoginToken({ token, getToken }, send, onRenewed) {
   let needsToken = !token;
@@ -18,7 +19,10 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
   let used = token;
   /** Whether the token of the current login attempt has just come from `getToken`. */
   let isFresh = false;
-  /** The latest renewal for a missing right. @type {{ startedAt: number, done: Promise<unknown> } | undefined} */
+  /**
+   * The most recent renewal that was started because a request lacked a right.
+   * @type {{ startedAt: number, done: Promise<unknown> } | undefined}
+   */
   let renewal;
 
   const current = () => offered ?? token;

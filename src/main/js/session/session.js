@@ -30,7 +30,7 @@ import { createStoredSession } from "./stored-session.js";
 /** @import { Request, Start } from "../transport/requests.js" */
 
 const LOGOUT_MS = 2000;
-/** The name of the event for a type on the wire: `lockLost` for `LOCK_LOST`. */
+/** Converts an event type of the wire protocol to the SDK's event name, such as `LOCK_LOST` to `lockLost`. */
 const eventNameOf = (type = "") => type.toLowerCase().replace(/_./g, ([, letter]) => letter.toUpperCase());
 
 /** @param {Settings} options @param {import("../base/events.js").Emit} emit */
@@ -42,7 +42,7 @@ export function createSession(options, emit) {
   let loginWait;
   /** @type {Promise<Reply> | undefined} */
   let logoutWait;
-  /** How often the app has logged out, or the client has ended in another way. */
+  /** Counts logouts and take-overs of the session, so that an asynchronous call can tell whether one happened while it waited. */
   let endings = 0;
   /** True after a logout, after a hot reload has replaced the client, or when another page has the session. Only `login` connects then. */
   let isEnded = false;
@@ -54,9 +54,16 @@ export function createSession(options, emit) {
   let lastFailure = "no answer";
   /** Locks that ended when the page was hidden: the app gets their `lockLost` when the page is back. @type {GrantRef[]} */
   const lostWhileHidden = [];
-  /** The page has been in the browser's cache, or prerendered, since the latest login: another page may have had the session. */
+  /**
+   * Whether the page has been in the back/forward cache, or prerendered, since the last login. If so, another page may have used the
+   * session.
+   */
   let isBack = false;
-  /** Resolves once it is known whether the other page has passed the session on to this one. @type {Promise<void> | undefined} */
+  /**
+   * Set after prerendering or a return from the back/forward cache. Resolves once it is known whether this page gets the session of the
+   * tab's previous page.
+   * @type {Promise<void> | undefined}
+   */
   let adopting;
   /** The number of URLs that the app has given. The URLs that the service announces are appended to them. */
   const ownUrls = urls.length;
@@ -208,11 +215,11 @@ export function createSession(options, emit) {
     else inherited.onResume(reply, (lock) => claims.machine.tokenOf(lock) === lock.fencingToken);
     if (isBack) requests.onNewSession(storedSession.nextId);
     requests.all().forEach(inheritWait);
-    // The service has kept these locks, so the app may acquire them again.
+    // Report the grants that ended when the page was hidden. If the service has kept their locks, the app can acquire them again.
     for (const lock of lostWhileHidden.splice(0)) tell({ event: "session", type: "LOCK_LOST", cause: "PAGE_HIDDEN", ...lock });
   };
 
-  /** An acquire that began before the reply to the login keeps the queue position of the previous page. */
+  /** Lets an acquire that was started before the login reply take over the previous page's place in the queue. */
   const inheritWait = (/** @type {Request} */ request) => {
     const wait = request.op === "acquireLock" && !request.isAbandoned && inherited.claim(request.fields);
     if (wait) Object.assign(requests.renumber(request, wait.id), wait);
@@ -284,7 +291,7 @@ export function createSession(options, emit) {
     if (longest) requests.abandon(longest, refusal(longest.op, FAILED, reason), true);
   };
 
-  /** The session is over, or another page has it. */
+  /** Clears the local state of the session, because it has ended or another page has taken it over. */
   function forget() {
     storedSession.remove();
     storedSession.forget();

@@ -31,7 +31,7 @@ const REDEEMED = "rtm-locks:redeemed";
 const REDEEMED_MAX = 100;
 /** Request ids start at the time of the page's load in microseconds, so they are higher than those of all earlier pages. */
 const IDS_PER_MS = 1000;
-/** The highest `attempt` of a login. */
+/** The upper limit of the `attempt` field in a login frame. */
 const ATTEMPTS_MAX = 1000;
 
 /**
@@ -105,7 +105,7 @@ function prefixInFrame(storage, name) {
 
 /**
  * @param {object} options
- * @param {string} [options.name] without one, the session is not stored
+ * @param {string} [options.name] the prefix of the storage key; if it is omitted, the session is not stored
  * @param {import("../locks/own-tokens.js").OwnTokens} options.ownTokens
  * @param {() => boolean} options.hasLocks
  * @param {() => void} options.onReplaced a hot reload has replaced this client, which must now pass its session on
@@ -176,7 +176,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
       save();
     },
 
-    /** Counts a login, so that the service can refuse an earlier one that arrives after it. */
+    /** Returns the number of the next login attempt. The service uses it to refuse a delayed login that arrives after a newer one. */
     nextAttempt() {
       attempts = Math.min(attempts + 1, ATTEMPTS_MAX);
       save();

@@ -23,7 +23,12 @@ export class Lock {
   /** Orders the temporary locks of a channel by the time at which their removal was scheduled. */
   removalRank = 0;
 
-  /** Does not add the lock to its channel. @param {import("./channel.js").Channel} channel @param {string} lockName @param {any} request */
+  /**
+   * Creates the lock. The caller must add it to its channel.
+   * @param {import("./channel.js").Channel} channel
+   * @param {string} lockName
+   * @param {any} request
+   */
   constructor(channel, lockName, { op, ttl, maxHoldSeconds, maxHolders, renewable, temporary }) {
     this.service = channel.service;
     this.channel = channel;

@@ -140,7 +140,11 @@ export class Owner {
 
   // The keep
 
-  /** Restarts the maximum hold time and the keep. @param {any} request @param {number} [latestEnd] */
+  /**
+   * Restarts the maximum hold time and the time from `keepSeconds` or `minHoldSeconds`.
+   * @param {any} request
+   * @param {number} [latestEnd]
+   */
   restartTimes({ keepSeconds, minHoldSeconds }, latestEnd) {
     const ms = Math.min(keepSeconds ?? minHoldSeconds ?? 0, this.service.settings["lock.keepMaxSeconds"]) * 1000;
     this.restartHold(latestEnd);

@@ -36,7 +36,7 @@ const RELEASE_MARGIN_MS = 1000;
 const BEATS_OF_OWNER = [0, 0.4, 0.8, 1];
 /** The number of fencing tokens that a channel can issue per millisecond without running ahead of the clock. */
 const TOKENS_PER_MS = 1024;
-/** A timer with a longer delay would fire at once. */
+/** The longest delay of `setTimeout`. With a longer one, the timer fires immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /** Settings that change what the service does, with their defaults in a node. */
@@ -104,7 +104,12 @@ export class Service {
     return timer;
   }
 
-  /** Runs a command and its settlement after a delay. @param {number} ms @param {() => void} command @returns {Timer} */
+  /**
+   * Runs a command after a delay, and then grants the locks that it has freed to their waiters.
+   * @param {number} ms
+   * @param {() => void} command
+   * @returns {Timer}
+   */
   schedule(ms, command) {
     return this.after(ms, () => {
       command();
@@ -157,7 +162,7 @@ export class Service {
     session.timers.push(this.after(rememberedMs, () => this.forget(session)));
     const { announcesLeave } = connection;
     if (code === NORMAL && !announcesLeave) {
-      // Use two steps, as a node does, so other waiters may overtake this session before its locks are released.
+      // Go offline first and release afterwards, as a node does. Other waiters may overtake this session between the two steps.
       session.setOnline(false);
       return session.leave();
     }

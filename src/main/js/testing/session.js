@@ -47,7 +47,7 @@ export class Session {
     return [...new Set(this.service.locks.flatMap((lock) => lock.waiterOf(this) ?? []))].sort((a, b) => a.request.id - b.request.id);
   }
 
-  /** For the reply to a login that resumes the session. */
+  /** The `held` and `waiting` lists for the reply to a login that resumes the session. */
   view() {
     const held = this.grants().map((owner) => ({ ...owner.lock.ref, mode: owner.mode, ...owner.grantView() }));
     return { held, waiting: this.waiters().flatMap((waiter) => waiter.waitViews()) };

@@ -42,7 +42,7 @@ export const readTicket = (request, { service, ref }) => {
   const { sub, exp, channel, channelType, lockName, fencingToken } = claimsOf(request.ticket);
   if (exp * 1000 + LEEWAY_MS <= service.now) throw refused(EXPIRED);
   if (channel !== ref.channel || channelType !== ref.channelType) throw refused("it is for another channel");
-  // Later refusals of the write name the lock.
+  // Add the lock's name to the request, so that an error reply to the write can include it.
   request.lockName = lockName;
   return { sub, lockName, fencingToken };
 };

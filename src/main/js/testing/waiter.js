@@ -73,7 +73,7 @@ export class Waiter {
       owner.lock.publish("ACQUIRED", { publisher: session.userId, ...this.service.settlement.formerOwners.get(owner.lock) }, owner);
       owner.warnIfEnding();
     }
-    // The session may now overtake lists that wait for one of these locks. After a shared grant, more shared waiters may join.
+    // The session may now overtake requests for several locks that need one of these. After a shared grant, more shared waiters may join.
     for (const lock of [...session.waiters().flatMap((waiter) => waiter.locks), ...(this.isShared ? locks : [])]) lock.touch();
   }
 
@@ -179,7 +179,11 @@ export class Waiter {
 
   // Taking a lock over: `lock/TakeOver.java`
 
-  /** A move needs a lock that the user owns alone, and replaces no other kind of take-over. @param {TakeOverTerms} [terms] */
+  /**
+   * Throws if a take-over with `own` is not allowed: the same user must own the lock exclusively, and no ordinary take-over may be in
+   * progress.
+   * @param {TakeOverTerms} [terms]
+   */
   checkMove(terms) {
     const [lock] = this.locks;
     const [owner] = lock.owners;

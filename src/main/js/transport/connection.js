@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The WebSocket of a client, which reconnects by itself. failover.js decides when a spare socket is opened beside it.
+ * The WebSocket of a client, which reconnects by itself. To move to another node, the client opens a second socket, the *spare*, while the
+ * first is still open. failover.js decides when.
  *
  * | state                   | what happens                                             | next state                        |
  * |-------------------------|----------------------------------------------------------|-----------------------------------|
@@ -51,8 +52,8 @@ const URGENT_RETRY_MS_MAX = 2000;
 /** If a connection breaks after it has lasted this long, its node may have died. */
 const STEADY_MS = 1000;
 /**
- * In that case, a client without locks or pending calls waits between half of this time and all of it. A node with many clients may have
- * announced a longer time (`spreadMs`), which then applies instead.
+ * When its node may have died, a client without locks or pending calls lets the others reconnect first: it waits between half of this time
+ * and all of it. A node with many clients may have announced a longer time (`spreadMs`), which then applies instead.
  */
 const YIELD_MS = 1000;
 /** After this long without a connection, no pause is shorter than `OUTAGE_RETRY_MS_MIN`. */
@@ -62,7 +63,7 @@ const OUTAGE_RETRY_MS_MIN = 1000;
 const SILENT_MS = 1500;
 /** How long the next page may spend trying a WebSocket before it falls back to HTTP. Firefox delays the retry of a failed WebSocket. */
 const SEARCH_MS_MAX = 3000;
-/** The client looks for the cause of a failure once in this many attempts. */
+/** While WebSockets fail to open, the client diagnoses the cause (see `explore`) once in this many attempts. */
 const ATTEMPTS_PER_CAUSE = 4;
 /** The time allowed for reading the frames that arrived while the page was paused. */
 const BACKLOG_MS = 1000;
@@ -83,7 +84,7 @@ let SubstituteSocket;
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
  * @property {import("./failover.js").Stakes} stakes
  * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
- * @property {(message: Json) => void} onMessage every later frame
+ * @property {(message: Json) => void} onMessage called for each frame after the login reply
  * @property {(current: State, previous: State, reason: string, cause?: Cause) => void} onState
  *
  * @typedef {number | RtmError} Cause the close code, or the error that ended a login
@@ -187,7 +188,7 @@ export function createConnection(options, hooks) {
 
   /** @param {number} code @param {string} reason @param {Cause} [cause] */
   const lose = (code, reason, cause = code) => {
-    // This client's own login has taken the session.
+    // The session was taken over by this client's own login on the spare socket, so treat the close as a move to another node.
     if (code === TAKEN_OVER && failover.isCommitted()) [code, reason, cause] = [BROKEN, MOVING, BROKEN];
     if (spare?.hasSentLogin && !FINAL.includes(code)) return switchToSpare(reason || MOVING, cause);
     if (isLoggedIn) disconnectedAt = now();
@@ -256,8 +257,8 @@ export function createConnection(options, hooks) {
   };
 
   /**
-   * Replaces the spare. There is only one at a time, because a browser does not open a WebSocket while another one to the same address is
-   * still opening.
+   * Opens a spare socket for failover, and closes the previous spare. There is only one at a time, because a browser does not open a
+   * WebSocket while another one to the same address is still opening.
    */
   function openSpare() {
     closeSpare();
@@ -327,7 +328,7 @@ export function createConnection(options, hooks) {
     spare.hasSentLogin = true;
     failover.onLoginSent();
     transmit(loginText(), spare.socket);
-    // Only the reply to the latest login counts.
+    // If the main socket has not logged in yet, abandon it, because the login on the spare supersedes its login.
     if (spare && !isLoggedIn) switchToSpare("no answer");
   };
 
@@ -377,7 +378,8 @@ export function createConnection(options, hooks) {
       if (!isLoggedIn) return onLoginReply(frame, sentAt, url);
       listenForSilence();
       failover.onFrame(frame);
-      // The login on the spare may have taken the session without this node knowing, so its heartbeats prove nothing.
+      // The login on the spare socket may have moved the session without the old node knowing. Strip that node's heartbeats, so that they
+      // do not extend any grant.
       if (frame.event === "heartbeat" && failover.isCommitted()) return hooks.onMessage({ event: frame.event, n: frame.n });
       for (const message of unpack(frame)) if (mine === socket) hooks.onMessage(message);
     });
@@ -431,9 +433,9 @@ export function createConnection(options, hooks) {
 
   const onLoginRefused = (/** @type {RtmError} */ error) => {
     const code = TOKEN_REFUSED.includes(error.code) ? TOKEN_EXPIRED : error.retryable ? COMES_BACK : BAD_FRAMES;
-    // Another token may be better.
+    // The login may succeed with a different token, if one is available.
     if (code === TOKEN_EXPIRED && hooks.token.discard()) error.retryable = true;
-    // `watchOwners` and the hooks keep retrying, so there may be no caller who sees the error.
+    // Log the refusal, because `watchOwners` and the hooks keep retrying, so there may be no caller who sees the error.
     if (hooks.token.isFresh() && lastRefusal !== error.reason) console.warn(`rtm-locks: ${(lastRefusal = error.reason)}`);
     lose(code, error.reason, error);
     if (code !== TOKEN_EXPIRED || !hooks.token.isFresh()) return;
@@ -456,7 +458,10 @@ export function createConnection(options, hooks) {
       connect();
     },
 
-    /** Called when a request is started. Ends a voluntary delay of the reconnect, or has the failover reviewed soon. */
+    /**
+     * Called when a request is started. If the client was letting others reconnect first, it connects now. If it is logged in, it soon
+     * checks whether to fail over to another node.
+     */
     hurry() {
       if (isYielding) connect();
       if (isLoggedIn) failover.reviewSoon();
@@ -474,10 +479,11 @@ export function createConnection(options, hooks) {
     /**
      * Tells the service that the page is leaving. By then, Firefox has closed the WebSocket with 1001, and only a beacon outlives a page.
      * If there is no connection, a single HTTP request therefore resumes the session and closes it with `PAGE_LEFT`.
-     * @param {boolean} mayResume whether that is safe, because the service refuses this login if the next page has logged in first
+     * @param {boolean} mayResume whether that request is safe to send. It is safe if the service is recent enough to refuse this login once
+     *   the next page has logged in.
      */
     leave(mayResume) {
-      // A page that has paused its connection may have passed its session on.
+      // Send no beacon for a paused connection, which has no timer: the page may already have passed its session on.
       const isUnheard = isLoggedIn ? socket?.readyState !== OPEN : !!timer;
       // Send the beacon first. Firefox may abort this script when it ends the page's process, and closing a socket that
       // is still connecting is slow.

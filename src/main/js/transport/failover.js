@@ -64,7 +64,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   let overdueSince = Infinity;
   let attemptAt = 0;
   let isOpening = false;
-  /** The longest time that a socket of this move has spent opening without success, or 0 if none has hung. */
+  /** The longest time that a socket of the current failover has spent opening without success, or 0 if none has hung. */
   let hungMs = 0;
   let nextAttemptAt = 0;
   /** Sends the login of the open spare. @type {(() => void) | undefined} */
@@ -81,7 +81,8 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   };
 
   const stepMs = () => {
-    // Either measurement may include a stall, so take the lower one. Before the first reply, only the login's duration is known.
+    // Estimate the time to connect from the last login and from a recent round trip. Either may include a stall, so take the lower
+    // estimate. Before the first reply, only the login's duration is known.
     const lineMs = Math.min(2 * login.tookMs, ROUND_TRIPS_PER_STEP * roundTripMs() || Infinity);
     const slowMs = hasLocks() ? Math.min(SLOW_STEP_MS, Math.max(lineMs, spreadMs / 2)) : SLOW_STEP_MS;
     return Math.max(STEP_MS, slowMs, Math.min(OUTAGE_STEP_MS, (since(overdueSince) - MOVE_MS) / 2));

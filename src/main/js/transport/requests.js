@@ -36,7 +36,7 @@ const MUST_ARRIVE = /^(release|cancel)/;
  */
 const IS_THROTTLED = /Lock$|^get/;
 const THROTTLE_MS = 100;
-/** A longer round trip is caused by a stall, and does not predict the next one. */
+/** The cap on the measured round-trip time. A longer round trip is caused by a stall, and does not predict the next one. */
 const ROUND_TRIP_MS_MAX = 1000;
 /** How long a request waits for a new login token. */
 const RENEWAL_MS_MAX = 10_000;

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The two rules that guard a write."""
+"""The two checks that guard a write: no other user may hold the record's lock, and the form must have the stored version."""
 
 from __future__ import annotations
 

@@ -122,7 +122,7 @@ def submits_only(request: HttpRequest, unbound: ModelForm, prefix: str | None, *
 
 
 def _is_same_file(stored: object, submitted: object) -> bool:
-    """Django counts every upload as a change, and also the checkbox "Clear", which it reports as `False`."""
+    """Whether the submission leaves a file unchanged. Django counts every upload as a change, and also "Clear" (passed as `False`)."""
     if not isinstance(stored, FieldFile):
         return False
     if not stored or not isinstance(submitted, UploadedFile):
@@ -176,7 +176,7 @@ def _entries(form: ModelForm, ignored: Collection[str], started: float) -> Itera
 
 
 def _is_current_time(value: object, started: float) -> bool:
-    """Comparing two builds does not reveal the current time if the form drops its microseconds."""
+    """Whether the value is the current time. Building the form twice does not detect that if the form drops the microseconds."""
     if not isinstance(value, datetime):
         return False
     return datetime.fromtimestamp(int(started), value.tzinfo) <= value <= datetime.now(value.tzinfo)

@@ -36,7 +36,7 @@ TOKEN_PARAMETER = "lock-token"
 
 
 def script_url(path: str, **options: object) -> str:
-    """The script reads its options from the fragment, because `Media` takes nothing but URLs before Django 4.1."""
+    """The URL of a static script, with its options in the fragment, because `Media` accepts only URLs before Django 4.1."""
     return f"{static(path)}#{quote(json.dumps(options, separators=(',', ':')))}"
 
 
@@ -77,7 +77,7 @@ class FormLock:
     is_repeat: bool = False
 
     def __post_init__(self) -> None:
-        # Validation writes the submitted values into the record, and those can include a new primary key.
+        # Remember the primary key now, because validation writes the submitted values into the record, and may change the key.
         self._pk = self.record.pk
 
     @property
@@ -235,7 +235,7 @@ def _unbound_form(form: ModelForm, record: Model, build: Callable[[Model], Model
     try:
         return [type(form)(instance=deepcopy(record))]
     except Exception:
-        # A constructor that lacks its arguments can fail in any way.
+        # The form may need more arguments than `instance`, and can then raise any exception.
         return []
 
 

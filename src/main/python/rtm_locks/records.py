@@ -46,7 +46,7 @@ def channel_of(model: type[Model]) -> str:
 
 
 def lock_name_of(pk: object) -> str:
-    """The primary key, or its hash if the key could be an illegal name, or a pattern in a login token."""
+    """The name of a record's lock: its primary key, or a hash if the key could be an illegal name or act as a wildcard in a token."""
     text = str(pk)
     return text if PLAIN_NAME.fullmatch(text) else hashlib.sha256(text.encode()).hexdigest()
 
@@ -98,7 +98,7 @@ def _value_of(record: Model, field: Field) -> object:
 
 
 def version_of(values: list[object]) -> str:
-    """The hash is keyed with Django's secret key, so that the version reveals nothing about the values."""
+    """Hashes the values into a version. The hash is keyed with Django's secret key, so that it reveals nothing about them."""
     return str(salted_hmac("rtm_locks.version", json.dumps(values, sort_keys=True, default=str), algorithm="sha256").hexdigest()[:32])
 
 

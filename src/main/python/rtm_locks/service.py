@@ -20,7 +20,8 @@ if TYPE_CHECKING:
     from django.contrib.auth.base_user import AbstractBaseUser
 
 TOKEN_SECONDS = 600
-# The service refuses an empty user ID. Django's default rules for user names allow no parentheses.
+# Stands in for an empty user ID, which the service refuses. It cannot clash with a real user, because Django's default rules for user names
+# allow no parentheses.
 ANONYMOUS_ID = "(anonymous)"
 
 

@@ -81,7 +81,10 @@ class Submission:
     stored: Sequence[ModelForm]
 
     def check_not_repeated(self) -> None:
-        """Raises `AlreadySaved`. A repeat that adds and deletes no rows passes, because saving it again does no harm."""
+        """
+        Raises `AlreadySaved` if this submission has been saved before. A repeat that neither adds nor deletes rows passes, because saving
+        it again does no harm.
+        """
         if (self._added_rows() or any(map(is_deleted, self._old_rows()))) and self._is_stored():
             raise AlreadySaved(gettext("These changes have already been saved."))
 

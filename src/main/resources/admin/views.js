@@ -29,7 +29,7 @@ export function locksTable(parent) {
 /** A lock needs attention once it has been held for this long. */
 const LONG_HOLD_MS = 60_000;
 
-/** A few waiters are normal. If they wait for a long time, the lock is listed as a long hold anyway. */
+/** A queue needs attention from this length on. If fewer waiters wait for a long time, the lock is listed as a long hold anyway. */
 const LONG_QUEUE_WAITERS = 5;
 
 export function attentionTable() {
@@ -47,7 +47,7 @@ export function attentionRows({ deadlocks, queues, holds }) {
   return rows.filter((row, i) => rows.findIndex((other) => place(other) === place(row)) === i);
 }
 
-/** A shorter delay is normal after a retry or a change of leader. */
+/** A webhook is reported as behind from this delay on. A shorter delay is normal after a retry or a change of leader. */
 const WEBHOOK_BEHIND_MS = 10_000;
 
 /** @param {{ webhookBacklog: number, webhookDelayMs: number }[]} shards */
@@ -97,7 +97,7 @@ const problemText = ({ reason, forMs }) => `${reason} (for ${duration(forMs)} so
 export const nodeRows = ({ nodes, complete }) =>
   nodes.map((node) => ({ ...node, complete })).sort((one, other) => one.node.localeCompare(other.node));
 
-/** Nodes of earlier releases have no `problems`. */
+/** The text and CSS class for a node's state. Nodes of earlier releases do not report `problems`. */
 function nodeState({ answers, ready, status, why, problems: all = [], leaving, shards = [], complete }) {
   if (leaving && !complete) return ["leaving", "away"];
   if (leaving) return [shards.length ? `leaving: ${shards.length} replicas left to move` : "no replicas left: safe to stop", "away"];
@@ -141,7 +141,10 @@ export function nodesTable(drain, remove) {
 const replica = ({ node, votes, lag }) => `${node}${votes ? "" : " (does not vote)"}${lag > LAG_MAX ? `, ${lag} entries behind` : ""}`;
 
 const REPLICAS = 3;
-/** A smaller lag is normal, because the nodes are not queried at the same moment. */
+/**
+ * A replica is reported as behind if it lags by more log entries than this. A smaller lag is normal, because the nodes are not queried at
+ * the same moment.
+ */
 const LAG_MAX = 1_000;
 
 export function shardsTable() {

@@ -72,7 +72,7 @@ class Guard(admin.ModelAdmin):
         except NoReverseMatch:
             logger.warning("The pages of %s cannot take locks. Register it with an admin site that is in your URLs.", self)
             return None
-        # `get_object` and the permissions may depend on the query.
+        # Pass the page's query string on, because `get_object` and the permissions may depend on it.
         return f"{url}?{request.GET.urlencode()}" if request.GET else url
 
     def _lock_token_view(self, request: HttpRequest, object_id: str | None = None, **_: object) -> HttpResponse:

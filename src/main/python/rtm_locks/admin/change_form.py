@@ -81,7 +81,7 @@ class Edit:
         report_if_unlocked(request)
 
     def _build_formsets(self) -> list[BaseModelFormSet]:
-        """Django 3.2 validates the form before it builds the submitted formsets, so the check needs its own."""
+        """Builds the submitted formsets for `check`, because Django 3.2 builds them only after it has validated the form."""
         request = self.lock.request
         page = as_get(request)
         page.method, page.POST, page._files = request.method, request.POST, request.FILES
@@ -131,7 +131,10 @@ class ChangeFormGuard(Guard):
         return [*stable_values(build, self.lock_ignored_fields)]
 
     def _lock_unbound_forms(self, page: HttpRequest, record: Model, *, for_write: bool) -> list[ModelForm]:
-        """Bound forms would not do: they have only the submitted rows, and some set no initial values."""
+        """
+        Builds unbound forms for the record and its editable inline rows. The bound forms cannot be used for the version, because they have
+        only the submitted rows, and some set no initial values.
+        """
         is_from_replica = for_write and record._state.db != database_of(record)
         if is_from_replica:
             record.refresh_from_db(using=database_of(record))
@@ -162,7 +165,7 @@ class ChangeFormGuard(Guard):
         return remember_save(request, response, record)
 
     def _lock_run_edit(self, request: HttpRequest, object_id: str | None, record: Model, *args: Any, **kwargs: Any) -> HttpResponse:
-        """An exception rolls back whatever the view has written."""
+        """Runs Django's change view with the lock checks. A POST runs in a transaction, so an exception rolls back its writes."""
         with ExitStack() as transactions:
             edit = request._rtm_locks_edit = Edit(self, object_id, self._lock_of(request, record), transactions)
             if request.method == "POST":

@@ -80,7 +80,7 @@ class ChangeListGuard(Guard):
 
 
 def _only_reads(action: Any) -> bool:
-    """An action is a tuple before Django 6.1."""
+    """Whether the action declares only read permissions. Before Django 6.1, an action is a tuple that starts with its function."""
     function = action[0] if isinstance(action, (tuple, list)) else getattr(action, "func", None)
     return set(getattr(function, "allowed_permissions", None) or ["change"]) <= READ_PERMISSIONS
 
@@ -126,14 +126,14 @@ class VersionedFormSet(BaseModelFormSet):
         return hasattr(form, "_rtm_locks_checked")
 
     def get_queryset(self) -> QuerySet:
-        """The `__init__` of a project's formset may build its forms. It then reads the rows before this class's `__init__` continues."""
+        """Locks the rows first, because a project's formset may read them in its `__init__`, before this class has locked them."""
         self._lock_rows()
         return super().get_queryset()
 
     @cached_property
     def management_form(self) -> Form:
         form = super().management_form
-        # The `__init__` of a project's formset may ask for this form before the versions can be read.
+        # `initial` is lazy, because the `__init__` of a project's formset may ask for this form before the versions can be read.
         form.fields[VERSION_FIELD] = CharField(widget=HiddenInput, initial=lambda: json.dumps(self._read_versions()), required=False)
         return form
 

@@ -59,7 +59,8 @@ class OtherViewsGuard(Guard):
         @wraps(route.callback)
         def guarded_view(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
             view = partial(route.callback, request, *args, **kwargs)
-            # Some packages post their own commands to the list.
+            # Django's own requests to the list are guarded elsewhere. Other POSTs are checked here, because some packages send their
+            # commands to the list's URL.
             is_stock = is_list and (request.method != "POST" or "_save" in request.POST or ACTION_CHECKBOX_NAME in request.POST)
             if is_stock or not self._lock_is_enforced() or not self.admin_site.has_permission(request):
                 return view()
@@ -91,11 +92,11 @@ class OtherViewsGuard(Guard):
         # The view may have moved the session to a new row, as a change of password does. The rollback has removed that row.
         if request.session.modified:
             request.session.cycle_key()
-        # Reading the messages removes the view's report of its success.
+        # Consume the pending messages, so that the user does not see the success message of a view that was rolled back.
         list(messages.get_messages(request))
         changelist = reverse(f"admin:{self._lock_url_name('changelist')}", current_app=self.admin_site.name)
         redirect = self._lock_refuse(request, refused, changelist)
-        # A script would follow the redirect, and take its status for a success.
+        # Answer a script with 403, because it would follow the redirect and mistake the resulting status for a success.
         is_from_script = "X-Requested-With" in request.headers or request.headers.get("Sec-Fetch-Mode", "navigate") != "navigate"
         return HttpResponseForbidden(str(refused), content_type="text/plain; charset=utf-8") if is_from_script else redirect
 
