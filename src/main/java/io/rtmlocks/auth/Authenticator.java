@@ -7,14 +7,17 @@ import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
 
-/** Authenticates the logins of clients. Called on the contexts of sockets, also concurrently, so it must be thread-safe and not block. */
+/**
+ * Authenticates the logins of clients. It is called concurrently from the event loops of client connections, so it must be thread-safe and
+ * must not block.
+ */
 @FunctionalInterface
 public interface Authenticator {
     /**
      * What a client may do after its login.
      *
-     * @param userId a valid name, which can have an issuer in front of the one that the client has claimed; empty only if nobody has
-     *     named a user to {@link #ANONYMOUS}
+     * @param userId the user's id, which is a valid name. It may be the id that the client has claimed, prefixed with the token's issuer.
+     *     It is empty only if {@link #ANONYMOUS} was called without a user
      * @param issuedAtUtcMillis the token's {@code iat}; {@link #UNKNOWN} if there is none, or if it is in the future
      * @param expiresAtUtcMillis when the client must send a new token; {@link #NEVER} if it need not
      * @param profile how other users see the client's user; null for none
@@ -36,7 +39,7 @@ public interface Authenticator {
         /**
          * Checks the rights for a request, and adds what the shard needs to know from the token and the ticket.
          *
-         * @param ticket that of a write, null for none
+         * @param ticket the ticket that came with a storage write, null for none
          * @throws LoginRefusedException if a right is missing, or the ticket is refused
          */
         public Request authorize(Request request, @Nullable String ticket, TicketVerifier tickets, long nowUtcMillis) {
@@ -48,7 +51,10 @@ public interface Authenticator {
                     : complete(request);
         }
 
-        /** Adds to a request what the shard needs to know from the token. */
+        /**
+         * Adds the token's limits and the user's profile to an acquire, because the shard does not see the token. Other requests are
+         * unchanged.
+         */
         public Request complete(Request request) {
             Request limited = rights.limited(request);
             return profile != null && limited instanceof Request.AcquireLock acquire
@@ -65,12 +71,15 @@ public interface Authenticator {
      *
      * @param userId the valid user id that the client claims; null for the user that the token names
      * @param token the unchecked token of the client, or null if it sent none
-     * @return fails with a {@link LoginRefusedException} if it may not. It is already complete, unless keys have to be fetched: then it
-     *     completes on the caller's context within seconds
+     * @return a future that fails with a {@link LoginRefusedException} if the login is refused. The future is already complete, unless the
+     *     identity provider's keys have to be fetched. In that case it completes on the caller's context within seconds
      */
     Future<Access> authenticate(@Nullable String userId, @Nullable String token);
 
-    /** As {@link #authenticate}, for a session that has its user already. */
+    /**
+     * Checks a new token for a session that is already logged in. Unlike in {@link #authenticate}, the resulting user id must equal
+     * {@code userId} exactly.
+     */
     default Future<Access> renew(String userId, @Nullable String token) {
         return authenticate(userId, token).map(access -> {
             if (!access.userId().equals(userId)) {
@@ -80,7 +89,7 @@ public interface Authenticator {
         });
     }
 
-    /** Whether it has no key for any accepted algorithm, or still waits for those of the identity provider. */
+    /** Whether this authenticator has no key for any accepted algorithm, or is still waiting for the identity provider's keys. */
     default boolean lacksKeys() {
         return false;
     }

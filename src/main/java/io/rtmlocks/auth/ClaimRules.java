@@ -15,17 +15,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the claims of a token must say, and what they mean. The methods are for claims whose signature is verified, and throw a {@link
- * LoginRefusedException} that names the claim.
+ * Validates and interprets the claims of a token. Call the methods only after the token's signature has been verified. If a claim is not
+ * acceptable, they throw a {@link LoginRefusedException} that names the claim.
  *
  * @param issuers the accepted values of {@code iss}; empty for any
- * @param audiences the audience claim must be or contain one of them; if there are none, a token must not have that claim
+ * @param audiences the accepted audiences, of which the audience claim must name at least one. If the set is empty, a token must not have
+ *     that claim
  * @param audienceClaim usually {@code aud}
  * @param userClaim usually {@code sub}
  * @param lifeMaxSeconds the longest time from a token's issue to its expiry; 0 for no limit
  * @param defaultRights the rights of a token without {@code allow}
- * @param requiredClaims further conditions
- * @param provider for the tokens of an identity provider; null if there is none
+ * @param requiredClaims the conditions from {@code auth.requiredClaims}
+ * @param provider additional rules for the tokens of an identity provider; null if there is none
  */
 public record ClaimRules(
         Set<String> issuers,
@@ -43,12 +44,18 @@ public record ClaimRules(
     private static final String LOGOUT_EVENT = "http://schemas.openid.net/event/backchannel-logout";
     private static final String IF_NEW = "If it was just issued, check the clocks of the issuer and this server";
 
-    /** As milliseconds these are the years 2001 to 2286. A token that is meant never to expire has a time outside of them. */
+    /**
+     * A time between this value and {@link #MILLISECONDS_MAX} was probably given in milliseconds instead of seconds. Read as milliseconds,
+     * the range covers the years 2001 to 2286. The usual values for a token that should never expire lie outside it.
+     */
     private static final double MILLISECONDS_MIN = 1e12;
 
     private static final double MILLISECONDS_MAX = 1e13;
 
-    /** The standard claims, with an issuer and an audience that are empty if there is none. */
+    /**
+     * Creates rules that use the standard claims. An empty issuer accepts any issuer, and an empty audience accepts only tokens without
+     * one.
+     */
     public static ClaimRules of(String issuer, String audience) {
         return new ClaimRules(
                 issuer.isEmpty() ? Set.of() : Set.of(issuer),
@@ -62,8 +69,8 @@ public record ClaimRules(
     }
 
     /**
-     * The rules for tokens that are signed with the secret. Beside an identity provider those come from the application's own backend, to
-     * which the provider's claims mean nothing.
+     * The rules for tokens that are signed with the shared secret. If an identity provider is configured too, these tokens come from the
+     * application's own backend, so neither the provider's rules nor the required claims apply to them.
      */
     ClaimRules forSecret() {
         return provider == null
@@ -72,7 +79,10 @@ public record ClaimRules(
                         issuers, audiences, audienceClaim, userClaim, lifeMaxSeconds, defaultRights, List.of(), null);
     }
 
-    /** Frameworks put the numeric key of a user into a claim of their own; {@code sub} is always a string (RFC 7519). */
+    /**
+     * Returns the value of the user claim. A custom claim may be an integer, because web frameworks put a user's numeric key there. The
+     * claim {@code sub} must be a string (RFC 7519).
+     */
     String user(JsonObject claims) {
         Object user = claims.getValue(userClaim);
         boolean isWholeNumber = user instanceof Integer || user instanceof Long || user instanceof BigInteger;
@@ -82,7 +92,7 @@ public record ClaimRules(
                             ? "the token has no user (" + userClaim + ")"
                             : "the token's user is not a string (" + userClaim + ")");
         }
-        // Many providers let a user enter any address.
+        // An unverified address does not identify the user, because many providers let a user enter any address.
         if (userClaim.equals("email")
                 && String.valueOf(claims.getValue("email_verified")).equals("false")) {
             throw invalid("the token's email address is not verified (email_verified)");
@@ -90,12 +100,15 @@ public record ClaimRules(
         return String.valueOf(user);
     }
 
-    /** @param user as {@link #user} returns it */
+    /** @param user the value of the user claim, as returned by {@link #user} */
     String userId(JsonObject claims, String user) {
         return provider == null ? user : provider.userId(claims, userClaim, user);
     }
 
-    /** A provider sends logout tokens to the application, with the issuer, audience and user of a login (OpenID Back-Channel Logout). */
+    /**
+     * Refuses a token that is not meant for a login, or lacks a required claim. For example, a provider's logout tokens (OpenID
+     * Back-Channel Logout) have the same issuer, audience and user as its login tokens, so the other checks would accept them.
+     */
     void checkPurpose(JsonObject header, JsonObject claims) {
         if (String.valueOf(header.getValue("typ")).matches("(?i)(application/)?(logout|secevent)\\+jwt")
                 || (claims.getValue("events") instanceof JsonObject events && events.containsKey(LOGOUT_EVENT))) {
@@ -143,7 +156,10 @@ public record ClaimRules(
         }
     }
 
-    /** A time in the future does not count: such a token would outlast every sign-out of its user. */
+    /**
+     * Returns the token's {@code iat}. A time in the future is treated as unknown. Otherwise the token would seem newer than any sign-out
+     * of its user, and would never be refused for one.
+     */
     long issuedAtUtcMillis(JsonObject claims, long nowUtcMillis, long leewayMillis) {
         long issuedAt = claims.getValue("iat") instanceof Number seconds ? utcMillis(seconds) : 0;
         return issuedAt > 0 && issuedAt <= nowUtcMillis + leewayMillis ? issuedAt : Authenticator.Access.UNKNOWN;
@@ -176,7 +192,7 @@ public record ClaimRules(
         }
     }
 
-    /** Converts seconds, which can have a fraction, and limits huge values to avoid an overflow. */
+    /** Converts seconds, which can have a fraction, to milliseconds. Huge values are clamped, so that later arithmetic cannot overflow. */
     private static long utcMillis(Number seconds) {
         double millis = seconds.doubleValue() * 1_000;
         return (long) Math.max(-1e15, Math.min(1e15, millis));

@@ -12,7 +12,7 @@ enum Curve {
     P_384("secp384r1", TokenAlgorithm.ES384),
     P_521("secp521r1", TokenAlgorithm.ES512);
 
-    @SuppressWarnings("ImmutableEnumChecker") // it has no setters
+    @SuppressWarnings("ImmutableEnumChecker") // ECParameterSpec has no setters
     private final ECParameterSpec parameters;
 
     private final TokenAlgorithm algorithm;
@@ -36,7 +36,7 @@ enum Curve {
         return algorithm;
     }
 
-    /** The name in a JSON Web Key. */
+    /** The curve's name as it appears in a JSON Web Key, such as {@code P-256}. */
     @Override
     public String toString() {
         return name().replace('_', '-');

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The keys in a file: public ones in PEM or a JSON Web Key Set, or private ones that sign tickets in PEM. Thread-safe.
+ * The keys in a file. These are either public keys that verify login tokens, in PEM or as a JSON Web Key Set, or private keys that sign
+ * tickets, in PEM. Thread-safe.
  */
 public final class KeyFile {
     private static final Logger LOG = LoggerFactory.getLogger(KeyFile.class);
@@ -65,7 +66,7 @@ public final class KeyFile {
         return file.get().keys();
     }
 
-    /** Follows the changes of the file. The first check also logs the keys that cannot be used. */
+    /** Reloads the keys whenever the file changes. The watcher's first check also logs the keys that cannot be used. */
     public void watch(FileWatcher watcher) {
         watcher.watch(file);
     }

@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses keys and X.509 certificates in PEM (RFC 7468), and JSON Web Key Sets (RFC 7517). A certificate only carries its key: neither its
- * validity nor its signer is checked. Every method throws an {@link IllegalArgumentException} with the reason if the text is invalid.
+ * Parses keys and X.509 certificates in PEM (RFC 7468), and JSON Web Key Sets (RFC 7517). A certificate is used only as a container for its
+ * public key: neither its validity nor its signer is checked. Every method throws an {@link IllegalArgumentException} with the reason if
+ * the text is invalid.
  */
 final class KeyParser {
     private static final List<String> KEY_TYPES = List.of("RSA", "EC", "Ed25519");
@@ -42,10 +43,12 @@ final class KeyParser {
 
     private KeyParser() {}
 
-    /** @param problems of the keys in a set that cannot be read */
+    /** @param problems a message for each key in the set that cannot be read or used */
     record ParsedKeys(List<TokenKey> keys, List<String> problems) {
 
-        /** These keys if any of them is for an accepted algorithm. Otherwise none, with a problem for each. */
+        /**
+         * Returns this set if at least one key supports an accepted algorithm. Otherwise returns an empty set, with a problem for each key.
+         */
         ParsedKeys ifUsableWith(Set<TokenAlgorithm> accepted) {
             if (keys.stream().anyMatch(key -> key.isForAnyOf(accepted))) {
                 return this;
@@ -58,7 +61,7 @@ final class KeyParser {
         }
     }
 
-    /** Parses one or more public keys. Refuses a text with a private key, because only the signer of tokens should have it. */
+    /** Parses one or more public keys. Refuses a text with a private key, because only the signer of tokens should have the private key. */
     static ParsedKeys publicKeys(String text) {
         ParsedKeys parsed =
                 text.stripLeading().startsWith("{") ? keySet(text) : new ParsedKeys(publicKeysInPem(text), List.of());
@@ -91,7 +94,7 @@ final class KeyParser {
         return keys.get(0);
     }
 
-    /** Ignores the certificates and curve parameters that other programs write beside a key. */
+    /** Parses the private keys in a PEM text. Skips the certificates and curve parameters that some tools write into the same file. */
     private static List<TokenKey> privateKeysInPem(String text) {
         return PemBlock.parse(text).stream()
                 .filter(block -> !List.of(CERTIFICATE, "EC PARAMETERS").contains(block.label()))
@@ -143,8 +146,8 @@ final class KeyParser {
     }
 
     /**
-     * Parses a key set, which may be empty, or an object with a certificate in PEM for each key id, as Firebase publishes it. Ignores keys
-     * for other algorithms and for encryption, as RFC 7517 requires.
+     * Parses a JSON Web Key Set, which may be empty. Also accepts Firebase's format, an object that maps each key id to a certificate in
+     * PEM. Ignores keys for unsupported algorithms and for encryption, as RFC 7517 requires.
      */
     static ParsedKeys keySet(String text) {
         List<TokenKey> keys = new ArrayList<>();

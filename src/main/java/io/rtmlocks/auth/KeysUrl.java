@@ -45,7 +45,10 @@ public final class KeysUrl {
         }
     }
 
-    /** Fails with an exception whose {@linkplain OutboundClient#messageOf message} is the reason for the operator. */
+    /**
+     * Downloads and parses the keys without blocking. On failure, the exception's {@linkplain OutboundClient#messageOf message} explains
+     * the reason to the operator.
+     */
     CompletionStage<KeyParser.ParsedKeys> fetch() {
         return client.get(HEADERS, BYTES_MAX).thenApplyAsync(KeysUrl::parse);
     }

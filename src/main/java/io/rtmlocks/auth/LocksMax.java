@@ -27,7 +27,7 @@ record LocksMax(Glob channelPattern, int count) {
         return new LocksMax(Glob.parse(line.substring(0, equals)), Integer.parseInt(number));
     }
 
-    /** The line as in a token. */
+    /** The line in the syntax of a token: {@code CHANNEL=NUMBER}. */
     @Override
     public String toString() {
         return channelPattern + "=" + count;

@@ -4,7 +4,7 @@ package io.rtmlocks.auth;
 import io.rtmlocks.wire.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
-/** A login or a ticket was refused. The message is the reason for the user, and contains no secret. */
+/** A login or a ticket was refused. The message tells the client why, and contains no secret. */
 public final class LoginRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -15,7 +15,7 @@ public final class LoginRefusedException extends RuntimeException {
         this(code, reason, null);
     }
 
-    /** Has no stack trace, because clients can cause refusals at any rate. */
+    /** Records no stack trace, because that is expensive, and clients can cause refusals as often as they like. */
     LoginRefusedException(ErrorCode code, String reason, @Nullable String missingKeyId) {
         super(reason, null, false, false);
         this.code = code;
@@ -26,15 +26,19 @@ public final class LoginRefusedException extends RuntimeException {
         return new LoginRefusedException(ErrorCode.TOKEN_INVALID, reason);
     }
 
-    /** The token's {@code kid}, or empty if it has none, when a public key that this server lacks may have signed it; otherwise null. */
+    /**
+     * Identifies the public key that this server may be missing, in which case fetching the provider's keys again could help.
+     *
+     * @return the token's {@code kid}, or an empty string if it has none; null if a missing key cannot be the cause of the refusal
+     */
     @Nullable
     String missingKeyId() {
         return missingKeyId;
     }
 
     /**
-     * For a login {@link ErrorCode#TOKEN_INVALID} or {@link ErrorCode#TOKEN_EXPIRED}, or {@link ErrorCode#UNAVAILABLE} if the same token
-     * may be accepted later.
+     * The error code for the client. For a login, this is {@link ErrorCode#TOKEN_INVALID} or {@link ErrorCode#TOKEN_EXPIRED}, or
+     * {@link ErrorCode#UNAVAILABLE} if the same token may be accepted later.
      */
     public ErrorCode code() {
         return code;
@@ -44,7 +48,11 @@ public final class LoginRefusedException extends RuntimeException {
         return String.valueOf(getMessage());
     }
 
-    /** The failure of an authentication as a refusal. Any other failure is unexpected, and is thrown. */
+    /**
+     * Casts the failure of an authentication to this class.
+     *
+     * @throws IllegalStateException for any other type of failure, which is unexpected
+     */
     public static LoginRefusedException expect(Throwable failure) {
         if (failure instanceof LoginRefusedException refusal) {
             return refusal;

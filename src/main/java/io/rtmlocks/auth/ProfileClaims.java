@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The claims of a login token that other users may see. The operator has to name them, because tokens often carry personal data that was
- * never meant for other users. A claim that is unusable is left out and never refuses a login.
+ * never meant for other users. An unusable claim is ignored, and never causes a login to be refused.
  *
  * @param nameClaim the claim with the display name; empty for none
  * @param pictureClaim the claim with the URL of the avatar; empty for none
@@ -18,10 +18,16 @@ public record ProfileClaims(String nameClaim, String pictureClaim) {
     static final int NAME_CODE_POINTS_MAX = 64;
     static final int PICTURE_LENGTH_MAX = 256;
 
-    /** Control characters, unpaired surrogates, and the characters that change the direction of the text after the name. */
+    /**
+     * What is replaced by a space in a display name: control characters, unpaired surrogates, and the bidirectional controls that could
+     * reverse the text that follows the name.
+     */
     private static final Pattern NOT_IN_NAME = Pattern.compile("[\\p{Cc}\\p{Cs}\\u202A-\\u202E\\u2066-\\u2069]");
 
-    /** The characters of RFC 3986 without the apostrophe, so that the URL cannot end an HTML attribute. */
+    /**
+     * An acceptable URL for an avatar. It allows the characters of RFC 3986 except the apostrophe, so that the URL cannot end an HTML
+     * attribute.
+     */
     private static final Pattern PICTURE = Pattern.compile("https?://[\\w.~:/?#\\[\\]@!$&()*+,;=%-]+");
 
     /** @return null if the token has neither claim */

@@ -20,21 +20,22 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * event                          what happens
  * start, or the refresh is due   a fetch begins
- * a token has an unknown key     it waits for a fetch that begins after it, or for an earlier one that brings its key
- * tokens wait                    a fetch begins, but at most one for tokens every {@value #PAUSE_MILLIS} ms
+ * a token has an unknown key     its login waits for the next fetch, or for the running one if that returns the key
+ * tokens wait                    a fetch begins, but for this reason at most once every {@value #PAUSE_MILLIS} ms
  * a fetch brings a key set       it replaces the keys; the refresh is due after the configured time
  * that set has no usable key     there are no keys; the refresh is due after at most {@value #RETRY_MILLIS} ms
  * a fetch fails                  the keys stay; the refresh is due after at most {@value #RETRY_MILLIS} ms
- * the first fetch fails          the keys of a file stand in, until a fetch succeeds
+ * the first fetch fails          the keys in the key file are used as a fallback, until a fetch succeeds
  * </pre>
  *
- * Anybody can send tokens with invented keys. They can delay a login with a new key by one pause, but cannot cause more fetches.
+ * Anybody can send tokens with invented key ids, which is why fetches for unknown keys are rate limited. Such tokens can delay a genuine
+ * login with a new key by {@value #PAUSE_MILLIS} ms, but cannot make the node fetch more often.
  */
 public final class ProviderKeys {
     static final long PAUSE_MILLIS = 5_000;
     static final long RETRY_MILLIS = 15_000;
 
-    /** Each holds a token in memory. */
+    /** The maximum number of logins that can wait for a fetch. It is limited because each of them holds a token in memory. */
     static final int WAITERS_MAX = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ProviderKeys.class);
@@ -45,7 +46,11 @@ public final class ProviderKeys {
         void after(long millis, Runnable action);
     }
 
-    /** @param fetch the number of the first fetch that begins after the waiter has come */
+    /**
+     * A login that is waiting for an unknown key.
+     *
+     * @param fetch the number of the first fetch that begins after the login has arrived
+     */
     private record Waiter(String keyId, long fetch, CompletableFuture<Boolean> isCurrent) {}
 
     private final String url;
@@ -61,7 +66,7 @@ public final class ProviderKeys {
     private boolean isFetching;
     private boolean isPaused;
 
-    /** The reason of the last fetch's failure; empty if it has succeeded, null before the first. */
+    /** Why the last fetch failed; empty if it succeeded, and null until the first fetch has ended. */
     private volatile @Nullable String lastError;
 
     ProviderKeys(
@@ -80,7 +85,7 @@ public final class ProviderKeys {
     /**
      * Begins the first fetch, and keeps the keys up to date for as long as the timers run.
      *
-     * @param standIn a copy of the provider's keys, which may be outdated or empty
+     * @param standIn fallback keys, which are used if the first fetch fails, until a fetch succeeds. They may be outdated or empty
      */
     public static ProviderKeys watch(
             KeysUrl url,
@@ -99,7 +104,8 @@ public final class ProviderKeys {
     }
 
     public List<TokenKey> keys() {
-        // Read first: a fetch that succeeds sets it after the keys.
+        // Read lastError before keys, because a successful fetch sets them in the opposite order. Otherwise this method
+        // could return the fallback keys although the first fetch has just succeeded.
         boolean hasTried = lastError != null;
         KeyParser.ParsedKeys latest = keys;
         if (latest != null) {
@@ -108,16 +114,17 @@ public final class ProviderKeys {
         return hasTried ? standIn.get() : List.of();
     }
 
-    /** Whether no fetch has succeeded yet, and no keys stand in. */
+    /** Whether the node is still waiting for keys: no fetch has succeeded yet, and no fallback keys are in use. */
     boolean isAwaited() {
         return keys == null && keys().isEmpty();
     }
 
     /**
-     * Waits until it is known whether the provider has a key.
+     * Requests another fetch, unless the key with this id is already known.
      *
      * @param keyId empty for a token that names no key
-     * @return completes on any thread: with true if {@link #keys} has the answer, with false if the provider could not be asked
+     * @return a stage that completes on any thread. Its value is true if {@link #keys} now shows whether the provider has the key, and
+     *     false if the fetch failed or too many logins are waiting
      */
     synchronized CompletionStage<Boolean> refreshFor(String keyId) {
         boolean isKnown = has(keyId);
@@ -134,7 +141,7 @@ public final class ProviderKeys {
         return keys().stream().anyMatch(key -> keyId.equals(key.id()));
     }
 
-    /** Does nothing if another fetch has begun since the one with this number. */
+    /** Starts a scheduled refresh, unless another fetch has begun since the fetch with this number. */
     synchronized void refreshAfter(long fetch) {
         if (fetch == fetches) {
             fetch();
@@ -191,7 +198,7 @@ public final class ProviderKeys {
         lastError = "";
     }
 
-    /** Logs each reason once, until it changes. */
+    /** Logs a failed fetch, unless the previous fetch failed for the same reason. */
     private void logFailure(Throwable failure) {
         String reason = OutboundClient.messageOf(failure);
         if (!reason.equals(lastError)) {

@@ -8,10 +8,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What applies to the tokens of an identity provider, but not to those that the application signs itself. A provider signs for many
- * applications and purposes with the same keys, and its users choose some of their own claims.
+ * Additional checks for the tokens of an identity provider. They do not apply to tokens that the application signs itself. They are needed
+ * because a provider signs tokens for many applications and purposes with the same keys, and its users choose some of their own claims.
  *
- * @param homeIssuers the spellings of the issuer whose users have their {@code sub} as their id
+ * @param homeIssuers the values of {@code iss} that denote the first configured issuer. Its users have their plain {@code sub} as their id,
+ *     without a prefix
  * @param trustsUserClaim whether the operator vouches that the user claim names the same person in every token
  */
 public record ProviderRules(Set<String> homeIssuers, boolean trustsUserClaim) {
@@ -21,7 +22,8 @@ public record ProviderRules(Set<String> homeIssuers, boolean trustsUserClaim) {
         if (audienceClaim.equals("azp") && "ID".equals(claims.getValue("typ"))) {
             throw invalid("the token is an ID token (typ): send the access token");
         }
-        // Microsoft Entra gives every application of a tenant such a token for every API, without anybody's consent.
+        // Microsoft Entra lets any application of a tenant get a token for any API, without anybody's consent. Such a
+        // token has neither a scope nor a role, so require one of them.
         boolean isOfEntraClient = claims.containsKey("tid") && hasAny(claims, "azp", "appid", "idtyp");
         if (isOfEntraClient && !hasAny(claims, "scp", "scope", "roles", ClaimRules.ALLOW)) {
             throw invalid("the token has neither a scope nor a role (scp, roles): grant one to its application");
@@ -33,7 +35,8 @@ public record ProviderRules(Set<String> homeIssuers, boolean trustsUserClaim) {
     }
 
     /**
-     * A {@code sub} is unique only within its issuer (OpenID Connect Core §5.7), so the users of further issuers are {@code ISSUER#SUB}.
+     * Derives the user's id. A {@code sub} is unique only within its issuer (OpenID Connect Core §5.7), so the users of all issuers except
+     * the first get the id {@code ISSUER#SUB}.
      *
      * @param user the value of the user claim
      * @throws LoginRefusedException for an email address that the provider does not say it has verified

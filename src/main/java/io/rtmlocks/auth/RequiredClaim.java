@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 public final class RequiredClaim {
     private static final Pattern COMPARISON = Pattern.compile("([^\\s=!]+) *(!?)= *([^=]*|\\S*)");
 
-    /** These claims are lists with spaces between their elements. */
+    /** The claims whose value is a space-separated list in a single string. */
     private static final Set<String> SCOPES = Set.of("scope", "scp");
 
-    /** @param value empty for a claim that is absent */
+    /** @param value the value to compare with; an empty string tests whether the claim is absent or empty */
     private record Comparison(String claim, boolean isNegated, String value) {
 
         boolean isMetBy(JsonObject claims) {
@@ -56,7 +56,10 @@ public final class RequiredClaim {
         return new Comparison(parts.group(1), !parts.group(2).isEmpty(), parts.group(3));
     }
 
-    /** A dot leads into an object, unless it is part of the claim's name, as in a URL. */
+    /**
+     * Looks up a claim by a dotted path such as {@code realm_access.roles}. A claim whose own name contains the dots, as a URL does, takes
+     * precedence over a nested one.
+     */
     private static @Nullable Object find(JsonObject claims, String path) {
         for (int dot = path.indexOf('.'); dot >= 0 && !claims.containsKey(path); dot = path.indexOf('.', dot + 1)) {
             if (claims.getValue(path.substring(0, dot)) instanceof JsonObject inner) {
@@ -66,7 +69,7 @@ public final class RequiredClaim {
         return claims.getValue(path);
     }
 
-    /** @throws LoginRefusedException with what the token has instead */
+    /** @throws LoginRefusedException if the token meets none of the comparisons. The message shows the token's actual values */
     void check(JsonObject claims) {
         if (alternatives.stream().noneMatch(each -> each.isMetBy(claims))) {
             throw LoginRefusedException.invalid("the token does not meet \"" + line + "\" of auth.requiredClaims: "
@@ -78,7 +81,7 @@ public final class RequiredClaim {
         }
     }
 
-    /** A list may name hundreds of groups. */
+    /** Describes a claim for an error message. Only the size of a list is shown, because it may contain hundreds of groups. */
     private static String describe(@Nullable Object value) {
         if (value instanceof JsonArray list) {
             return "a list of " + list.size();

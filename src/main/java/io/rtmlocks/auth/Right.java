@@ -24,7 +24,7 @@ enum Right {
     @Since(15)
     DELEGATE("delegate", Scope.LOCK),
 
-    /** The pattern of its rule matches users instead of channels. */
+    /** Sign a user out. In a rule with this right, the pattern matches user ids instead of channel names. */
     @Since(15)
     SIGN_OUT("signOut", Scope.CHANNEL),
 
@@ -32,7 +32,7 @@ enum Right {
     @Since(15)
     JOURNAL("journal", Scope.CHANNEL),
 
-    /** Create a lock by acquiring it. Unlike {@link #SET}, which includes it, this right cannot change a lock that exists. */
+    /** Create a lock by acquiring it. {@link #SET} includes this right, and also allows changing an existing lock. */
     @Since(17)
     CREATE("create", Scope.LOCK);
 

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The rights of a client, from the claim {@code allow} of its token. A token without the claim has those of {@code auth.defaultAllow}. A
- * right needs a rule {@code PATTERN=OPS}:
+ * The rights of a client, from the claim {@code allow} of its token. A token without the claim has the rights in {@code auth.defaultAllow}.
+ * Rights are granted by rules of the form {@code PATTERN=OPS}:
  *
  * <ul>
  *   <li>PATTERN is {@code channel} or {@code channel/lock}. {@code *} matches any characters, and {@code channel} means
@@ -37,10 +37,10 @@ public record Rights(
     /** Only the operations that need no right. */
     public static final Rights NONE = new Rights(false, List.of(), List.of());
 
-    /** The heap of a rule, without the characters of its names. */
+    /** The estimated heap size of a rule in bytes, without the characters of its patterns. */
     private static final int RULE_BYTES = 176;
 
-    /** The extra heap of a rule that names locks. */
+    /** The additional bytes of a rule whose lock pattern is not {@code *}. */
     private static final int LOCK_PATTERN_BYTES = 64;
 
     private static final int ORDINARY_RULES_MAX = 8;
@@ -65,8 +65,9 @@ public record Rights(
     }
 
     /**
-     * Adds to an acquire what its shard has to enforce: the lowest limit of {@code atMost} that matches its channel, and that only the
-     * right {@code set} makes a lock permanent. A permanent lock outlives its user, and takes a place in its channel until it is removed.
+     * Adds two restrictions to an acquire, for the shard to enforce. The first is the lowest {@code atMost} limit that matches the channel.
+     * The second is that a temporary lock stays temporary unless the client has the right {@code set}, because a permanent lock counts
+     * towards its channel's limit until somebody removes it. Other requests are returned unchanged.
      */
     public Request limited(Request request) {
         if (!(request instanceof Request.AcquireLock acquire)) {
@@ -92,8 +93,9 @@ public record Rights(
     }
 
     /**
-     * Whether the client may send this request. Acquiring with {@code create} also needs the right to create the lock, taking it from
-     * another user the right to revoke it, and a subscription to the storage also needs the right to read it.
+     * Whether the client may send this request. Some options need a second right. An acquire with {@code create} needs the right to create
+     * the lock, a take-over from another user needs the right to revoke it, and a subscription to the storage needs the right to read the
+     * storage.
      */
     public boolean allowsRequest(Request request) {
         if (isUnrestricted) {
@@ -131,7 +133,10 @@ public record Rights(
         return needed;
     }
 
-    /** The reason of a refusal, with the rights that the request needs. It does not reveal whether the channel or lock exists. */
+    /**
+     * The error message for a forbidden request, which lists the rights that the request needs. It does not reveal whether the channel or
+     * lock exists.
+     */
     public static String refusalOf(Request request) {
         return neededFor(request).stream()
                 .map(Right::tokenName)
@@ -154,7 +159,9 @@ public record Rights(
         return isUnrestricted || rules.stream().anyMatch(rule -> rule.allows(right, channel, lockName));
     }
 
-    /** Whether the client may act for other users on these locks. {@code *} includes that only in a rule for everything. */
+    /**
+     * Whether the client may act on behalf of other users on these locks. This needs the right {@code delegate}, or the rule {@code *=*}.
+     */
     public boolean allowsDelegation(String channel, List<String> lockNames) {
         return isUnrestricted
                 || lockNames.stream()
@@ -163,18 +170,24 @@ public record Rights(
                                         rule.allowsEverything() || rule.allows(Right.DELEGATE, channel, lockName)));
     }
 
-    /** Whether the client may read the journal of a channel. {@code *} includes that only in a rule for everything. */
+    /** Whether the client may read the journal of a channel. This needs the right {@code journal}, or the rule {@code *=*}. */
     public boolean allowsJournal(String channel) {
         return isUnrestricted
                 || rules.stream().anyMatch(rule -> rule.allowsEverything() || rule.allows(Right.JOURNAL, channel, ""));
     }
 
-    /** A token must name this right, because the tokens of pages often have all the others. */
+    /**
+     * Whether the client may sign this user out. A rule must name {@code signOut} explicitly, because the tokens of ordinary browser
+     * clients often have unrestricted rights.
+     */
     public boolean allowsSignOut(String userId) {
         return rules.stream().anyMatch(rule -> rule.allows(Right.SIGN_OUT, userId, ""));
     }
 
-    /** These rights as if no rule named locks: what the client may do with some lock of a channel. */
+    /**
+     * Returns these rights with every lock pattern widened to {@code *}. This is for a first check of a request whose locks are not known
+     * yet.
+     */
     public Rights onAllLocks() {
         return new Rights(
                 isUnrestricted, rules.stream().map(RightsRule::onAllLocks).toList(), locksMax);
@@ -197,12 +210,12 @@ public record Rights(
         return (long) Character.BYTES * glob.pattern().length();
     }
 
-    /** Whether there are so many rules that copies of them matter. */
+    /** Whether there are so many rules that a node should limit the memory for them, and send other nodes only the rules that they need. */
     public boolean isLarge() {
         return rules.size() + locksMax.size() > ORDINARY_RULES_MAX;
     }
 
-    /** The part that {@link #allowsRequest} needs for the channels with these names. */
+    /** Returns a smaller copy with which {@link #allowsRequest} gives the same answers for the channels that the predicate accepts. */
     public Rights forChannels(Predicate<String> isMeant) {
         List<RightsRule> needed = rules.stream()
                 .filter(rule -> !rule.channelPattern().isLiteral()
@@ -211,7 +224,7 @@ public record Rights(
         return new Rights(isUnrestricted, needed, List.of());
     }
 
-    /** The rules as in a token, or "everything". */
+    /** The rules in the syntax of a token, or "everything" if the client is unrestricted. */
     @Override
     public String toString() {
         return (isUnrestricted ? "everything" : rules.toString())

@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
 
     RightsRule {
-        // A decoded rule would otherwise keep its own copy of the usual pattern.
+        // Share one instance of the common pattern "*" to save memory. Otherwise each decoded rule would have a copy.
         lockPattern = lockPattern.equals(Glob.ANY) ? Glob.ANY : lockPattern;
     }
 
     /**
-     * Reads {@code PATTERN=RIGHTS}; the names of rights have no {@code =}.
+     * Parses {@code PATTERN=OPS}. The rule is split at its last {@code =}, because only the pattern can contain that character.
      *
      * @throws IllegalArgumentException that says what is wrong with the rule
      */
@@ -61,7 +61,7 @@ record RightsRule(Glob channelPattern, Glob lockPattern, List<Right> rights) {
         return List.copyOf(rights);
     }
 
-    /** The rule as in a token: {@code PATTERN=OPS}. */
+    /** The rule in the syntax of a token: {@code PATTERN=OPS}. */
     @Override
     public String toString() {
         String pattern = channelPattern + (lockPattern.equals(Glob.ANY) ? "" : "/" + lockPattern);

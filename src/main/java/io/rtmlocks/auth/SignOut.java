@@ -26,15 +26,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param banMillis for how long every login is refused, 0 for not at all
  * @param seen the tokens of the user's sessions at all nodes
- * @param isStrict whether a token is refused when nothing tells its age
+ * @param isStrict whether to refuse a token whose age can be neither read from {@code iat} nor estimated
  */
 public record SignOut(String userId, long banMillis, Revocation revocation, SeenTokens seen, boolean isStrict) {
 
     /**
-     * What the sessions of a user show of the tokens that the application issues.
+     * A summary of the tokens that the user's sessions have presented. It is used to decide whether a token was issued before the sign-out.
      *
-     * @param latestIssuedMillis the latest {@code iat}, which is ahead of this node's time if the issuer's clock is; 0 for none
-     * @param longestLifeMillis the most time that a token had left when it was presented; 0 for none
+     * @param latestIssuedMillis the latest {@code iat}, which may be in the future if the issuer's clock is ahead of this node's; 0 for
+     *     none
+     * @param longestLifeMillis the longest remaining lifetime of any token at the time when it was presented; 0 for none
      */
     public record SeenTokens(long latestIssuedMillis, long longestLifeMillis) {
 
@@ -49,14 +50,17 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
 
     private static final long MILLIS_PER_SECOND = 1_000;
 
-    /** A copy of a lifted block may be with a shard or a gateway that is out of reach, and must not come back with it. */
+    /**
+     * How long the lifting of a block is remembered. A shard or a gateway that is unreachable may still have the old block, and would
+     * otherwise spread it again when it returns.
+     */
     private static final long LIFTED_MILLIS = 24 * 3_600_000;
 
     /**
-     * The block of this sign-out. It refuses all that the former one does.
+     * Creates the block for this sign-out. The new block also refuses every login that the user's previous block refuses.
      *
      * @param former the present block of the user, if any
-     * @param tokenLifeMillisMax after this time every token that exists now has expired
+     * @param tokenLifeMillisMax the longest lifetime of a token. The block must last until all existing tokens have expired
      */
     public UserBlock toBlock(@Nullable UserBlock former, long nowMillis, long tokenLifeMillisMax) {
         long stampMillis = stampAfter(former, nowMillis);
@@ -76,7 +80,10 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
         return new UserBlock(userId, stampMillis, endMillis, tokens, revocation);
     }
 
-    /** Tokens live for whole seconds, and some of that time has passed when a client presents one. */
+    /**
+     * Estimates the lifetime of the user's tokens. The observed time is rounded up, because a lifetime is a whole number of seconds, and
+     * part of it has already passed when a client presents the token.
+     */
     private long lifeMillis(@Nullable RefusedTokens before) {
         long formerMillis = before == null ? 0 : before.lifeMillis();
         if (formerMillis == RefusedTokens.UNKNOWN_LIFE) {
@@ -87,7 +94,7 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
         return knownMillis == 0 && isStrict ? RefusedTokens.UNKNOWN_LIFE : knownMillis;
     }
 
-    /** The block that takes the place of this one, and refuses nothing. */
+    /** Lifts a block, by creating a newer block that replaces it and refuses nothing. */
     public static UserBlock lift(UserBlock block, long nowMillis) {
         long stampMillis = stampAfter(block, nowMillis);
         return new UserBlock(block.userId(), stampMillis, stampMillis + LIFTED_MILLIS, null, new Revocation("", ""));
@@ -97,7 +104,7 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
         return former == null ? nowMillis : Math.max(nowMillis, former.stampMillis() + 1);
     }
 
-    /** @return why the block of the user refuses a login with this access, null if it does not */
+    /** @return the error if the user's block refuses this login, null if the login is allowed */
     public static @Nullable LoginRefusedException refusal(@Nullable UserBlock block, Access access, long nowMillis) {
         RefusedTokens tokens = block == null || !block.isInForce(nowMillis) ? null : block.tokens();
         if (block == null || tokens == null) {

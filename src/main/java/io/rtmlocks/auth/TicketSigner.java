@@ -32,7 +32,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs tickets: JSON Web Tokens that say who owns a lock, for backends that know nothing but the {@linkplain #keySet() public keys}.
+ * Signs tickets: JSON Web Tokens that say who owns a lock. A backend needs only the {@linkplain #keySet() public keys} to verify a ticket.
  *
  * <p>{@link TicketLifetime} decides when a ticket expires. Thread-safe.
  */
@@ -48,9 +48,10 @@ public final class TicketSigner {
     }
 
     /**
-     * A signer with keys derived from secrets. A short secret gives none: the public key would let attackers test guesses of it.
+     * Creates a signer whose keys are derived from secrets. No key is derived from a short secret, because an attacker could use the public
+     * key to test guesses of the secret.
      *
-     * @param secrets the same on all nodes; the first signs
+     * @param secrets must be the same on all nodes. The key from the first secret signs new tickets
      */
     public static TicketSigner ofSecret(String issuer, String... secrets) {
         List<TokenKey> keys = Stream.of(secrets)
@@ -60,12 +61,12 @@ public final class TicketSigner {
         return new TicketSigner(issuer, () -> keys);
     }
 
-    /** @param file its first key signs */
+    /** @param file the private keys, of which the first signs new tickets */
     public static TicketSigner ofFile(String issuer, KeyFile file) {
         return new TicketSigner(issuer, file::keys);
     }
 
-    /** Computes the public keys at their first use, which keeps the work out of the start of a node. */
+    /** Returns the current key pairs. The public keys are computed on first use, so that this work does not delay the start of a node. */
     private synchronized List<TicketKey> keys() {
         List<TokenKey> current = privateKeys.get();
         if (current != knownPrivateKeys) {
@@ -98,12 +99,12 @@ public final class TicketSigner {
     }
 
     /**
-     * Prepares a ticket; see {@link #refusal} first.
+     * Prepares a ticket for signing. Call {@link #refusal} first, to check that a ticket can be issued.
      *
      * @param lock the view that the shard sent to the owner
      * @param utcMillis the time of that view
      * @param mayWriteStorage whether the user has the right to write to the storage of the channel
-     * @return signs the ticket, on any thread; it takes a millisecond or more
+     * @return a task that signs the ticket. It may run on any thread, and takes a millisecond or more
      */
     public Callable<String> prepare(ChannelKey channel, LockView lock, long utcMillis, boolean mayWriteStorage) {
         TokenKey key = keys().get(0).signer();
@@ -122,7 +123,7 @@ public final class TicketSigner {
     /**
      * A private key that signs tickets, and the JSON Web Key (RFC 7517) by which anybody can verify them.
      *
-     * @param signer its id is the thumbprint of the public key (RFC 7638)
+     * @param signer the private key. Its id is the thumbprint of the public key (RFC 7638)
      * @param verifier the public key, with the same id
      * @param publicKey the public key as JSON
      */
@@ -148,7 +149,10 @@ public final class TicketSigner {
             }
         }
 
-        /** The same key for the same secret, on every Java. 64 more bits than the order keep its scalar unbiased (FIPS 186). */
+        /**
+         * Derives a private key from a secret, with the same result on every JVM. The HMAC is at least 64 bits longer than the order of the
+         * curve, so reducing it to a scalar adds no significant bias (FIPS 186).
+         */
         static ECPrivateKey derivedFrom(String secret) {
             try {
                 Mac mac = Mac.getInstance(MAC);
@@ -164,8 +168,9 @@ public final class TicketSigner {
         }
 
         /**
-         * Computes the public key, for which Java has no method. A key agreement with the generator of the curve multiplies it by the
-         * private key and gives x. Two points have this x: the public key is the one that verifies a signature.
+         * Computes the public key from the private key, for which Java has no method. The public key is the curve's generator multiplied by
+         * the private key, so an ECDH key agreement with the generator yields its x coordinate. Two points have this x, and the public key
+         * is the one that verifies a test signature.
          */
         private static ECPoint publicPoint(ECPrivateKey key) throws GeneralSecurityException {
             KeyAgreement multiplication = KeyAgreement.getInstance("ECDH");

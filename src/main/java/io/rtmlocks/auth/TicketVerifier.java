@@ -11,13 +11,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Verifies the tickets by which a backend writes to the storage of a channel in the name of a user. The shard checks that the user still
- * has the grant of the ticket. So an expired ticket is no risk: it may come with a long upload, or from a node whose clock differs.
+ * Verifies the tickets with which a backend writes to a channel's storage on behalf of a user.
+ *
+ * <p>A ticket is accepted for some time after it has expired, because it may arrive after a long upload, or come from a node whose clock
+ * differs. This is safe, because the shard checks that the user still has the grant for which the ticket was issued.
  */
 public final class TicketVerifier {
     static final String MAY_WRITE_STORAGE = "mayWriteStorage";
 
-    /** Bounds the time for which a user who has lost the right to write can still write. */
+    /**
+     * How long an expired ticket is still accepted. This limits how long a user who has lost the right to write can still use an old
+     * ticket.
+     */
     private static final long LEEWAY_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final TokenVerifier tokens;
@@ -27,7 +32,8 @@ public final class TicketVerifier {
     }
 
     /**
-     * Makes the owner of the ticket's lock the author of a write, and the lock its guard.
+     * Verifies the ticket, and returns a write that is attributed to the ticket's user, and succeeds only while that user still has the
+     * ticket's grant.
      *
      * @throws LoginRefusedException if the ticket is invalid, or for another channel, or if its user has no right to write
      */

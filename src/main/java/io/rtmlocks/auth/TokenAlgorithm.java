@@ -30,10 +30,10 @@ public enum TokenAlgorithm {
     ES256(Family.ECDSA, 256),
     ES384(Family.ECDSA, 384),
     ES512(Family.ECDSA, 512),
-    /** On the curve Ed25519. */
+    /** EdDSA, which is supported only with the curve Ed25519. */
     EDDSA(Family.ED25519, 512);
 
-    /** Any RSA key serves for these. */
+    /** The algorithms that can be used with any RSA key. */
     static final List<TokenAlgorithm> OF_RSA = List.of(RS256, RS384, RS512, PS256, PS384, PS512);
 
     private enum Family {
@@ -52,7 +52,9 @@ public enum TokenAlgorithm {
         this.hashBits = hashBits;
     }
 
-    /** RFC 9864 names EdDSA after its curve. */
+    /**
+     * Finds an algorithm by its name in {@code alg}. Also accepts "Ed25519", which is the name that RFC 9864 gives to EdDSA on that curve.
+     */
     static Optional<TokenAlgorithm> ofName(String name) {
         return name.equals("Ed25519")
                 ? Optional.of(EDDSA)
@@ -72,7 +74,7 @@ public enum TokenAlgorithm {
         return family == Family.HMAC;
     }
 
-    /** @throws GeneralSecurityException if the key has another type */
+    /** @throws GeneralSecurityException if the type of the key does not suit this algorithm */
     byte[] sign(Key key, byte[] content) throws GeneralSecurityException {
         if (isSymmetric()) {
             Mac mac = Mac.getInstance("HmacSHA" + hashBits);
@@ -85,7 +87,7 @@ public enum TokenAlgorithm {
         return signature.sign();
     }
 
-    /** Verifies a signature. For a secret the comparison takes constant time. */
+    /** Verifies a signature. An HMAC is compared in constant time, to prevent timing attacks. */
     boolean isSignedBy(Key key, byte[] content, byte[] signatureBytes) throws GeneralSecurityException {
         if (isSymmetric()) {
             return MessageDigest.isEqual(sign(key, content), signatureBytes);
@@ -119,7 +121,9 @@ public enum TokenAlgorithm {
         };
     }
 
-    /** Java before 17.0.3 takes a signature of zeros for that of any text (CVE-2022-21449). */
+    /**
+     * Whether either half of an ECDSA signature is zero. Java before 17.0.3 accepts an all-zero signature for any content (CVE-2022-21449).
+     */
     private static boolean hasZero(byte[] signature) {
         int half = signature.length / 2;
         return new BigInteger(1, signature, 0, half).signum() == 0

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts a login with a valid token. A token whose key is unknown waits until the keys of the identity provider have been fetched again.
+ * Accepts a login with a valid token. If the token's key is unknown, the login waits until the keys of the identity provider have been
+ * fetched again.
  *
  * @param providerKeys the keys of {@code auth.keysUrl}, which the verifier uses; null if there is no such URL
  */
@@ -33,7 +34,10 @@ public record TokenAuthenticator(
         }
     }
 
-    /** The keys of the file may have come into use meanwhile. */
+    /**
+     * Verifies the token again after the provider's keys could not be fetched, because the fallback keys from the key file may now be in
+     * use. If the key is still unknown, the client is told to try again later.
+     */
     private Access accessDuringOutage(@Nullable String userId, @Nullable String token) {
         try {
             return access(userId, token);

@@ -11,12 +11,13 @@ import java.util.List;
 
 /**
  * Builds and signs JSON Web Tokens: tickets, and login tokens for scripts, tests and trials. In production the server of the application
- * signs login tokens. Refuses to build a token that {@link TokenVerifier} would refuse for its rules.
+ * signs login tokens. The builder rejects invalid {@code allow} and {@code atMost} rules, because {@link TokenVerifier} would refuse the
+ * token.
  */
 public final class TokenBuilder {
     private final JsonObject claims = new JsonObject();
 
-    /** Builds a token for this user; as a login token it gives the default rights. */
+    /** Starts a token for this user. Unless {@link #allow} is called, a login with the token gets the default rights. */
     public TokenBuilder(String userId, Instant expiresAt) {
         claims.put("sub", userId).put("exp", expiresAt.getEpochSecond());
     }
@@ -77,7 +78,7 @@ public final class TokenBuilder {
         return base64(json.encode().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** As in all parts of a token (RFC 7515). */
+    /** Encodes bytes as base64url without padding, the encoding of all parts of a token (RFC 7515). */
     static String base64(byte[] bytes) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
     }

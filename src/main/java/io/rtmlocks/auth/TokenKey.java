@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * A key that signs or verifies login tokens.
  *
  * @param id the name that a token can refer to ({@code kid}); null for a key without a name
- * @param algorithms those that it may be used with; it signs with the first
- * @param issuer the only issuer for which it counts, as its key set names it; null for any
+ * @param algorithms the algorithms with which the key may be used. The first is used for signing
+ * @param issuer the only issuer whose tokens the key may verify, according to its key set; null for any
  */
 public record TokenKey(
         @Nullable String id,
         List<TokenAlgorithm> algorithms,
         Key key,
         @Nullable String issuer) {
-    /** The least length of every secret: for tokens, for operators and for the cluster. */
+    /** The minimum length of every secret, whether it is for login tokens, for operators or for the cluster. */
     public static final int SECRET_BYTES_MIN = 32;
 
     private static final int RSA_BITS_MIN = 2_048;
@@ -80,7 +80,7 @@ public record TokenKey(
                         + List.of(Curve.values()));
     }
 
-    /** Java checks the point only when the key is used. */
+    /** Rejects an Ed25519 key that is not a point on the curve. Java checks this only when the key is used, so start a verification. */
     private static void requireOnCurve(PublicKey key) {
         try {
             Signature.getInstance("Ed25519").initVerify(key);
@@ -89,12 +89,12 @@ public record TokenKey(
         }
     }
 
-    /** The algorithm with which it signs. */
+    /** The algorithm with which this key signs. */
     public TokenAlgorithm algorithm() {
         return algorithms.get(0);
     }
 
-    /** Those of its algorithms that are wanted, or all if none is. */
+    /** Returns the key's algorithms that are also in {@code wanted}. If there are none, returns all of the key's algorithms. */
     public List<TokenAlgorithm> algorithmsAmong(Collection<TokenAlgorithm> wanted) {
         return isForAnyOf(wanted) ? algorithms.stream().filter(wanted::contains).toList() : algorithms;
     }
@@ -104,8 +104,9 @@ public record TokenKey(
     }
 
     /**
-     * Microsoft Entra names an issuer for each key, in which {@code {tenantid}} stands for the token's {@code tid}. Its tokens of version 1
-     * spell the same issuer differently.
+     * Whether this key may verify tokens of the issuer in these claims. Microsoft Entra names an issuer for each key, in which
+     * {@code {tenantid}} stands for the token's {@code tid}. Entra's version 1 tokens use a different URL for the same issuer, which is
+     * accepted too.
      */
     boolean isForIssuerOf(JsonObject claims) {
         if (issuer == null) {
@@ -117,7 +118,7 @@ public record TokenKey(
         return named.equals(claims.getValue("iss")) || inVersion1.equals(claims.getValue("iss"));
     }
 
-    /** Does not contain the key. */
+    /** Leaves out the key material, which may be secret. */
     @Override
     public String toString() {
         return "TokenKey[id=" + id + ", algorithms=" + algorithms + ']';

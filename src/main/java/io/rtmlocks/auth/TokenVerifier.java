@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>the encoding;
  *   <li>the algorithm: the header selects one of the configured algorithms; a key in the header is ignored;
- *   <li>the signature: by a configured key for the algorithm, and by the one that {@code kid} names, if any. The key must count for
- *       the issuer;
+ *   <li>the signature: it must come from a configured key for that algorithm. If both the token and the key have a {@code kid}, they must
+ *       match. The key must also be valid for the token's issuer;
  *   <li>the claims: they meet the {@link ClaimRules}.
  * </ol>
  *
  * A refusal names the failed check. Thread-safe.
  *
- * <p>It uses the JDK's cryptography instead of nimbus-jose-jwt, which would replace neither the rules for claims and issuers nor
- * {@link ProviderKeys}, because its cache of keys blocks the calling thread. That library would also bring a second JSON parser, need
- * another library for EdDSA, and be slower on a cold JVM, which is when all clients of a restarted node log in.
+ * <p>This class uses the JDK's cryptography instead of nimbus-jose-jwt. That library would not replace the rules for claims and issuers.
+ * Nor could it replace {@link ProviderKeys}, because its key cache blocks the calling thread. It would also bring a second JSON parser,
+ * need another library for EdDSA, and be slower on a cold JVM, which is when all clients of a restarted node log in.
  */
 public final class TokenVerifier {
 
@@ -52,7 +52,7 @@ public final class TokenVerifier {
         this(algorithms, claimRules, keys, LEEWAY_MS);
     }
 
-    /** @param leewayMillis for how long a token is accepted before it begins and after it has expired */
+    /** @param leewayMillis for how long a token is accepted before its {@code nbf}, and after it has expired */
     TokenVerifier(
             Set<TokenAlgorithm> algorithms, ClaimRules claimRules, Supplier<List<TokenKey>> keys, long leewayMillis) {
         this.algorithms = EnumSet.copyOf(algorithms);
@@ -66,7 +66,8 @@ public final class TokenVerifier {
      *
      * @param keyId the name of the key in the token; empty for none
      * @param user the value of the user claim
-     * @param userId the same, or with the issuer in front: see {@link ProviderRules#userId}
+     * @param userId the user's id in this service, which is {@code user}, possibly prefixed with the issuer; see
+     *     {@link ProviderRules#userId}
      * @param issuedAtUtcMillis as in {@link Authenticator.Access}
      * @param expiresAtUtcMillis the expiry, including the leeway
      * @param claims all claims of the token
@@ -81,7 +82,10 @@ public final class TokenVerifier {
             Rights rights,
             JsonObject claims) {
 
-        /** A client may know its user only by the claim. */
+        /**
+         * Whether the token belongs to this user. The id without the issuer's prefix matches too, because a client may know only the
+         * claim's value.
+         */
         public boolean isFor(String claimedUser) {
             return claimedUser.equals(userId) || claimedUser.equals(user);
         }
@@ -125,7 +129,7 @@ public final class TokenVerifier {
                 claims);
     }
 
-    /** Whether any token can be valid. */
+    /** Whether there is a key for at least one accepted algorithm. Without one, every token is refused. */
     public boolean hasUsableKey() {
         return keys.get().stream().anyMatch(key -> key.isForAnyOf(algorithms));
     }
@@ -177,7 +181,7 @@ public final class TokenVerifier {
         return keyId;
     }
 
-    /** @return the key that has signed the token, as often as it is listed: each entry may be for another issuer */
+    /** @return all entries for the key that has signed the token. The same key can be listed several times, for different issuers */
     private List<TokenKey> signers(TokenAlgorithm algorithm, String keyId, byte[] signed, byte[] signature) {
         List<TokenKey> candidates = keys.get().stream()
                 .filter(key -> key.algorithms().contains(algorithm))

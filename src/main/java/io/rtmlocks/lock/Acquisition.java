@@ -99,9 +99,9 @@ final class Acquisition {
 
     /** Checks the limits per user. Only new requests are checked, so a waiter gets its locks even if its user has since reached a limit. */
     private @Nullable Rejection checkLimitsOfUser() {
-        // Counted per shard, because a global count would need several Raft groups to decide each acquire.
-        // It is not checked again when a waiter gets the lock: a queue that skipped users would no longer be first
-        // come, first served.
+        // The limit applies per shard, because a global count would need several Raft groups to decide each acquire.
+        // The limit is not checked again when a waiter gets the lock, because a queue that skipped users would no
+        // longer be first come, first served.
         int room = Math.max(0, context.limits.locksPerUserMax() - session.usage.locks);
         if (locks.size() > room && countLocksNewToUser() > room) {
             return Rejections.tooManyHeld(session, context.limits);
@@ -120,7 +120,10 @@ final class Acquisition {
                 : null;
     }
 
-    /** A lock that the request reclaims, or moves from another session or lease of its user, already counts towards the user's limit. */
+    /**
+     * Counts the requested locks that would add to the user's total. A lock that the request reclaims, or moves from another session or
+     * lease of the same user, is left out, because it already counts towards the user's limit.
+     */
     private long countLocksNewToUser() {
         if (context.knows(FormatVersion.OWN_LOCKS_COUNT_ONCE)) {
             return locks.stream().filter(lock -> !isHeldByCaller(lock)).count();
@@ -137,7 +140,7 @@ final class Acquisition {
      * Adds the new locks to the channel. A request without {@code create} also makes its locks permanent if its sender has the right to do
      * so, except for locks that the caller already holds.
      *
-     * <p>For a single lock, this happens even if the lock is busy. For a list, it happens only when the request is granted or queued.
+     * <p>For a single lock, both steps happen even if the lock is busy. For a list, they happen only when the request is granted or queued.
      *
      * @return false when the request was rejected
      */
@@ -218,7 +221,12 @@ final class Acquisition {
                         lock, session, Objects.requireNonNull(request.terms().lease()));
     }
 
-    /** @return false when the request was rejected */
+    /**
+     * Checks whether the request may join the queues of its locks, and rejects the request if not.
+     *
+     * @param busy the first requested lock that is not available
+     * @return false if the request was rejected
+     */
     private boolean admitWaiter(Lock busy) {
         Lock full = find(lock -> lock.queue.size() >= context.limits.waitersPerLockMax());
         Lock crowded = find(lock -> Places.crowdsQueue(lock, session, context.limits));

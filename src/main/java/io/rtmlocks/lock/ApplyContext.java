@@ -83,7 +83,7 @@ final class ApplyContext {
         return version >= newVersion;
     }
 
-    /** See {@link FormatVersion#EXPLICIT_GRANTS}. */
+    /** Whether the table's format is at least {@link FormatVersion#EXPLICIT_GRANTS}. */
     boolean hasExplicitGrants() {
         return knows(FormatVersion.EXPLICIT_GRANTS);
     }
@@ -127,8 +127,8 @@ final class ApplyContext {
     }
 
     /**
-     * Replies to a waiter's request. If its session is offline, the reply is kept until the session comes back. If the waiter is a
-     * {@link io.rtmlocks.lock.model.Call}, the reply ends that call.
+     * Replies to a waiter's request. If its session is offline, the reply is kept until the session comes back. If the request came over
+     * the HTTP API (a {@link io.rtmlocks.lock.model.Call}), the reply ends that call.
      */
     void reply(Waiter waiter, Reply reply) {
         Session session = waiter.session;
@@ -152,8 +152,8 @@ final class ApplyContext {
     }
 
     /**
-     * Sends and caches the reply that ends a wait. Its time in the cache counts from now, even if it was made while the session was
-     * offline.
+     * Sends and caches the reply that ends a wait. The reply's age in the cache counts from now, even if the reply was created earlier,
+     * while the session was offline.
      */
     void endWait(Session session, long requestId, String lockName, StampedReply reply) {
         cache(session, requestId, Operation.ACQUIRE_LOCK, lockName, reply);
@@ -189,7 +189,10 @@ final class ApplyContext {
         reply(session, Reply.Rejected.of(clientRequest().request(), rejection));
     }
 
-    /** The final step of the command. It is created on first use, because most commands do not affect any waiter. */
+    /**
+     * Returns the command's final step, which grants locks to waiters. The object is created on first use, because most commands do not
+     * affect any waiter.
+     */
     Settlement settlement() {
         if (settlement == null) {
             settlement = hasExplicitGrants() ? new Settlement(this) : new LegacySettlement(this);
@@ -197,7 +200,10 @@ final class ApplyContext {
         return settlement;
     }
 
-    /** @return the grant that this command has ended in order to move the lock to this session of the same user; null for none */
+    /**
+     * @return the previous grant, if this command is moving the lock to {@code session} from another session of the same user; otherwise
+     *     null
+     */
     @Nullable
     Grant grantMovedTo(Lock lock, Session session) {
         return settlement == null ? null : settlement.takeMovedGrant(lock, session);
@@ -215,7 +221,7 @@ final class ApplyContext {
         return holds;
     }
 
-    /** Whether the session belongs to a call whose outcome is stored as a {@link CallRecord} instead of a cached reply. */
+    /** Whether the session belongs to an HTTP API call whose outcome is stored as a {@link CallRecord} instead of a cached reply. */
     boolean keepsRecordOf(Session session) {
         return session.isCall() && knows(FormatVersion.CALL_RECORDS);
     }

@@ -21,7 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Turns the table in a backup into the table with which the service continues, without knowing what has happened since the backup.
+ * Converts the lock table in a backup into the table that the service starts with after a restore. The result must be safe to use although
+ * nobody knows what has happened since the backup.
  *
  * <pre>
  * in the backup                             | afterwards
@@ -36,12 +37,15 @@ import java.util.stream.Stream;
  */
 final class BackupState {
 
-    /** How far the numbers jump ahead if the clock is behind them. No channel has that many changes between a backup and its restore. */
+    /**
+     * What a restore adds to the highest event number or revision if that number is already ahead of the clock, see
+     * {@link #firstNumber(Snapshot, long)}. No channel has this many changes between a backup and its restore.
+     */
     private static final long NUMBERS_SINCE_BACKUP_MAX = 1L << 40;
 
     /**
-     * A prefix for the id of a kept lock's session. Changing the id keeps the client from resuming that session, which has lost its other
-     * locks and its cached replies.
+     * A prefix for the id of a session that is restored only because one of its locks outlives it. Changing the id prevents the client from
+     * resuming the session, which has lost its other locks and its cached replies.
      */
     private static final String ENDED_SESSION = "~";
 

@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Collects the {@link Call}s that one command answers, and those whose leases lose a lock in that command. Each call that is over leaves a
- * {@link CallRecord}. At the end of the command, the sessions that have neither locks nor waits any more are removed.
+ * Finishes the HTTP API calls ({@link Call}) that one command affects: the calls that the command answers, and the calls whose leases lose
+ * a lock. The outcome of each finished call is stored as a {@link CallRecord}. At the end of the command, a call's session is removed if it
+ * has no locks or waits left.
  */
 final class CallEnds {
 
@@ -34,7 +35,8 @@ final class CallEnds {
     }
 
     /**
-     * Sends the reply to all attempts of a call, and records it. A call that has taken a lease is not recorded until the lease ends.
+     * Sends the reply to all attempts of a call, and records the outcome for later retries. A call that has taken a lease is not recorded
+     * until the lease ends.
      *
      * @param senderId the user who sent the request
      */
@@ -51,7 +53,11 @@ final class CallEnds {
         }
     }
 
-    /** @param grant a grant of a call's session, which is either leased, or kept for the user after its lease has ended */
+    /**
+     * Notes that a call has lost a grant, so that {@link #finish} can check whether the call is over.
+     *
+     * @param grant either part of the call's lease, or a lock that was kept for the user after the lease had ended
+     */
     void onGrantEnded(Grant grant) {
         changed.add(grant.session);
         Lease lease = grant.terms.lease();

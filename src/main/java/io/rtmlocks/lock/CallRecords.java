@@ -17,7 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link CallRecord}s of a table. They have a budget of their own, outside the {@link StateLedger}, so they never cause a refusal.
+ * Stores the outcomes of finished HTTP API calls, so that a retry is answered without being executed again. These {@link CallRecord}s have
+ * their own memory budget, outside the {@link StateLedger}, so they never cause a request to be refused.
  *
  * <pre>
  * at the end of a command        | what is dropped
@@ -29,15 +30,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A user who floods the service therefore shortens only the lifetime of their own idempotency keys.
  *
- * <p>Evicting a record does less harm than refusing a request: a key is rarely needed again after minutes, but a refused commit always
- * hurts.
+ * <p>Evicting a record does less harm than refusing a request: clients rarely retry a call minutes later, whereas a refused commit is
+ * always a failure for the application.
  *
  * <p>The budget is three quarters of the state budget's unused part, but at least a sixteenth of the whole state budget. No record is
  * evicted in its first ten seconds, in which a gateway may still resend the request.
  */
 public final class CallRecords {
 
-    /** Limits the time that one command can take. If more records must be dropped, {@link #nextDropMillis} asks for another command. */
+    /**
+     * Limits how long one command spends on dropping records. If more must be dropped, {@link #nextDropMillis} makes the leader append
+     * another tick.
+     */
     private static final int DROPS_PER_COMMAND_MAX = 2_000;
 
     private static final Comparator<Account> BY_SIZE =
@@ -45,7 +49,8 @@ public final class CallRecords {
 
     private final TableClock clock;
 
-    // Both maps have the oldest record first. Their times are table times, see TableClock.
+    // The records of calls with and without an idempotency key, the oldest first. Their times are on the table's own
+    // clock, see TableClock.
     private final OrderedMap<String, CallRecord> withKey = new OrderedMap<>();
     private final OrderedMap<String, CallRecord> withoutKey = new OrderedMap<>();
 
@@ -54,7 +59,8 @@ public final class CallRecords {
     private final StateLedger ledger;
     private long bytes;
 
-    // The age of the last record that was evicted early, and when it would have expired. Not stored in snapshots.
+    // For counts(): the age of the last record that was evicted early, and when that record would have expired. Not
+    // stored in snapshots.
     private long shortenedToMillis;
     private long shortenedUntilMillis = Long.MIN_VALUE;
 

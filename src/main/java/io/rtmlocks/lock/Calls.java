@@ -15,8 +15,8 @@ import io.rtmlocks.lock.model.Subject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes an attempt of a {@link Call}. A call has a session only while it waits or has locks.
- * Afterwards, only a {@link CallRecord} remains of it.
+ * Executes one attempt (the first request or a retry) of a {@link Call} to the HTTP API. A call has a session only while it waits or holds
+ * locks. Afterwards, the table keeps only its outcome, as a {@link CallRecord}.
  *
  * <pre>
  * the call  | input                           | next      | effects
@@ -89,7 +89,8 @@ final class Calls {
     }
 
     /**
-     * Finds the request id with which the call was first made. Only a session that was created in format 15 has a cached reply to look at.
+     * Finds the request id with which the call was first made. The reply cache is the last resort, and is needed only for calls from format
+     * 15, which cached their replies instead of leaving a record.
      *
      * @return {@link #UNKNOWN} if the table does not know the call
      */

@@ -32,7 +32,10 @@ final class Channel {
     final Map<String, Lock> locks = new LinkedHashMap<>();
     final StoredItems metadata;
     final Channels.Totals totals;
-    /** How many waits each session has in the channel. The iteration order differs between replicas, so no result may depend on it. */
+    /**
+     * How many waiting requests each session has in the channel. The iteration order differs between replicas, so no result may depend on
+     * it.
+     */
     final Map<Session, Integer> waitCounts = new HashMap<>();
 
     long seq;
@@ -44,7 +47,8 @@ final class Channel {
      */
     long removedToken;
 
-    // What is currently charged in the ledger, apart from the locks: the user who pays for the channel, and the items.
+    // What recount() last entered in the ledger: the user who is charged for the channel itself, and the storage items.
+    // Locks are charged separately.
     private @Nullable String countedUser;
     private Map<String, Metadata.Item> countedItems = Map.of();
 
@@ -103,7 +107,11 @@ final class Channel {
         return lastToken;
     }
 
-    /** @return why a write with this guard is rejected; null if the guard names no lock, or its lock has the required owner */
+    /**
+     * Checks a storage write that is allowed only for the owner of a lock.
+     *
+     * @return why the write is rejected; null if the guard names no lock, or the lock has the required owner
+     */
     @Nullable
     Rejection checkGuard(Request.LockGuard guard, Session session, ApplyContext context) {
         if (guard.lockName().isEmpty()) {
@@ -128,7 +136,7 @@ final class Channel {
         return grant.terms.isShared() && !guard.isShared() ? "you own " + lock + " in 'shared' mode" : null;
     }
 
-    /** A ticket is valid only for the grant for which it was issued. */
+    /** Checks that the grant for which a ticket was issued still exists. Returns the reason for rejecting the write, or null. */
     private static @Nullable String problemOfTicket(List<Grant> grants, Request.LockGuard guard, ApplyContext context) {
         boolean isOwned = grants.stream()
                 .limit(context.knows(FormatVersion.SHARED_GUARDS) ? grants.size() : 1)

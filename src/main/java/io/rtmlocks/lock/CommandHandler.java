@@ -93,12 +93,20 @@ final class CommandHandler implements Command.Visitor {
         }
     }
 
-    /** Whether a marker for dropped replies still applies. It expires when those replies would have expired. */
+    /**
+     * Whether the marker that replaces evicted replies (see {@link ReplyCache#forgetOlderHalf}) still applies. The marker expires when
+     * those replies would have expired.
+     */
     private boolean isInForce(Snapshot.CachedReply marker) {
         return context.moment.monotonicMillis() - marker.repliedAtMillis() <= context.limits.replyRetentionMillis();
     }
 
-    /** @return the answer to a request whose reply may have been dropped; null for a release that cannot have been executed yet */
+    /**
+     * Finds an answer for a request whose original reply may have been evicted from the cache. An acquire gets the reply that is stored
+     * with its grant, if there is one. Other requests are told that their outcome is unknown.
+     *
+     * @return null for a release that cannot have been executed yet, and is therefore safe to execute now
+     */
     private @Nullable StampedReply substituteFor(Command.ClientRequest command, Session session) {
         Request request = command.request();
         Grant grant = context.channels.findGrant(request.channel(), request.lockName(), session);
@@ -200,8 +208,8 @@ final class CommandHandler implements Command.Visitor {
     }
 
     /**
-     * A new leader writes this command before it knows the settings of the other nodes, or has applied the whole log. Its journal settings
-     * are therefore merged with the current ones, so that no entry or webhook is removed.
+     * A new leader writes this command before it knows the settings of the other nodes, or has applied the whole log. The leader's journal
+     * settings are therefore merged with the table's current ones, so that no journal entry or webhook is removed.
      */
     @Override
     public void leaderChanged(Command.LeaderChanged command) {

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An action that is due at a time of the leader's monotonic clock. {@code serial} orders equal times, so that every
- * replica runs the actions in the same order.
+ * An action that is due at a time of the leader's monotonic clock. {@code serial} breaks ties between equal times, so that every replica
+ * runs the actions in the same order.
  */
 record Deadline(TableClock clock, long tableMillis, long serial, Action action) implements Comparable<Deadline> {
 

@@ -91,7 +91,7 @@ final class Dependencies<N> {
      * Finds the nodes that can never proceed. It repeatedly eliminates the nodes whose needs are met, starting with those that need
      * nothing.
      *
-     * @param spareOf how many of a node's needs may stay unmet without blocking it
+     * @param spareOf how many of a node's dependencies may stay unmet without blocking the node
      * @return the nodes that could not be eliminated
      */
     Set<N> stuck(ToLongFunction<N> spareOf) {

@@ -16,7 +16,7 @@ import java.util.List;
  */
 final class Eviction {
 
-    /** The publisher of the events. */
+    /** The name that appears as {@code publisher} in the lock events of an eviction. */
     private static final String OPERATOR = "_admin";
 
     private Eviction() {}

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces {@link Calls} while the stored log of a table in format 15 is replayed. In that format, every call is a session, which caches
- * its reply and stays for the retention time. A new attempt displaces the attempt that is waiting.
+ * its reply and stays in the table for the call's retention time. Only one attempt of a call can wait, so a retry replaces the waiting
+ * attempt.
  */
 final class Format15Calls {
 
@@ -54,7 +55,10 @@ final class Format15Calls {
         }
     }
 
-    /** Whether the session has neither a wait nor a reply. That happens after a logout, when the reply is dropped before the session. */
+    /**
+     * Whether the session has neither a waiting request nor a cached reply. This happens after a logout, because the table drops the cached
+     * reply earlier than the session itself.
+     */
     private static boolean isUnused(Session session) {
         return session.waiters.isEmpty() && session.replyCache.highestCachedRequestId() == 0;
     }

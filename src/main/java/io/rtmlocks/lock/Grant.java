@@ -28,7 +28,7 @@ final class Grant {
     final long fencingToken;
     final long sinceUtcMillis;
 
-    /** The terms that the session asked for. */
+    /** The options of the acquire request, such as the mode and the maximum hold time. */
     GrantTerms terms;
 
     Tenure tenure;
@@ -41,8 +41,8 @@ final class Grant {
     StampedReply acquireReply;
 
     /**
-     * An upper bound on the request ids of the session's releases of this lock that have been answered. A release with a higher id has
-     * therefore not been executed yet. It is 0 before {@link FormatVersion#RELEASES_ONCE}.
+     * All answered requests of the session to release this lock have this id or a lower one. A release with a higher id is therefore new,
+     * and is safe to execute even if the reply cache has evicted entries. Always 0 in formats before {@link FormatVersion#RELEASES_ONCE}.
      */
     long answeredUpToId;
 
@@ -54,10 +54,10 @@ final class Grant {
      */
     long previousToken;
 
-    /** The start of the {@link Hold} that this grant continues; null if the hold began with this grant. */
+    /** When the user's {@link Hold} of the lock began, if this grant continues an earlier grant of the same user; otherwise null. */
     Hold.@Nullable Start holdStart;
 
-    /** Whether the grant is among the oldest {@value Grants#VISIBLE_MAX} of its lock, which are those that clients see. */
+    /** Whether clients see this grant in the lock's list of owners, which shows only the oldest {@value Grants#VISIBLE_MAX} grants. */
     boolean isVisible;
 
     /**
@@ -72,11 +72,14 @@ final class Grant {
     @Nullable
     Deadline expiry;
 
-    /** Null as long as the grant has had no time limit. Only {@link GrantTimers} sets it. */
+    /**
+     * The timers for the maximum hold time and the lease; null until the grant first has a time limit. Only {@link GrantTimers} sets this
+     * field.
+     */
     @Nullable
     GrantTimers timers;
 
-    /** Null for a grant that ends with its session. */
+    /** The period for which the lock stays taken after the session has left it; null for a grant that ends with its session. */
     @Nullable
     Keep keep;
 
@@ -167,7 +170,7 @@ final class Grant {
         return isKept() && keep != null && keep.isForUser && session.userId.equals(userId);
     }
 
-    /** Whether the lock is kept, instead of becoming free, if the session loses it for this reason. */
+    /** Whether the lock stays taken for its {@link Keep} period, instead of becoming free, if the session loses it for this reason. */
     boolean outlasts(LockEvent.Cause cause, ApplyContext context) {
         return tenure == Tenure.CONNECTED && keep != null && keep.outlasts(cause, context);
     }
@@ -181,7 +184,10 @@ final class Grant {
         terms = terms.withoutWaiters();
     }
 
-    /** Makes this grant continue an earlier grant of the same user, with the same end times. A lease keeps its own terms. */
+    /**
+     * Makes this grant continue an earlier grant of the same user, so that the maximum hold time and the keep period do not restart. If
+     * this grant is a lease, it keeps its own terms.
+     */
     void inheritFrom(Grant former, ApplyContext context) {
         if (tenure != Tenure.LEASED) {
             setTerms(former.terms.withoutWaiters().renewed(terms, true));
@@ -345,7 +351,7 @@ final class Grant {
         }
     }
 
-    /** @return the time until an absent owner loses the lock; 0 while the owner is present */
+    /** @return the time until an owner that is offline or has left loses the lock; 0 while the owner is online */
     long expiresInMillis(long nowMillis) {
         if (isOnline() || (expiry == null && !isKept())) {
             return 0;

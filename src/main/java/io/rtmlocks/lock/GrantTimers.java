@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * * UNLIMITED if there is no limit, and ENDING if less than the warning period is left
  * </pre>
  *
- * <p>A lease has no client to warn, so it is always ENDING. Only the lock's limit counts for its hold timer.
+ * <p>A lease has no client to warn, so it is always in the state ENDING. A lease's hold timer uses only the lock's maximum hold time.
  *
  * <pre>
  * input                       | lease timer                   | hold timer
@@ -79,7 +79,8 @@ final class GrantTimers {
     /**
      * Starts the timers of a new or renewed grant, if it has a limit.
      *
-     * @param millisMax what the user has left of the maximum hold time, {@code Long.MAX_VALUE} for all of it
+     * @param millisMax how much of the maximum hold time is left from the user's previous grant; {@code Long.MAX_VALUE} if the full time
+     *     applies
      */
     static void start(Grant grant, long millisMax, ApplyContext context) {
         if (grant.tenure == Tenure.LEASED) {
@@ -162,7 +163,7 @@ final class GrantTimers {
         context.deadlines.cancel(leaseEnd);
     }
 
-    /** See {@link LeaderClockChange}. */
+    /** Reschedules the timers after a change of leader, including any that were suspended. See {@link LeaderClockChange}. */
     void leaderChanged(long nowMillis, Deadline.Queue deadlines) {
         holdEnd = deadlines.resume(holdEnd, nowMillis);
         leaseEnd = deadlines.resume(leaseEnd, nowMillis);
@@ -264,7 +265,7 @@ final class GrantTimers {
         }
     }
 
-    /** A lease from an earlier format has only the hold timer. */
+    /** Creates the lease timer for a lease from a format before {@link FormatVersion#LEASE_CONVERSION}, which has only the hold timer. */
     private void addMissingLeaseEnd(ApplyContext context) {
         if (leaseEnd == null) {
             leaseEnd =

@@ -18,7 +18,7 @@ final class Grants {
 
     private @Nullable Grant first;
 
-    /** All grants except the first. The set is empty unless the lock is shared, and few locks are. */
+    /** All grants except the first. They are stored separately because few locks are shared, and the rest need no set of their own. */
     private Set<Grant> others = Set.of();
 
     /** @return the oldest grant, null while the lock is free */
@@ -36,7 +36,9 @@ final class Grants {
         return first.terms.isShared() ? session.ownedLocks.get(first.lock) : null;
     }
 
-    /** @return the kept grant that this session can reclaim, null for none */
+    /**
+     * @return the grant that is {@linkplain Keep kept} for this session's user, if a request in this mode can reclaim it; otherwise null
+     */
     @Nullable
     Grant keptFor(Session session, boolean isShared) {
         return first != null && !isShared && first.isKeptFor(session.userId) ? first : null;
@@ -52,7 +54,8 @@ final class Grants {
     /**
      * Finds the waiter to whom an owner can hand the lock over.
      *
-     * @return the user's first online request that waits for this lock alone, and has room once one owner has left; null for none
+     * @return the user's first online request that waits for this lock alone, and can be granted once one owner has released the lock; null
+     *     for none
      */
     @Nullable
     Waiter heir(String userId, Lock lock) {
@@ -115,7 +118,7 @@ final class Grants {
         return copy(VISIBLE_MAX);
     }
 
-    /** Whether one of the owners that clients see asked for {@code LOCK_WANTED}. */
+    /** Whether any of the {@linkplain #visible visible} owners has asked to be told about waiters, with {@code LOCK_WANTED} events. */
     boolean areToldOfWaiters() {
         return first != null
                 && (first.terms.withWaiters()

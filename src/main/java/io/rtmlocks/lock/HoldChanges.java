@@ -35,12 +35,12 @@ final class HoldChanges {
                     && hold.fencingToken() == former.fencingToken
                     && hold.channel().equals(former.lock.channelKey()));
         } else if (former.isKept()) {
-            // An earlier format cannot store when the hold began, so each grant counts as a separate hold.
+            // Formats without a journal cannot store when the hold began, so each grant counts as a separate hold.
             onEnded(former, LockEvent.Cause.LOGOUT);
         }
     }
 
-    /** Called when a grant ends and the lock is not kept. */
+    /** Records the end of a hold. It is not called when a session leaves a {@linkplain Keep kept} lock, because that hold continues. */
     void onEnded(Grant grant, LockEvent.Cause cause) {
         changes.add(Views.hold(grant, new Hold.End(context.moment.utcMillis(), cause, isCommit, context.revocation)));
     }

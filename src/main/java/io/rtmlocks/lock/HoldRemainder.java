@@ -5,8 +5,8 @@ import io.rtmlocks.lock.version.FormatVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left of a maximum hold time after the grant has ended early. If the next grant goes to the same user, it gets only this time. A
- * grant to another user discards it.
+ * What is left of a maximum hold time after the grant has ended early. If the next grant goes to the same user, that grant lasts only for
+ * the remaining time. A grant to another user discards the remainder.
  *
  * <p>A lock that is not renewable always records the remainder, so that a user cannot gain time by releasing the lock or by opening a new
  * session. A renewable lock records it only when the owner releases the lock {@code to} their own user, who could otherwise overtake the
@@ -24,7 +24,7 @@ final class HoldRemainder {
     }
 
     /**
-     * Records the time that the owner has not used, unless the user's next grant may restart it.
+     * Records the unused part of the maximum hold time when a grant ends, unless the user's next grant is entitled to the full time.
      *
      * @param heir the waiter to whom the owner has released the lock, null for none
      */

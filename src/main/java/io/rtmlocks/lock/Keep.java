@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The <em>keep period</em>, during which a lock stays taken after its session has left it. With {@code keepSeconds}, the lock is kept for
- * the user, whose next session can reclaim it. With {@code minHoldSeconds}, it is kept for nobody. The period starts at the grant.
+ * the user, whose next session can reclaim it. With {@code minHoldSeconds}, it is "kept for nobody": no session can acquire it until the
+ * period ends. The period starts at the grant.
  *
  * <pre>
  * the lock  | input                                  | next      | effects
@@ -46,7 +47,7 @@ final class Keep {
         this.isForUser = isForUser;
     }
 
-    /** @return null for a grant that ends with its session, as nearly all do */
+    /** Starts the keep period that the terms ask for. Returns null if the grant ends with its session, as nearly all grants do. */
     static @Nullable Keep of(Grant grant, GrantTerms terms, ApplyContext context) {
         long seconds = context.limits.keepSecondsOf(terms);
         if (seconds == 0 || grant.terms.isShared()) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * overestimated. {@link LockTable#nextTickMillis} keeps the error small.
  *
  * <p>The gateways need time to tell the new leader which sessions have come back. So nothing that belongs to an offline session expires in
- * the first {@link #ANNOUNCEMENT_MILLIS} after the change, or within its ttl if that is shorter. Only the deadlines that are due so soon
- * are visited. All others are moved at once, by shifting the {@link TableClock}.
+ * the first {@link #ANNOUNCEMENT_MILLIS} after the change, or within its ttl if that is shorter. Only the deadlines that are due within
+ * that time are rescheduled one by one. All others are moved at once, by shifting the {@link TableClock}.
  */
 final class LeaderClockChange {
 

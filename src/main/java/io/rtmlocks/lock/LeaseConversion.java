@@ -26,7 +26,8 @@ import io.rtmlocks.lock.version.FormatVersion;
  *
  * <p>RELEASED names the user as the owner while the lock is kept. The lease gets all locks of its list at once, or none, and never waits.
  *
- * <p>Such a lease cannot be allowed to wait, because it would take a lock from the user's page in the very step in which that page got it.
+ * <p>If a lease with {@code takeOver.own} could wait, the user's page might get the lock first, and would lose it to the lease in the same
+ * step.
  */
 final class LeaseConversion {
 

@@ -63,7 +63,8 @@ final class Leases {
     private void commit(List<Grant> grants, Commit commit, Session caller) {
         Session holder = grants.get(0).session;
         Commits.apply(commit, grants, caller, context);
-        // The lease was intact, so any losses come from locks that this commit has removed. Those do not count as lost.
+        // The lease had all its locks before the commit, so any recorded losses are for locks that the commit itself
+        // has removed. Discard them, so that the lease is not reported as having lost a lock.
         holder.takePendingLosses();
         if (holder.ownedLocks.isEmpty() && context.keepsRecordOf(holder)) {
             context.callEnds().onCommitted(holder);

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replays commands that were logged before {@link FormatVersion#EXPLICIT_GRANTS}, which must have the same outcome as when they were first
- * applied. Steps 1 to 3 of {@link Settlement} happen in the middle of the command, and there is no step 4.
+ * applied. In those formats, waiters get their locks in the middle of the command (steps 1 to 3 of {@link Settlement}), and no waiter
+ * overtakes others to resolve a cycle (step 4).
  */
 final class LegacySettlement extends Settlement {
 
-    /** The {@link FormatVersion} since which sessions get {@code DEADLOCK}. */
+    /** The first {@link FormatVersion} in which sessions get {@code DEADLOCK} events. */
     private static final int DEADLOCK_SINCE = 13;
 
     LegacySettlement(ApplyContext context) {

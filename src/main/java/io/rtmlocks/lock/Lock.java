@@ -83,7 +83,8 @@ final class Lock implements Deadline.Subject {
     /**
      * Whether the lock is removed some time after it became free.
      *
-     * <p>A release does not remove it, because apps often acquire it again without {@code create}.
+     * <p>A release does not remove the lock at once, because apps often acquire it again without {@code create}, which needs the lock to
+     * exist.
      */
     private boolean isTemporary;
 
@@ -283,7 +284,10 @@ final class Lock implements Deadline.Subject {
         return cause.isExpiry() ? LockEvent.Type.EXPIRED : LockEvent.Type.RELEASED;
     }
 
-    /** Rejects the user's waiting requests at the deadline. Otherwise the user's next tab would get the lock with a new deadline. */
+    /**
+     * Rejects the user's waiting requests when the user has used up a maximum hold time that is not renewable. Otherwise another tab of the
+     * same user would get the lock, and the time would start again.
+     */
     private void endWaitsOf(String userId, ApplyContext context) {
         for (Waiter waiter : queue.toList()) {
             if (waiter.session.userId.equals(userId)) {
@@ -342,7 +346,10 @@ final class Lock implements Deadline.Subject {
         channel.totals.held -= isFree() ? 1 : 0;
     }
 
-    /** Grants the lock to the online waiters that have waited longest, as long as they have room. Only {@link Settlement} calls this. */
+    /**
+     * Grants the lock to the online waiters that have waited longest, until it has no room for the next one. Only {@link Settlement} calls
+     * this.
+     */
     void grantToWaiters(ApplyContext context) {
         for (Waiter next = nextWithRoom(context); next != null; next = nextWithRoom(context)) {
             next.grantLocks(this, context);

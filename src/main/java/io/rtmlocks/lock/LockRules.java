@@ -4,9 +4,11 @@ package io.rtmlocks.lock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions on which the guarantees of the table rest.
+ * The basic rules of a lock: which fencing token comes next, who gets a free lock, and when the ttl runs. The guarantees of the lock table
+ * depend on these rules.
  *
- * <p>Not final: the fault injection tests override each of them and check that the invariants detect the fault.
+ * <p>The class is not final, because the fault injection tests override each rule with a wrong one, and check that the invariants detect
+ * the fault.
  */
 class LockRules {
 
@@ -29,8 +31,9 @@ class LockRules {
     }
 
     /**
-     * A request gets a lock that has room, unless an online waiter is ahead of it. It may overtake a waiter that also needs another lock
-     * which the requesting session owns. A request also gets a lock that is kept for its user.
+     * Whether the session can have the lock now. The lock must have room, which means that it is free or can be shared, and no online
+     * waiter may be ahead of the session. There are two exceptions. The session may overtake a waiter for several locks if that waiter is
+     * blocked by a lock that the session owns. And it may reclaim a lock that is {@linkplain Keep kept} for its user.
      */
     boolean isAvailable(Lock lock, Session session, boolean isShared) {
         if (!lock.hasRoom(isShared)) {
@@ -45,7 +48,10 @@ class LockRules {
         return !owner.online || ownerLeftChannel;
     }
 
-    /** A session may send requests only while it is online, and only in its current epoch. */
+    /**
+     * A session may send requests only while it is online, and only in its current epoch. The epoch increases whenever the session logs in
+     * or comes back online, so late requests from an earlier connection are refused.
+     */
     boolean canRequest(@Nullable Session session, long epoch) {
         return session != null && session.online && session.epoch == epoch;
     }

@@ -163,8 +163,8 @@ public final class LockTable {
     }
 
     /**
-     * Replaces the whole state with that of a snapshot. This works even if a command has thrown and left the table half changed. A pause of
-     * grants continues, and open scans remain valid.
+     * Replaces the whole state with that of a snapshot. This works even if a command has thrown and left the table half changed. A
+     * {@linkplain #pauseGrantsUntil pause of grants} continues, and any {@link SnapshotScan} that is being read remains valid.
      */
     public void reset(Snapshot snapshot) {
         LockTable restored = SnapshotRestorer.restore(snapshot, rules);
@@ -266,7 +266,7 @@ public final class LockTable {
                 channels.nonEmpty().size(), channels.totals.locks, channels.totals.held, channels.totals.waiters);
     }
 
-    /** The {@link io.rtmlocks.lock.version.FormatVersion} that every node of the cluster knows, 0 before a leader has said so. */
+    /** The {@link FormatVersion} that every node of the cluster supports; 0 until a leader has recorded one in the log. */
     public int version() {
         return version;
     }
@@ -327,7 +327,7 @@ public final class LockTable {
     /**
      * A waiting request, with everything that determines which rights it needs.
      *
-     * @param isPromoted whether a take-over has put it ahead of other waiters
+     * @param isPromoted whether a take-over has put the request ahead of other waiters
      */
     public record Wait(long requestId, Request.AcquireLock request, boolean isPromoted) {}
 

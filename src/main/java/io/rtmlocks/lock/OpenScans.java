@@ -31,8 +31,8 @@ final class OpenScans {
     private final Set<SnapshotScan> scans = new HashSet<>();
 
     /**
-     * The channels that all scans have already saved, together with their sessions. A session that joins such a channel later is not
-     * missed, because the request with which it joins saves it.
+     * The channels that all open scans have already saved, together with the sessions of their owners and waiters. A session that later
+     * acquires a lock in one of these channels is not missed, because every request saves its own session first.
      */
     private Set<ChannelKey> readChannels = new HashSet<>();
 

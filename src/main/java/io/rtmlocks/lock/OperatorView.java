@@ -228,7 +228,10 @@ public final class OperatorView {
         });
     }
 
-    /** The search for the first entries after the cursor of a query. The table may apply commands between its slices. */
+    /**
+     * A search for one page of a list: the first entries after {@link ListQuery#after}. It runs in slices, and the table may apply commands
+     * between them.
+     */
     public final class Listing implements Search {
         private final ListQuery query;
         private final BiConsumer<Channel, Listing> visitor;

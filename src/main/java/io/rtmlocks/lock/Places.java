@@ -34,7 +34,7 @@ final class Places {
                         limits);
     }
 
-    /** A cheap test that lets nearly all requests skip the counting. */
+    /** A cheap test that rules out users with few locks and waits, so that nearly all requests can skip counting the user's places. */
     private static boolean mayHaveTooMany(Session session, TableLimits limits) {
         return limits.placesPerUserMax() > 0
                 && session.usage.locks + session.usage.waiters >= limits.placesPerUserMax();

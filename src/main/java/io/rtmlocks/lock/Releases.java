@@ -13,7 +13,7 @@ import java.util.List;
  * The checks and replies of the requests that end grants. {@link Lock} has the transitions.
  *
  * <p>{@code acquireId} means "this acquire or an earlier one", so that a client can release a lock by name without knowing which of its
- * requests led to the grant. Such a client must use increasing request ids.
+ * requests led to the grant. A client that sends {@code acquireId} must therefore use increasing request ids.
  */
 final class Releases {
 
@@ -87,7 +87,10 @@ final class Releases {
         return grant.session == sender && Request.isLater(grant.acquireId, request.acquireId());
     }
 
-    /** A release with {@code keep} counts as a logout if the lock is then kept. */
+    /**
+     * The cause to report for a release. If the request has {@code keep} and the lock stays reserved for the user, the release is treated
+     * like a logout.
+     */
     static LockEvent.Cause causeOf(Request.ReleaseLock request, Grant grant, ApplyContext context) {
         return request.keep() && request.to().isEmpty() && grant.outlasts(LockEvent.Cause.LOGOUT, context)
                 ? LockEvent.Cause.LOGOUT

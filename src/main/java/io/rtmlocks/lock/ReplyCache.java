@@ -79,10 +79,12 @@ final class ReplyCache {
     /** Whether a snapshot shares the arrays. If so, the next write copies them first, so a snapshot copies nothing for an idle session. */
     private boolean isShared;
 
-    /** When {@link #renew} was last called, in table time like the rows. Older replies count as if they had been sent at this time. */
+    /**
+     * When {@link #renew} was last called, on the {@link TableClock}. Replies that are older count as if they had been sent at this time.
+     */
     private long renewedMillis = Long.MIN_VALUE;
 
-    /** @param userId the user of the session, who is the owner in every grant */
+    /** @param userId the session's user. The rows do not store the owner of a granted lock, because it is this user */
     ReplyCache(String userId, TableClock clock) {
         this.userId = userId;
         this.clock = clock;
@@ -187,7 +189,7 @@ final class ReplyCache {
         renewedMillis = clock.toTable(nowMillis);
     }
 
-    // The ring
+    // The ring buffer
 
     private void add(Snapshot.CachedReply cached) {
         if (size == capacity) {
@@ -280,7 +282,7 @@ final class ReplyCache {
         return (oldestRow + index) & (capacity - 1);
     }
 
-    // One row
+    // Writing and reading one row
 
     private void writeRow(int row, Snapshot.CachedReply cached) {
         if (isShared) {

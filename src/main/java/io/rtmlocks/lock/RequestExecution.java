@@ -261,8 +261,8 @@ final class RequestExecution {
         Channel channel = channels.getOrNew(request.channel());
         subscriptionChanged(channel.key, true);
         context.reply(session, new Reply.Subscribed(channel.key, channel.seq));
-        // A subscriber that has missed events may not know that a queue has become empty, so it gets all queues.
-        // A new subscriber needs only the queues that have waiters.
+        // The request id is 0 if an existing subscriber has missed events. That subscriber may not know that a queue
+        // has become empty, so it gets all queues. A new subscriber needs only the queues that have waiters.
         context.effects.add(channel.snapshot(request, session, context.requestId(), context.requestId() == 0, context));
     }
 

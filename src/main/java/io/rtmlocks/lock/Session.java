@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A session as one table knows it: the gateway that has its connection, its locks, its waiting requests and its cached replies.
  *
- * <p>Replies and losses that arise while the session is offline are stored, and are the first things sent when it comes back.
+ * <p>Replies and notices of lost locks (<em>losses</em>) that arise while the session is offline are stored, and are the first things sent
+ * when it comes back.
  */
 final class Session implements Deadline.Subject {
 
@@ -45,8 +46,8 @@ final class Session implements Deadline.Subject {
     final Map<Long, Waiter> waiters = new LinkedHashMap<>();
 
     /**
-     * The most recently sent losses. They are sent again whenever a gateway announces the session, because the gateway that first got them
-     * may have died before it delivered them.
+     * The most recent {@code LOCK_LOST} notices. They are sent again whenever a gateway reports the session as online, because the gateway
+     * that first got them may have died before delivering them.
      */
     final Deque<Effect.Loss> sentLosses = new ArrayDeque<>(0);
 
@@ -57,12 +58,12 @@ final class Session implements Deadline.Subject {
     String gateway;
     boolean online;
 
-    /** See {@link Call#retentionMillis}; 0 for the session of a login. */
+    /** For the session of an HTTP API call, its {@link Call#retentionMillis}; 0 for the session of a client that has logged in. */
     long callRetentionMillis;
 
     /**
-     * The earlier attempts of a call that are still waiting, the oldest first. The latest attempt is not in this list: {@link #gateway} and
-     * {@link #epoch} describe it.
+     * If an HTTP API call has been retried, its earlier attempts that are still waiting for the reply, the oldest first. The latest attempt
+     * is not in this list: {@link #gateway} and {@link #epoch} describe it.
      */
     List<Call.Attempt> otherAttempts = List.of();
 
@@ -90,12 +91,15 @@ final class Session implements Deadline.Subject {
         this.gateway = gateway;
     }
 
-    /** Charges bytes to the session's user. A negative number takes them off again. */
+    /** Adds bytes to the memory that the {@link StateLedger} counts for the session's user. A negative number subtracts them. */
     void charge(long bytes) {
         usage.ledger.add(userId, bytes);
     }
 
-    /** The bytes of the session itself, and of the losses and replies that it has yet to send or may send again. */
+    /**
+     * The estimated memory of the session itself, and of the {@code LOCK_LOST} notices and replies that it has yet to send or may send
+     * again.
+     */
     long ownBytes() {
         return StateBytes.of(this)
                 + Stream.concat(sentLosses.stream(), pendingLosses.stream())
@@ -122,7 +126,7 @@ final class Session implements Deadline.Subject {
         charge(-StateBytes.of(grant));
     }
 
-    /** Whether this is the session of one {@link Call}. */
+    /** Whether this session stands for one {@link Call} of the HTTP API, rather than for a client that has logged in. */
     boolean isCall() {
         return callRetentionMillis > 0;
     }
@@ -144,7 +148,7 @@ final class Session implements Deadline.Subject {
         return Math.max(SECONDS.toMillis(ttlSeconds), keptMillis(context.moment.monotonicMillis()));
     }
 
-    /** @return a copy of the session's grants, except those of kept locks */
+    /** @return a copy of the session's grants, without the locks that the session has left and that are only {@linkplain Keep kept} */
     List<Grant> presentGrants() {
         return ownedLocks.values().stream().filter(grant -> !grant.isKept()).toList();
     }

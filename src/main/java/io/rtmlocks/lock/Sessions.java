@@ -50,12 +50,12 @@ import org.jspecify.annotations.Nullable;
  *         |   with returnMillis             |            | returnMillis from now   |
  * </pre>
  *
- * <p>{@link Calls} has the transitions of a session without a login.
+ * <p>{@link Calls} has the transitions of the session of an HTTP API call, which has no login.
  *
  * <p>A node that stops promises its clients {@code returnMillis} to reconnect. A client that relies on this promise may come online at
- * another node and go offline again at once. That can happen before the client has had a newer confirmation, and even before the shard
- * hears that the first connection has ended. The promised time therefore also covers later periods offline, and it also starts whenever an
- * online session moves to another gateway.
+ * another node and go offline again at once. That can happen before the new node has confirmed the client's locks, and even before the
+ * shard hears that the first connection has ended. The promised time therefore also covers later periods offline, and it also starts
+ * whenever an online session moves to another gateway.
  *
  * <p>A gateway <em>announces</em> a session with {@link Command.SessionOnline}. If the table rejects an announcement, its answer names the
  * epoch that the table knows. If the table accepts it, the table sends the session's recent losses again, because the gateway that first
@@ -64,10 +64,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sessions {
 
-    /** The {@link FormatVersion} since which a session's cached replies can be dropped before the session itself is forgotten. */
+    /** The first {@link FormatVersion} in which a session's cached replies can be dropped before the session itself is forgotten. */
     private static final int REPLY_END_SINCE = 13;
 
-    /** How many attempts of a call can wait in addition to the latest one. Any further attempt displaces the oldest. */
+    /**
+     * How many attempts of one HTTP API call can wait for its reply, in addition to the latest attempt. A further retry replaces the
+     * oldest.
+     */
     private static final int OTHER_ATTEMPTS_MAX = 7;
 
     final ReplyBudget replies;
@@ -158,7 +161,7 @@ final class Sessions {
         return rules.canRequest(session, epoch) ? session : null;
     }
 
-    /** @return the effect that tells the sender in which epoch the session is known */
+    /** @return the effect that refuses a command, and tells the sending gateway the session's epoch and gateway according to this table */
     Effect.SessionNotOnline sessionNotOnline(Caller caller) {
         Session session = byId.get(caller.sessionId());
         return session == null
@@ -176,7 +179,8 @@ final class Sessions {
     }
 
     /**
-     * Moves the session to this epoch. The epochs of a call's attempts have no order, so a call must already be in exactly this epoch.
+     * Moves the session to this epoch. For an HTTP API call, the epoch only identifies an attempt and has no order, so it must match
+     * exactly.
      *
      * @return the session; null if it is unknown, or the epoch is outdated
      */
@@ -222,7 +226,7 @@ final class Sessions {
         }
     }
 
-    /** Moves the session to the epoch and the gateway of an announcement. */
+    /** Marks the session as online, in the epoch and at the gateway that the command names. */
     private void connect(Session session, Command.SessionOnline command, ApplyContext context) {
         if (command.epoch() > session.epoch) {
             session.waiters.values().forEach(waiter -> waiter.isToldOfDeadlock = false);
@@ -238,7 +242,10 @@ final class Sessions {
         }
     }
 
-    /** Adds an attempt to a call, whose session is then online at the gateway where this attempt waits for the reply. */
+    /**
+     * Registers an attempt (the first request or a retry) of an HTTP API call. The call's session is then online at the gateway that has
+     * received this attempt.
+     */
     void beginAttempt(Session session, long attempt, Call call, ApplyContext context) {
         boolean wasOnline = session.online;
         if (wasOnline && session.epoch != attempt) {
@@ -285,7 +292,10 @@ final class Sessions {
         session.replyEnd = null;
     }
 
-    /** Takes an online session offline, and starts its retention time. The caller must deal with the session's locks and waits. */
+    /**
+     * Takes an online session offline, and starts the countdown after which the table forgets it. The caller must deal with the session's
+     * locks and waits.
+     */
     void goOffline(Session session, ApplyContext context) {
         if (session.online) {
             setOnline(session, false);

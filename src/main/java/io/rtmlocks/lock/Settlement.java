@@ -40,7 +40,10 @@ sealed class Settlement permits LegacySettlement {
     private final Set<Lock> changedLocks = new LinkedHashSet<>();
     final Set<Session> changedSessions = new HashSet<>();
 
-    /** The recipient of a hand-over. One field is enough, because a command that hands a lock over ends no other grant. */
+    /**
+     * The waiter to whom an owner has handed its lock over. One field is enough, because a command that hands a lock over ends no other
+     * grant.
+     */
     private @Nullable Waiter heir;
 
     Settlement(ApplyContext context) {
@@ -96,12 +99,12 @@ sealed class Settlement permits LegacySettlement {
         return formerOwners.getOrDefault(lock, Lock.FormerOwner.NONE);
     }
 
-    /** Called when the lock's owners or its first waiter have changed. */
+    /** Schedules a search for deadlocks, because the lock's owners or its first waiter have changed. */
     void scheduleCycleCheck(Lock lock) {
         changedLocks.add(lock);
     }
 
-    /** Called when the session has gained a grant or a wait. */
+    /** Schedules a search for deadlocks, because the session has gained a lock or has begun to wait for one. */
     void scheduleCycleCheck(Session session) {
         if (!session.waiters.isEmpty() && !session.ownedLocks.isEmpty()) {
             context.openScans.beforeChangeOfWaits(session);
@@ -134,7 +137,7 @@ sealed class Settlement permits LegacySettlement {
         }
     }
 
-    /** @return whether a wait was granted */
+    /** Resolves the cycles that only the order of a queue causes, by letting waiters overtake. Returns whether any waiter got its locks. */
     private boolean resolveCycles(WaitGraph graph) {
         boolean hasGranted = false;
         if (!context.grantsPaused) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SkippedCommands {
 
-    /** The {@link io.rtmlocks.lock.version.FormatVersion} since which skips are recorded. */
+    /** The first {@link io.rtmlocks.lock.version.FormatVersion} in which a table records the commands that it has skipped. */
     public static final int SINCE = 14;
 
     private static final long RECENT_MILLIS = 10_000;
@@ -37,7 +37,7 @@ public final class SkippedCommands {
     private static final int RECENT_FAILURES_MAX = 1_000;
     private static final long CHECKSUM_FACTOR = 0x9E3779B97F4A7C15L;
 
-    /** For each command that reports on a session, the client operation that causes it. */
+    /** Maps each command that changes a session's status to the client operation under which its failures are counted. */
     private static final Map<Class<?>, Operation> CAUSES_OF_REPORTS = Map.of(
             Command.SessionOnline.class, Operation.LOGIN,
             Command.SessionOffline.class, Operation.HEARTBEAT,
@@ -74,8 +74,8 @@ public final class SkippedCommands {
     /**
      * A recent command that threw.
      *
-     * @param sender the user of a request, or the session of a report
-     * @param channel null for a report about a session
+     * @param sender the user who sent the request; for a command such as {@link Command.SessionOnline}, the session's id
+     * @param channel null unless the command is a client's request
      */
     public record Failure(
             String sender, Operation operation, @Nullable ChannelKey channel, long monotonicMillis) {}
@@ -87,7 +87,7 @@ public final class SkippedCommands {
         return !isOutOfStep && unconfirmed.isEmpty();
     }
 
-    /** Whether the last confirmation showed that this table and the leader have skipped different commands. */
+    /** Whether the last {@link Command.SkipsConfirmed} showed that this table and the leader have skipped different commands. */
     public boolean isOutOfStep() {
         return isOutOfStep;
     }
@@ -164,7 +164,10 @@ public final class SkippedCommands {
         return inChannel >= FAILURES_IN_CHANNEL_MAX || inShard >= FAILURES_IN_SHARD_MAX;
     }
 
-    /** @return the entry that records a failure of this command; null for a command that no client can cause at will */
+    /**
+     * @return the entry that records a failure of this command; null for a command that clients cannot trigger, whose failures are not
+     *     counted
+     */
     private static @Nullable Failure failureOf(Command command, LockTable table, Moment moment) {
         if (command instanceof Command.ClientRequest client) {
             Session session = table.sessions.get(command.sessionId());

@@ -101,10 +101,10 @@ public record Snapshot(
             @Since(15) @Nullable RemainderState remainder,
             @Since(15) String creator) {}
 
-    /** See {@link HoldRemainder}. */
+    /** The stored form of a {@link HoldRemainder}: the unused part of a user's maximum hold time. */
     public record RemainderState(String userId, DeadlineState end) {}
 
-    /** A {@link Grant}. */
+    /** The stored form of a {@link Grant}. */
     public record OwnerState(
             String sessionId,
             long fencingToken,
@@ -222,7 +222,10 @@ public record Snapshot(
             return rejection != null && rejection.kind() == Rejection.Kind.OUTCOME_UNKNOWN;
         }
 
-        /** Creates a marker with the age of this reply. The marker's size does not depend on the size of the reply. */
+        /**
+         * Creates the marker that stands for all evicted replies up to {@code highestId}. It expires when this reply would have expired,
+         * and has a small, fixed size.
+         */
         CachedReply toMarker(long highestId) {
             Reply marker = new Reply.Rejected(
                     operation, new ChannelKey(ChannelType.MESSAGE, ""), "", Rejection.replyForgotten());

@@ -12,13 +12,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a table accepts while it is full, or while a user has used up their share: everything that does not add state (see
- * {@code limits.stateBytes}). The check uses the table's size before the request, so the last accepted request may exceed the
- * {@link StateQuota}.
+ * Enforces the memory budget for state ({@code limits.stateBytes}). While the table is full, or a user has used up their share of the
+ * budget, requests that would add state are refused, and all others are accepted. The check uses the table's size before the request, so
+ * the last accepted request may exceed the {@link StateQuota}.
  */
 final class StateAdmission {
 
-    /** How many sessions a user may have after using up their share. That is enough for the user to read, and to remove things. */
+    /**
+     * How many sessions a user may have after using up their share of the memory budget. The user still needs some sessions to read, and to
+     * free memory by removing locks or storage.
+     */
     static final int SESSIONS_AT_SHARE_MAX = 64;
 
     private static final int SESSIONS_DIVISOR = 8;
@@ -44,7 +47,9 @@ final class StateAdmission {
                         || (ledger.isFull() && sessions.all().size() >= sessionsWhenFullMax(quota)));
     }
 
-    /** A full table accepts new sessions until it has this many, because their clients may want to remove something. */
+    /**
+     * A full table accepts new sessions until it has this many, because clients need a session to free memory by removing locks or storage.
+     */
     private static long sessionsWhenFullMax(StateQuota quota) {
         return Math.max(SESSIONS_AT_SHARE_MAX, quota.shardShareBytes() / SESSIONS_DIVISOR / StateBytes.SESSION);
     }
@@ -69,8 +74,8 @@ final class StateAdmission {
     }
 
     /**
-     * Renewing a grant, or continuing it in another session or a lease of its user, adds nothing unless the note grows. If the session owns
-     * only some locks of a list, the request adds nothing either, because it is rejected anyway.
+     * Whether an acquire would add state. Renewing a grant, or continuing it in another session or a lease of its user, adds nothing unless
+     * the note grows. If the session owns only some locks of a list, the request adds nothing either, because it is rejected anyway.
      *
      * @param first the first lock that the request names
      */

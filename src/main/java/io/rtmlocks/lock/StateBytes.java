@@ -119,7 +119,7 @@ public final class StateBytes {
                 + of(grant.acquireReply);
     }
 
-    /** A reply that is kept outside the cache. */
+    /** The size of a reply that is stored outside the reply cache, with a grant or for an offline session; 0 for null. */
     static long of(@Nullable StampedReply kept) {
         return kept == null ? 0 : cachedReply(kept.reply(), kept.reply().lockName());
     }

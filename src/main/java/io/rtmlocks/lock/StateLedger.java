@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateLedger {
 
-    /** A user with fewer bytes than this in a table is not reported as large, and may keep adding state while the node is nearly full. */
+    /**
+     * A user with fewer bytes than this in a table is left out of {@link #largeUsers}, and may keep adding state while the node is nearly
+     * full.
+     */
     public static final long LARGE_USER_BYTES = 64 * 1024;
 
     static final String NOBODY = "";

@@ -16,7 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The storage of one channel: strings by key, each with a revision, and a major revision for the whole (protocol/channels.md#storage).
+ * The storage of one channel: strings by key, each with a revision, and a major revision for the storage as a whole
+ * (protocol/channels.md#storage).
  *
  * <p>Every write that changes something increments the major revision and gives it to the items it wrote. So revisions never repeat, even
  * for a key that was removed. A write takes effect as a whole or not at all.
@@ -25,7 +26,10 @@ final class StoredItems {
 
     private static final int ITEM_OUTPUT_BYTES = 400;
 
-    /** A value is sent to several gateways, and is copied several times for each: when it is encoded, sent, and put into a frame. */
+    /**
+     * The estimated bytes of heap for each character of a value that is sent to clients. The value goes to several gateways, and is copied
+     * several times for each: when it is encoded, sent, and put into a frame.
+     */
     private static final int OUTPUT_COPIES = 16;
 
     private long majorRevision;
@@ -95,7 +99,10 @@ final class StoredItems {
         return null;
     }
 
-    /** The storage can exceed a limit that has been lowered. It then still accepts every write that does not make it larger. */
+    /**
+     * Rejects a write that would exceed the limits. If the storage is already too large because a limit was lowered, a write is still
+     * accepted as long as it does not make the storage larger.
+     */
     private @Nullable Rejection checkSize(Map<String, Item> newItems, int bytesMax) {
         if (newItems.size() > Metadata.KEYS_MAX && newItems.size() > items.size()) {
             return Metadata.tooManyKeys(newItems.size());

@@ -25,7 +25,7 @@ final class TableClock {
         offsetMillis += millis;
     }
 
-    /** A clock that later shifts do not affect. */
+    /** Returns a clock with the current offset, which later calls of {@link #shift} on this clock do not change. */
     TableClock copy() {
         TableClock copy = new TableClock();
         copy.offsetMillis = offsetMillis;

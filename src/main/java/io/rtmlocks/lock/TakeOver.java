@@ -69,8 +69,9 @@ final class TakeOver {
     }
 
     /**
-     * Whether a take-over with these terms may begin. A move requires that a session of the same user owns the lock exclusively; a lease
-     * does not count. A move never replaces an ordinary take-over, whose caller needed the right to revoke.
+     * Whether a take-over with these terms may begin. A move (a take-over from the user's own session) requires that a session of the same
+     * user owns the lock exclusively; a lease does not count. A move never replaces an ordinary take-over, whose caller needed the right to
+     * revoke.
      */
     static boolean isAllowed(Lock lock, Session session, Request.@Nullable TakeOverTerms terms) {
         if (terms == null || !terms.isOwn()) {
@@ -84,7 +85,10 @@ final class TakeOver {
                 && (lock.takeOver == null || lock.takeOver.isOwn);
     }
 
-    /** Whether the caller of a move inherits a grant that ends for this cause. */
+    /**
+     * Whether the owner's grant, which is ending for this cause, passes to the caller with its remaining times. This is possible only for a
+     * move between two sessions of the same user.
+     */
     boolean movesGrant(@Nullable Waiter heir, LockEvent.Cause cause, String publisher) {
         boolean isGivenUp = cause == LockEvent.Cause.REVOKED
                 ? publisher.equals(caller.session.userId)
@@ -92,7 +96,7 @@ final class TakeOver {
         return isOwn && isGivenUp && caller.session.online && (heir == null || heir == caller);
     }
 
-    /** If a move of the lock is in progress, demotes it to an ordinary wait. */
+    /** If another session of the owner's user is waiting to move the lock to itself, turns that take-over into an ordinary wait. */
     static void endMove(Lock lock, ApplyContext context) {
         if (lock.takeOver != null && lock.takeOver.isOwn) {
             lock.takeOver.caller.demote(context);

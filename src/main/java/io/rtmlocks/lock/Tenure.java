@@ -20,7 +20,7 @@ enum Tenure {
     /** The grant belongs to a session that has logged in. It expires when the session has been offline for the ttl. */
     CONNECTED,
 
-    /** No session has the lock any more, but it stays taken. */
+    /** The session has left the lock, but the lock stays taken until its {@link Keep} period ends. */
     KEPT,
 
     /** A {@link Lease}, which lasts whether or not anybody is connected. */

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Reports the locks, waits and bytes of some users in a table: the users with the most locks or waits, and the users that are named. */
+/**
+ * Reports the locks, waits and bytes of some users in a table: the users with the most locks or waits, and any users that the caller names.
+ */
 final class UserSearch implements Search {
 
     private final LockTable table;
@@ -53,7 +55,7 @@ final class UserSearch implements Search {
                 .toList();
     }
 
-    /** Includes the leases that the user has taken for others. */
+    /** Describes a user's locks, waits and memory. The locks and waits include the leases that the user has taken on behalf of others. */
     private Described holdingsOf(String userId) {
         List<Session> own = table.sessions.ofUser(userId);
         List<Session> delegated = table.sessions.delegatedBy(userId);

@@ -16,7 +16,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Who waits for whom in a channel (protocol/locks.md#waiting, "Deadlocks").
+ * The wait-for graph of a channel, which is used to find deadlocks (protocol/locks.md#deadlocks). It has three kinds of node: a
+ * {@code Wait} is one waiting request, a {@code Room} is a free place in a lock, and {@code Waits} stands for all waiting requests of a
+ * session.
  *
  * <pre>
  * node   | needs
@@ -161,7 +163,7 @@ final class WaitGraph {
         return graph.nodes().stream().filter(Wait.class::isInstance).map(node -> ((Wait) node).waiter);
     }
 
-    /** @return the waits that are on a cycle through their own session, in the order of their arrival */
+    /** @return the waiters that are blocked, directly or indirectly, by their own session, in the order of their arrival */
     List<Waiter> waitersOnCycles() {
         return graph.nodes().isEmpty()
                 ? List.of()
@@ -176,8 +178,9 @@ final class WaitGraph {
     }
 
     /**
-     * Whether the wait may overtake the waiters ahead of it. Each of its locks must either be kept for its user, or have room for it and a
-     * first waiter that is itself blocked by the wait's session, directly or indirectly.
+     * Whether the waiter may overtake the waiters ahead of it. Each of its locks must meet one of two conditions. Either the lock is kept
+     * for the waiter's user. Or the lock has room, and the first waiter in its queue is blocked by this waiter's session, directly or
+     * indirectly.
      */
     boolean mayPass(Waiter waiter) {
         return waiter.locks.stream()
@@ -186,7 +189,7 @@ final class WaitGraph {
                                 && isOnCycleWith(Objects.requireNonNull(lock.queue.firstOnline()), waiter)));
     }
 
-    /** @return each wait on a cycle of owners that cannot resolve itself, with the first grant that blocks the wait on that cycle */
+    /** @return the deadlocked waiters, each with the oldest grant that blocks it and is part of the same deadlock */
     Map<Waiter, Grant> deadlocks() {
         if (graph.nodes().isEmpty()) {
             return Map.of();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The waiters of one lock, in the order of their requests, except that take-overs go to the head. An offline waiter keeps its place. */
 final class WaitQueue implements Iterable<Waiter> {
 
-    /** Takes no memory while nobody waits, which is the case for nearly every lock. */
+    /** While nobody waits, as is the case for nearly every lock, this is the shared empty set, which takes no memory. */
     private Set<Waiter> waiters = Collections.emptySet();
 
     void add(Waiter waiter) {

@@ -41,7 +41,10 @@ final class Waiter {
     /** How the wait began; null if an earlier release of the service queued it. */
     Snapshot.@Nullable WaitOrigin origin;
 
-    /** Whether a take-over has put this waiter ahead of earlier ones. It stays ahead of them if another take-over replaces its own. */
+    /**
+     * Whether a take-over has put this waiter ahead of earlier ones. The waiter stays ahead of them even if another session's take-over
+     * replaces this one.
+     */
     boolean isPromoted;
 
     /** Whether the session got {@code DEADLOCK} for this wait, see {@link WaitGraph}. */
@@ -149,7 +152,8 @@ final class Waiter {
     /**
      * Ends the wait with a grant of all its locks.
      *
-     * @param granting the lock whose remaining waiters the calling method serves next, null for none
+     * @param granting the lock whose queue the calling method is working through, and which therefore need not be checked again; null for
+     *     none
      */
     void grantLocks(@Nullable Lock granting, ApplyContext context) {
         leaveQueues(context);

@@ -2,9 +2,18 @@
 /**
  * The engine of the lock table: a pure state machine that turns commands into effects, without clock, randomness or I/O.
  *
+ * <p>Read {@link LockRules} first. It is short, and has the rules on which the guarantees depend, such as who gets a free lock and which
+ * fencing token comes next. Then read the transition table of {@link Lock}.
+ *
  * <p>{@link LockTable} is the entry point. For a request, {@link CommandHandler} filters out duplicates, {@link RequestExecution} finds the
- * lock, {@link Acquisition} and {@link Lock} make the transition, and {@link Settlement} grants what has become free. The few decisions on
- * which the guarantees depend, such as the next fencing token and the next owner, are collected in {@link LockRules}.
+ * lock, {@link Acquisition} and {@link Lock} make the transition, and {@link Settlement} gives the locks that have become free to their
+ * waiters.
+ *
+ * <p>There are three sub-packages. {@code lock.model} has the vocabulary: commands, requests, replies, effects and limits.
+ * {@code lock.journal} records who held which lock and when, for queries and webhooks. {@code lock.version} defines the versions of stored
+ * data and messages.
+ *
+ * <p>Where to find the answer to a question:
  *
  * <ul>
  *   <li>What can happen to a lock? {@link Lock}
@@ -16,14 +25,14 @@
  *   <li>How is a lock taken over, or moved to another session of its user? {@link TakeOver}
  *   <li>How is a lock released, revoked, or handed over to a waiter? {@link Releases}
  *   <li>When does a maximum hold time or a lease run out? {@link GrantTimers}
- *   <li>Why does a deadline outlast a release? {@link HoldRemainder}
+ *   <li>Why does a release not always restart the maximum hold time? {@link HoldRemainder}
  *   <li>How does a lock outlive its session? {@link Keep}
  *   <li>What can happen to a lease, and when is a commit refused? {@link Leases}, {@link Commits}
  *   <li>How does a lock pass from a page to a lease and back? {@link LeaseConversion}
- *   <li>Why does a repeated HTTP request take effect once? {@link Calls}, {@link CallRecords}, and outside this package {@code api.Callers}
- *       and {@code gateway.ShardCalls}
+ *   <li>Why does a repeated HTTP request take effect once? {@link Calls}, {@link CallRecords}, and outside this package
+ *       {@code gateway.api.Callers} and {@code gateway.ShardCalls}
  *   <li>What happens to locks and waiters when a session goes offline and comes back? {@link Sessions}
- *   <li>For whom does state count, and what does a full table refuse? {@link StateLedger}, {@link StateAdmission}
+ *   <li>Which user is charged for memory, and what does a full table refuse? {@link StateLedger}, {@link StateAdmission}
  *   <li>What does a user lose in a sign-out? {@link Eviction}
  *   <li>When does a hold start and end? {@link HoldChanges}
  *   <li>What happens in place of a command that throws? {@link SkipHandler}
@@ -33,12 +42,13 @@
  * </ul>
  *
  * <p>No command may take time in proportion to the size of the table. The table therefore counts its locks, its waiters and the online
- * sessions of each gateway as they change, and a change of leader moves only one offset and the deadlines of the next five seconds. The
- * log, the undo log and a copy for another replica all get their snapshots from a scan, and the lists for operators are searched in slices
- * too.
+ * sessions of each gateway as they change, and a change of leader moves only one offset and the deadlines of the next five seconds.
+ * Snapshots are read in small steps with a {@link SnapshotScan}, whether they are for the log, for undoing a failed command, or for another
+ * replica. The searches for operators run in steps too.
  *
- * <p>Only this package and {@code log} replay stored commands, so they keep the code for all earlier formats. Outside them,
- * {@code api.Callers} must keep the hash of format 15, because it is part of the request id of every HTTP call with an idempotency key.
+ * <p>Only this package and {@code shard.log} replay stored commands, so they keep the code for all earlier formats. Outside them,
+ * {@code gateway.api.Callers} must keep the hash of format 15, because it is part of the request id of every HTTP call with an idempotency
+ * key.
  */
 @NullMarked
 package io.rtmlocks.lock;

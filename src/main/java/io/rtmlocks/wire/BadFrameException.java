@@ -30,7 +30,7 @@ public final class BadFrameException extends Exception {
         this.operation = operation;
     }
 
-    /** The body of an HTTP request cannot be read as frames. */
+    /** Creates the error for an HTTP request whose body cannot be read as frames. */
     public static BadFrameException ofRequest(String reason) {
         return new BadFrameException(ErrorCode.MALFORMED, reason, true, 0, null);
     }

@@ -66,7 +66,7 @@ public final class CallFields {
             }
         }
         if (values.containsKey(LOCK_NAME.name())) {
-            // Many serializers write a list that is not set as an empty one.
+            // Ignore an empty lockNames, because many serializers write a list that is not set as an empty list.
             values.remove(LOCK_NAMES.name(), List.of());
         }
         values.putAll(urlFields);
@@ -74,8 +74,10 @@ public final class CallFields {
     }
 
     /**
-     * Finds a misspelt name inside a field, because ignoring it would make a take-over or a write unconditional. A storage item may have
-     * other members, since programs send back the items that they have read, unless such a member looks like its missing revision.
+     * Finds an unknown member of a nested object. Ignoring a misspelt member could make a take-over or a write unconditional.
+     *
+     * <p>Storage items may have unknown members, because programs send back the items that they have read. Such a member is reported only
+     * if the item has no {@code revision}, and the member's name looks like a misspelling of that word.
      */
     private static Optional<String> unknownMember(Field field, @Nullable Object value) {
         Stream<String> names = Stream.empty();

@@ -90,7 +90,7 @@ public enum CloseCode {
         return (short) number;
     }
 
-    /** At most 123 bytes, which is the limit in a close frame. */
+    /** The reason in the close frame, where WebSocket allows at most 123 bytes. */
     public String reason() {
         return reason;
     }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *     response
  * @param isStreamed whether the response stays open after its first frames
  * @param timeoutMillis the time after which the response ends at the latest
- * @param isPong whether the request only counts as a pong. The browser sends such requests for a page whose code may be suspended
+ * @param isPong whether the request only shows that the client is alive, like a WebSocket pong. The browser sends such requests for a page
+ *     whose code may be suspended
  * @param closeCode the code with which the client closes the connection; 0 if the connection stays open
  */
 public record Envelope(

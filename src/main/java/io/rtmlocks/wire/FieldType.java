@@ -21,7 +21,7 @@ sealed interface FieldType {
     /** A number with this many digits always fits a {@code long}. */
     Pattern DIGITS = Pattern.compile("[0-9]{1,18}");
 
-    /** @param value as {@link FrameReader} has read it */
+    /** @param value the field's value, as {@link FrameReader} has parsed it */
     void check(FrameErrors errors, String name, Object value) throws BadFrameException;
 
     /** The error for a required field that is absent. */
@@ -29,7 +29,7 @@ sealed interface FieldType {
         return errors.malformed("'" + name + "' is missing");
     }
 
-    /** Also accepts an empty list, because PHP encodes an empty object that way. */
+    /** Whether the value is a JSON object. An empty list counts too, because PHP encodes an empty object as {@code []}. */
     static boolean isObject(Object value) {
         return value instanceof Map || List.of().equals(value);
     }
@@ -59,7 +59,10 @@ sealed interface FieldType {
         }
     }
 
-    /** Also accepts a string of digits: tokens arrive as text from forms and headers, and from languages whose integers are too small. */
+    /**
+     * A fencing token: a positive integer, or a string of digits. Strings are accepted because tokens arrive as text from forms and
+     * headers, and from languages whose integers are too small.
+     */
     record FencingToken() implements FieldType {
         static final Range RANGE = new Range(1, SAFE_INTEGER_MAX);
 

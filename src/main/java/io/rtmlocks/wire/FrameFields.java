@@ -56,7 +56,10 @@ record FrameFields(
         }
     }
 
-    /** Only the key and the value can be required. If either has the wrong type, that is reported before a missing one. */
+    /**
+     * Checks one storage item. If its key or value has the wrong type, that error is reported before a missing member. No other member of
+     * an item can be required.
+     */
     private void checkItem(Field list, Object value) throws BadFrameException {
         if (!FieldType.isObject(value)) {
             throw wrongType("an item of '" + list.name() + "' must be an object", value);

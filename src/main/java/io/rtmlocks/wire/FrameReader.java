@@ -101,9 +101,12 @@ final class FrameReader {
     }
 
     /**
-     * Treats null as absent, except in two fields where that could destroy data; those nulls are refused later. Go encodes an empty
-     * {@code data} list as null, but a removal without {@code data} removes every key. A null {@code ticket} would turn a guarded write
-     * into an unguarded one, unless {@code lockName} is also present, which indicates a serializer that writes every field.
+     * Removes the fields whose value is null, so that they count as absent. In two fields this could destroy data, so their nulls stay and
+     * are refused later.
+     *
+     * <p>The first is {@code data}: Go encodes an empty list as null, but a removal without {@code data} removes every key. The second is
+     * {@code ticket}, without which a guarded write would become an unguarded one. A null ticket is removed only if the frame also has
+     * {@code lockName}, which suggests a serializer that writes every field.
      */
     private static void dropNulls(Map<String, Object> fields) {
         Set<String> kept = fields.containsKey("lockName") ? Set.of("data") : Set.of("data", "ticket");
@@ -147,8 +150,8 @@ final class FrameReader {
     }
 
     /**
-     * Reads a number with a fraction or an exponent, such as {@code 7.0}. The client wrote it from a double, so a value beyond the safe
-     * integers has lost digits and is unusable.
+     * Reads a number that is written with a fraction or an exponent, such as {@code 7.0}, and accepts it if it is whole. The client wrote
+     * the number from a double, so a value of 2^53 or more may have lost digits, and is not accepted.
      */
     private static Object wholeNumber(JsonParser parser) throws IOException {
         double number = parser.getDoubleValue();

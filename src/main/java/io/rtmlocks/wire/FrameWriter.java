@@ -91,7 +91,7 @@ public final class FrameWriter {
     }
 
     /**
-     * A request was refused because the client sends too much.
+     * The reply to a request that was refused by a rate limit.
      *
      * @param cause for {@code detail.cause}, or null
      * @param retryAfterMillis 0 if it is not known

@@ -123,7 +123,7 @@ final class JsonText implements Described.FieldWriter {
         return object(name, fields -> values.forEach(this::entry));
     }
 
-    /** Writes a member whose name a client chose. */
+    /** Writes a member whose name was chosen by a client, and may therefore need escaping. */
     private void entry(String name, Described value) {
         comma();
         string(name);

@@ -4,7 +4,7 @@ package io.rtmlocks.wire;
 /**
  * The options in a client's login. They apply until the session's next login.
  *
- * @param reloadMillis how long the client's page needs to come back after it has left; 0 if the login does not say
+ * @param reloadMillis how long the client's page needs to reconnect after a reload or a navigation; 0 if the login does not say
  * @param announcesLeave whether the client leaves only with {@code logout} or close code 4001. If so, other close codes do not mean that it
  *     has left, because they may come from a proxy
  * @param withHeld whether heartbeats list the session's grants

@@ -5,8 +5,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which names of users, channels and locks are legal (protocol/README.md#frames): Unicode text without control characters, 1 to
- * {@value #BYTES_MAX} bytes of UTF-8, other than {@value #OPERATOR}. Names are compared as given, without normalisation.
+ * Which names of users, channels and locks are legal (protocol/README.md#names-of-users-channels-and-locks): Unicode text without control
+ * characters, 1 to {@value #BYTES_MAX} bytes of UTF-8, other than {@value #OPERATOR}. Names are compared as given, without normalisation.
  */
 public final class NameRules {
 

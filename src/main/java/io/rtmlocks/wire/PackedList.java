@@ -44,7 +44,7 @@ final class PackedList {
         return json + (groups.size() > 1 ? order.toString() : "") + "}";
     }
 
-    /** The objects of one shape. */
+    /** Objects that have the same fields, and the same empty ones among them (see {@link Row}). They are written as one set of columns. */
     private static final class Group {
         private final int number;
         private final List<String> names;
@@ -64,7 +64,8 @@ final class PackedList {
                 List<Object> column = columnOf(field);
                 Object first = column.get(0);
                 if (first instanceof Verbatim verbatim && !Row.isFlag(verbatim)) {
-                    // Write it for each object. Otherwise the decoded objects would share one mutable value.
+                    // Repeat a nested object or list for each row, even if all are equal. Otherwise the decoded rows
+                    // would share one mutable value.
                     each.add(name + ":" + cellsOf(column));
                 } else if (column.stream().allMatch(first::equals)) {
                     same.add(name + ":" + jsonOf(first));
@@ -124,8 +125,8 @@ final class PackedList {
     }
 
     /**
-     * The fields of one object. The object's shape says which fields it has, and which of them are empty, 0 or false, as many fields of a
-     * free lock are.
+     * The fields of one object. Objects are grouped by their <em>shape</em>: which fields they have, and which of those are empty, 0 or
+     * false. Free locks, which have many empty fields, thus form a group in which those fields are written only once.
      */
     private static final class Row implements Described.FieldWriter {
         private static final Verbatim TRUE = new Verbatim("true");

@@ -52,10 +52,12 @@ public final class RequestFields {
     private static final long WAIT_MILLIS_MAX = 3_600_000;
     private static final long HOLD_SECONDS_MAX = 31_536_000;
 
-    /** Also the maximum duration of a lease, because a lease outlives its caller just as a kept lock does. */
+    /**
+     * The longest time for which a lock can outlive its session. It also limits the duration of a lease, which needs no connection either.
+     */
     private static final long KEEP_SECONDS_MAX = 86_400;
 
-    /** Proxies cut off responses that take longer. */
+    /** The longest time for which a response of the HTTP transport stays open. Proxies cut off responses that take longer. */
     private static final long RESPONSE_MILLIS_MAX = 25_000;
 
     // Sessions
@@ -457,7 +459,7 @@ public final class RequestFields {
         REMOVE_FROM_STORAGE(List.of(), List.of(REMOVED_KEYS, MAJOR_REVISION, CALLER_GUARD_LOCK, FENCING_TOKEN, TICKET)),
         SIGN_OUT(List.of(), List.of(BAN_SECONDS, REASON));
 
-        @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+        @SuppressWarnings("ImmutableEnumChecker") // the lists come from List.of, so they are immutable
         private final List<Field> query;
 
         @SuppressWarnings("ImmutableEnumChecker")

@@ -92,7 +92,8 @@ public final class RequestFrame {
     /**
      * Reads a frame and checks its shape.
      *
-     * @throws BadFrameException always a protocol violation
+     * @throws BadFrameException if the frame is not a JSON object with a valid {@code op} and {@code id}. This always counts as a protocol
+     *     violation
      */
     public static RequestFrame read(String text) throws BadFrameException {
         Map<String, Object> values = new HashMap<>();
@@ -164,7 +165,7 @@ public final class RequestFrame {
         return fields.check(HEARTBEAT_NUMBER).number(HEARTBEAT_NUMBER);
     }
 
-    /** @return whether the user sees the page that acknowledges the heartbeat */
+    /** @return whether the page that acknowledges the heartbeat is visible to the user */
     public boolean isVisible() throws BadFrameException {
         return fields.check(VISIBLE).flag(VISIBLE);
     }

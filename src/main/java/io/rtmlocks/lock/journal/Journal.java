@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class Journal {
 
     /**
-     * One command drops at most this many entries more than it has added. After a limit is lowered, the work of dropping entries is thus
-     * spread over several commands.
+     * The maximum number of entries that one command drops, in addition to one for each entry that it has added. This spreads the work over
+     * several commands after a limit has been lowered.
      */
     private static final int DROPS_PER_COMMAND_MAX = 1_000;
 
@@ -57,7 +57,7 @@ public final class Journal {
     }
 
     /**
-     * Says since when the journal has continuously recorded the channels that match a pattern: since the command with this index and time.
+     * The journal has recorded the channels that match {@code pattern} without interruption since the command with this log index and time.
      */
     public record Coverage(Glob pattern, long index, long utcMillis) {}
 
@@ -122,7 +122,7 @@ public final class Journal {
         return settings != null && settings.covers(channel);
     }
 
-    /** @return the coverages whose pattern matches the channel, the oldest first */
+    /** @return for each configured pattern that matches the channel, since when it has been recorded; the oldest first */
     List<Coverage> coveragesOf(ChannelKey channel) {
         return coverages.stream()
                 .filter(each -> each.pattern.matches(channel.name()))

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What still has to be sent to a webhook from a {@link Journal}: the undelivered entries, and the notice of a gap. The backlog is
- * replicated, so a new leader resumes delivery after the last {@link Command.WebhookDelivered}.
+ * What still has to be sent to a webhook from a {@link Journal}: the undelivered entries, and a notice if the receiver has missed events (a
+ * {@link Gap}). The backlog is replicated, so a new leader resumes delivery after the last {@link Command.WebhookDelivered}.
  */
 public final class WebhookBacklog {
 

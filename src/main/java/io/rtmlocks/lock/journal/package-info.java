@@ -8,7 +8,8 @@
  * them without copying.
  *
  * <p>The journal's settings are part of {@code TableLimits}, and reach the table through the log like the other limits. They name the
- * webhooks and what each wants, but no URL or secret. For each webhook, the journal has a {@link WebhookBacklog} of undelivered entries.
+ * webhooks and the events that each should get, but no URL or secret. For each webhook, the journal has a {@link WebhookBacklog} of
+ * undelivered entries.
  */
 @NullMarked
 package io.rtmlocks.lock.journal;

@@ -14,14 +14,17 @@ import io.rtmlocks.lock.version.Since;
  * @param userId the user of the call's session
  * @param gateway the gateway at which the caller waits for the reply
  * @param retentionMillis how long a retry gets the same reply: {@link #WITH_KEY_MILLIS} or {@link #WITHOUT_KEY_MILLIS}
- * @param blockStampMillis the stamp of the user's latest {@link UserBlock} that the gateway knows, 0 for none
+ * @param blockStampMillis the timestamp of the user's latest {@link UserBlock} that the gateway knows, 0 for none
  */
 @Since(15)
 public record Call(String userId, String gateway, long retentionMillis, long blockStampMillis) {
 
     public static final long WITH_KEY_MILLIS = 300_000;
 
-    /** Without an idempotency key, only the gateway retries a request, and only until the request times out. */
+    /**
+     * How long the outcome of a call without an idempotency key is remembered. A short time is enough, because only the gateway retries
+     * such a call, and only until the request times out.
+     */
     public static final long WITHOUT_KEY_MILLIS = 2L * Times.REPLY_MILLIS;
 
     private static final long UPPER_HALF = -1L << Integer.SIZE;
@@ -35,7 +38,10 @@ public record Call(String userId, String gateway, long retentionMillis, long blo
         return (format15Id & UPPER_HALF) | Integer.toUnsignedLong(contentHash << 1);
     }
 
-    /** Whether two request ids stand for the same content. */
+    /**
+     * Whether two request ids are hashes of the same request. If only one is from format 15, their upper halves are compared, see
+     * {@link #requestIdOf}.
+     */
     public static boolean isSameRequest(long one, long other) {
         boolean areOfTwoFormats = (one & 1) != (other & 1) && (one & UPPER_HALF) != 0;
         return one == other || (areOfTwoFormats && (one & UPPER_HALF) == (other & UPPER_HALF));

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The part of a reply that a {@link CallRecord} stores. The rest is rebuilt from the retry, so a large request needs no more space. */
+/**
+ * The part of a reply that a {@link CallRecord} stores. The rest of the reply is rebuilt from the retried request, so the record stays
+ * small even if the request is large.
+ */
 public sealed interface CallOutcome {
 
     static CallOutcome of(Reply reply) {
@@ -47,7 +50,7 @@ public sealed interface CallOutcome {
         }
     }
 
-    /** Any other reply. All of them are small. */
+    /** Any other reply. It is stored whole, because all remaining kinds of reply are small. */
     @Since(16)
     record Replied(Reply reply) implements CallOutcome {}
 

@@ -2,7 +2,7 @@
 package io.rtmlocks.lock.model;
 
 /**
- * What a table remembers of a {@link Call} that has ended.
+ * The outcome of a finished {@link Call} to the HTTP API, which the table keeps in order to answer retries.
  *
  * @param id the call's session id, which is derived from its idempotency key
  * @param requestId a hash of the content of the call's request

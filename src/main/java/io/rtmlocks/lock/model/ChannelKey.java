@@ -4,8 +4,8 @@ package io.rtmlocks.lock.model;
 /**
  * The identity of a channel: its type and its name.
  *
- * <p>Clients choose the names, and can make their hash codes collide. A {@code HashMap} stays fast then only if its keys are comparable, so
- * this key is, and every key that contains one must be too.
+ * <p>Clients choose the names, and can make their hash codes collide. With colliding keys, a {@code HashMap} stays fast only if the keys
+ * are {@code Comparable}. Any map key that contains a {@code ChannelKey} must therefore be comparable too.
  */
 public record ChannelKey(ChannelType type, String name) implements Comparable<ChannelKey> {
 
@@ -16,9 +16,9 @@ public record ChannelKey(ChannelType type, String name) implements Comparable<Ch
         return byName != 0 ? byName : type.compareTo(other.type);
     }
 
-    // Written by hand, because every request looks up channels several times, and a record's generated methods are slow
-    // until the JIT has compiled them. The hash code is the same in every process, so that a simulation's seed always
-    // gives the same run.
+    // equals and hashCode are written by hand, because every request looks up channels several times, and a record's
+    // generated methods are slow until the JIT has compiled them. The hash code is the same in every process, so that a
+    // simulation's seed always gives the same run.
 
     @Override
     public boolean equals(Object other) {

@@ -109,7 +109,7 @@ public sealed interface Command {
      *
      * @param verdicts the waits that the session's current rights forbid. The leader adds them, so that the table ends those waits before
      *     it could grant them
-     * @param blockStampMillis the stamp of the {@link UserBlock} against which the gateway has checked the login, 0 for none. The table
+     * @param blockStampMillis the timestamp of the {@link UserBlock} against which the gateway has checked the login, 0 for none. The table
      *     rejects the command if it has a later block
      */
     record SessionOnline(
@@ -144,10 +144,10 @@ public sealed interface Command {
     record SessionOffline(
             String sessionId, long epoch, @Since(13) long returnMillis) implements Command {
 
-        /** The {@link io.rtmlocks.lock.version.FormatVersion} since which tables honour {@code returnMillis}. */
+        /** The first {@link io.rtmlocks.lock.version.FormatVersion} in which tables honour {@code returnMillis}. */
         public static final int RETURN_SINCE = 13;
 
-        /** For a session that goes offline because of its client, and therefore gets no more time than the ttl. */
+        /** Creates the command for a session whose client has disconnected or fallen silent. Its locks get no more time than their ttl. */
         public SessionOffline(String sessionId, long epoch) {
             this(sessionId, epoch, 0);
         }
@@ -229,8 +229,8 @@ public sealed interface Command {
     }
 
     /**
-     * The shard's leader has found that the session's rights in this epoch do not allow an acquire that is waiting, or may be. The table
-     * ends the wait, or repeats its outcome if it has already ended. The command is ignored if the session is in another epoch.
+     * Reports that a session no longer has the rights for an acquire that may still be waiting. The shard's leader creates this command.
+     * The table ends the wait, or repeats its outcome if it has already ended. The command is ignored if the session is in another epoch.
      *
      * @param isPromotionOnly whether the acquire itself is allowed, but not its promotion to a take-over by {@code changeWait}
      */
@@ -284,7 +284,10 @@ public sealed interface Command {
         }
     }
 
-    /** Every node of the cluster knows this {@link io.rtmlocks.lock.version.FormatVersion}, so the table may now use what that version adds. */
+    /**
+     * Every node of the cluster supports this {@link io.rtmlocks.lock.version.FormatVersion}, so the table may now use what that version
+     * adds.
+     */
     record VersionRaised(int version) implements Command {
         @Override
         public void accept(Visitor visitor) {

@@ -2,7 +2,8 @@
 package io.rtmlocks.lock.model;
 
 /**
- * Classifies a request by what it asks of the service. This is the one place that says which requests are exempt from which limits.
+ * Classifies a request by whether it frees, keeps or adds state. This is the one place that says which requests are exempt from which
+ * limits.
  *
  * <pre>
  * demand | rates and allowance | overloaded shard | full disk | full state
@@ -18,7 +19,7 @@ public enum Demand {
     FREES,
     /** Renews, extends or confirms a grant of the sender, or must not be refused for another reason. It can succeed many times. */
     KEEPS,
-    /** Reads or removes something, or names a lock that its sender does not have. */
+    /** Any other request: a read, a removal, or a request such as a release for a lock that the sender does not have. */
     OTHER,
     /** May add a lock, an owner, a waiter or storage. */
     GROWTH;
@@ -55,15 +56,15 @@ public enum Demand {
         ChannelKey channel = request.channel();
         return switch (request.operation()) {
             case RELEASE_LOCK, COMMIT_LOCK, CANCEL_ACQUIRE -> namesAnyOf(sender, request) ? FREES : OTHER;
-            // A list is either renewed whole or refused, so its first lock decides.
+            // A list of locks is renewed as a whole or not at all, so it is enough to check the first lock.
             case ACQUIRE_LOCK -> sender.owns(channel, request.lockName()) ? KEEPS : GROWTH;
-            // By reading its own lock, a client proves that it still has it.
+            // A client reads its own lock to confirm that it is still the owner.
             case GET_LOCK ->
                 request instanceof Request.GetLock read && sender.owns(channel, read.only()) ? KEEPS : OTHER;
-            // If an unsubscribe were refused, its retry could undo a later subscribe. If there is no subscription,
-            // executing it costs no more than refusing it.
+            // Always exempt, because the retry of a refused unsubscribe could undo a later subscribe. Even without a
+            // subscription, executing the request costs no more than refusing it.
             case UNSUBSCRIBE -> KEEPS;
-            // An unsubscribe starts the ttl of the sender's locks in the channel, and only a subscribe stops it.
+            // After an unsubscribe, the sender's locks in the channel expire unless it subscribes again in time.
             case SUBSCRIBE -> sender.ownsAnyIn(channel) ? KEEPS : OTHER;
             default -> request.operation().needsSpace() ? GROWTH : OTHER;
         };

@@ -58,10 +58,10 @@ public sealed interface Effect {
     /** An effect that ends one request. */
     sealed interface Answer extends Effect {
 
-        /** As in the {@link Caller} of the request. */
+        /** The id of the request that is answered, as in its {@link Caller}. */
         long requestId();
 
-        /** @return null if the shard's leader runs the previous release */
+        /** @return the operation, channel and lock of the request; null if the effect was encoded in a format before 18 */
         @Nullable
         Subject subject();
     }

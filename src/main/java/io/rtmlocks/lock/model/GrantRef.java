@@ -9,7 +9,8 @@ public record GrantRef(ChannelKey channel, String lockName, long fencingToken) i
         out.channel(channel).text("lockName", lockName).number("fencingToken", fencingToken);
     }
 
-    // Written by hand for speed, as in ChannelKey. They ignore the lock name, because a token is unique in its channel.
+    // equals and hashCode are written by hand for speed, as in ChannelKey. They ignore the lock name, because a fencing
+    // token is unique in its channel.
 
     @Override
     public boolean equals(Object other) {

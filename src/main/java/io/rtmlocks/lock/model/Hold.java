@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The period during which one user has a lock. If the lock is kept or moved, the hold continues with the grant of the user's next session.
  *
- * <p>The journal records holds instead of grants. When a user reloads the page, their kept seat gets a new grant. If a shop were told that
- * the old grant had ended, it would restock the seat and sell it twice.
+ * <p>The journal records holds instead of grants. Suppose that a shop reserves a seat with a lock that outlives its session. When the user
+ * reloads the page, the lock gets a new grant. If the shop were told that the old grant had ended, it would restock the seat and sell it
+ * twice.
  *
  * @param fencingToken the token of the hold's latest grant
  * @param lease null unless the latest grant is part of a lease

@@ -28,7 +28,7 @@ public record JournalQuery(
         return Operation.GET_LOCK;
     }
 
-    /** Both ends are included. */
+    /** A period of time, which includes both its start and its end. */
     public record Period(long fromUtcMillis, long toUtcMillis) {}
 
     /**

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@code Journal} of a shard records, for how long, and for which webhooks. Settings with the same meaning are equal.
+ * What the {@code Journal} of a shard records, for how long, and for which webhooks. The lists are sorted, so that {@code equals} does not
+ * depend on their order.
  *
  * @param channels patterns for the names of the recorded channels, which apply to both channel types
  * @param bytesMax the limit for {@code Journal.bytes}
@@ -39,8 +40,8 @@ public record JournalSettings(List<Glob> channels, long keepMillis, long bytesMa
     }
 
     /**
-     * Settings that record, keep and deliver whatever either argument does. They apply while nodes are configured differently, so that a
-     * change of leader loses no entries.
+     * Merges two sets of settings, so that the result records, keeps and delivers everything that either one would. The merged settings
+     * apply while nodes are configured differently, so that a change of leader loses no entries.
      *
      * @return null if both are null
      */

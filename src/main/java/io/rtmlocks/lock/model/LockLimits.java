@@ -6,8 +6,8 @@ import io.rtmlocks.lock.version.Since;
 /**
  * The limits of one lock, which {@code setLock} sets.
  *
- * <p>Whether the maximum hold time is a deadline is a setting of the lock. If it were an option of the acquire, the user whom it is meant
- * to limit could leave it out. A maximum hold time is renewable by default, because jobs rely on renewing it.
+ * <p>{@code isFixed} is a setting of the lock rather than an option of the acquire, because the user whom it is meant to limit could simply
+ * omit an option. A maximum hold time is renewable by default, because jobs rely on renewing it.
  *
  * @param maxHoldSeconds how long an owner may keep the lock, 0 for no limit
  * @param maxHolders how many sessions may share the lock, 0 for no limit

@@ -26,7 +26,7 @@ public record LockView(
         List<OwnerView> holders)
         implements Described {
 
-    /** Roughly the heap that a view takes on its way to a client. */
+    /** The approximate heap, in bytes, that is needed to send one view to a client. */
     public static final int BYTES = 400;
 
     /** How many waiters {@code queue} shows at most. */

@@ -4,7 +4,8 @@ package io.rtmlocks.lock.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How other users see an owner or a waiter, from the user's login token. Both parts are plain text, and at least one is not empty.
+ * The name and picture under which other users see an owner or a waiter, taken from the user's login token. Both parts are plain text, and
+ * at least one is not empty.
  *
  * <p>Profiles are off by default, because the tokens of an identity provider often have a name and a picture that the operator has not
  * chosen to show to every subscriber.

@@ -29,7 +29,10 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         @Since(14)
         FORBIDDEN,
 
-        /** The only kind after which the request may have taken effect: it is a retry, and the original reply is no longer cached. */
+        /**
+         * The request may be a retry, but the original reply is no longer cached. This is the only kind of rejection after which the
+         * request may have taken effect.
+         */
         @Since(15)
         OUTCOME_UNKNOWN
     }
@@ -120,7 +123,7 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         return new Rejection(kind, reason, new Detail(cause, null, null));
     }
 
-    /** @param isCauseKnown whether all nodes can read the cause */
+    /** @param isCauseKnown whether the format that all nodes support has {@link Cause#INTERNAL_ERROR}; if not, the cause is left out */
     public static Rejection internalError(boolean isCauseKnown) {
         String reason = "internal error: the request had no effect. See the service's log for details";
         return isCauseKnown ? of(Kind.FAILED, Cause.INTERNAL_ERROR, reason) : of(Kind.FAILED, reason);

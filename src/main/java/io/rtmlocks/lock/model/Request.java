@@ -74,7 +74,7 @@ public sealed interface Request {
 
     /**
      * Whether an acquire is later than the one that a {@code releaseLock}, {@code cancelAcquire} or {@code changeWait} refers to. Those
-     * requests may be delayed or repeated, and must not end a grant or a wait that the session has asked for since.
+     * requests may be delayed or repeated, and must not end a grant or a wait that comes from a newer acquire.
      *
      * @param meantId the {@code acquireId} in the release, cancellation or change; 0 if it has none
      */
@@ -288,7 +288,10 @@ public sealed interface Request {
         }
     }
 
-    /** Commits grants of the session. The other components are as in {@link ReleaseLock}. */
+    /**
+     * Writes to the storage and ends the session's grants in one step, see {@link Commit}. The other components are as in
+     * {@link ReleaseLock}.
+     */
     @Since(15)
     record CommitLock(ChannelKey channel, String lockName, long fencingToken, List<String> lockNames, Commit commit)
             implements Request {
@@ -392,7 +395,8 @@ public sealed interface Request {
     }
 
     /**
-     * Subscribes the session to events of the channel. This also stops the ttl that an earlier unsubscribe has started for its locks there.
+     * Subscribes the session to the events of the channel. If an earlier unsubscribe has started the ttl of the session's locks in the
+     * channel, this stops the countdown.
      */
     record Subscribe(ChannelKey channel, boolean withLock, boolean withStorage, boolean withQueue) implements Request {
         @Override

@@ -11,7 +11,8 @@ import java.util.List;
  * @param bytesMax the size at which the table starts to refuse additions
  * @param userBytesMax a user who has this many bytes in this table may add no more
  * @param usersAtShare the users who may add no more, because their state in all shards together has reached their share
- * @param spareReplyBytesMax the limit for the spare bytes of one user's reply caches, see {@code ReplyBudget}
+ * @param spareReplyBytesMax how many bytes one user's reply caches may take beyond the amount that is reserved for each session, see
+ *     {@code ReplyBudget}
  * @param shardShareBytes the node's budget divided evenly among its shards. It does not vary with the load, and limits what the table
  *     retains without a client asking for it, such as empty channels
  * @param journalBytesMax the table's share of the budget for journals; 0 if the quota was written in an earlier format

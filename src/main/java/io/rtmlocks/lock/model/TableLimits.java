@@ -40,7 +40,7 @@ public record TableLimits(
 
     private static final int CHANNELS_PER_EMPTY_CHANNEL = 25;
 
-    /** The defaults of reference/limits.md. */
+    /** The default limits, which reference/limits.md documents. */
     public static final TableLimits STANDARD = new TableLimits(
             Times.TTL_SECONDS,
             300,
@@ -110,7 +110,7 @@ public record TableLimits(
                 lowerLimit(one.keepSecondsMax, other.keepSecondsMax));
     }
 
-    /** 0 stands for no limit. */
+    /** Returns the lower of two limits, where 0 stands for no limit. */
     private static int lowerLimit(int one, int other) {
         return one == 0 || other == 0 ? Math.max(one, other) : Math.min(one, other);
     }

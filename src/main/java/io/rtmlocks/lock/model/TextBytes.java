@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
-/** Estimates the heap that a text takes in the state of a table. Replicas must agree on it, so a change needs a new format. */
+/**
+ * Estimates the heap that a text takes in the state of a table. The estimate decides which requests are refused, so all replicas must
+ * compute the same value. Changing it needs a new format version.
+ */
 public final class TextBytes {
 
     /** Bytes per character. This counts the string, and its copies in two snapshots, in the log, and in a snapshot being written. */

@@ -5,7 +5,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long a ticket for a lock is valid, and in which cases an owner gets no ticket.
+ * Decides how long a ticket is valid, and when an owner gets none. A ticket is a signed proof of ownership that a client shows to a
+ * backend.
  *
  * <p>A ticket always expires before its lock could expire: the owner was online when the shard read the lock for the ticket, so the ttl had
  * not started to run. A release, a revocation or a removal can still end the grant while the ticket is valid.

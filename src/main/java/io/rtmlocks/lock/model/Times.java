@@ -14,13 +14,14 @@ package io.rtmlocks.lock.model;
  * <p><b>A node restarts.</b> A heartbeat interval, the restart, the reconnect delay and a slow login (5 + 15 + 2 + 3 s) must together be
  * shorter than 98 % of {@link #RETURN_MILLIS} (29.4 s).
  *
- * <p><b>An owner's node falls silent or is cut off.</b> The owner begins to move to another node when half of its 9.8 s of trust is left,
- * however long the node itself takes to notice. Opening a connection, a short pause and a slow login (1 + 0.25 + 2 s) must fit into that
- * half (4.9 s). So must two of an owner's heartbeat intervals (4 s), or owners would leave healthy nodes.
+ * <p><b>An owner's node falls silent or is cut off.</b> The owner begins to move to another node after half of the 9.8 s for which it
+ * trusts its locks, however long the node itself takes to notice. Opening a connection, a short pause and a slow login (1 + 0.25 + 2 s)
+ * must fit into that half (4.9 s). So must two of an owner's heartbeat intervals (4 s), or owners would leave healthy nodes.
  *
- * <p><b>A waiter's node falls silent or is cut off.</b> The waiter must move before the cluster ends its wait. The time for the node to
- * notice, the waiter's patience and the move (2.5 + 7.5 + 3.25 s) must together be shorter than the failure detection time plus
- * {@link #RETURN_MILLIS} (7 + 30 s). A lock that is granted to the waiter in the meantime waits for it just as long.
+ * <p><b>A waiter's node falls silent or is cut off.</b> The waiter must move before the cluster ends its wait. The time that the node needs
+ * to notice, the time before the waiter gives up on the node, and the move itself (2.5 + 7.5 + 3.25 s) must together be shorter than the
+ * failure detection time plus {@link #RETURN_MILLIS} (7 + 30 s). A lock that is granted to the waiter in the meantime stays reserved for it
+ * for the same time.
  *
  * <p>If an owner does not move away from a failed node, its lock stays taken for about 37 to 44 s. The other nodes need up to 7 s to detect
  * the failure, give the lost node another 7 s to notice it too, and then allow {@link #RETURN_MILLIS} (30 s).

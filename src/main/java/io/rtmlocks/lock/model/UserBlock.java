@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A block records a user's latest sign-out, and which logins are refused as a result. The lifting of a block is recorded as a block too,
  * which refuses nothing. All times are UTC.
  *
- * @param stampMillis when the user was signed out. If a user has two blocks, the later stamp wins
+ * @param stampMillis when the user was signed out. If a user has two blocks, the one with the later time wins
  * @param endMillis when the block has no effect any more, because all tokens that it refuses have expired
  * @param tokens null for a block that was lifted
  * @param revocation what the owners and subscribers of the user's locks are told
@@ -21,7 +21,7 @@ public record UserBlock(
         @Nullable RefusedTokens tokens,
         Revocation revocation) implements Described {
 
-    /** The {@link io.rtmlocks.lock.version.FormatVersion} since which users can be blocked. */
+    /** The first {@link io.rtmlocks.lock.version.FormatVersion} in which users can be blocked. */
     public static final int SINCE = 15;
 
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
@@ -47,7 +47,7 @@ public record UserBlock(
     }
 
     /**
-     * Whether this block replaces another block of the same user. The later stamp wins. Two nodes can create a block in the same
+     * Whether this block replaces another block of the same user. The later timestamp wins. Two nodes can create a block in the same
      * millisecond, and then the higher digest wins.
      */
     public boolean replaces(@Nullable UserBlock other) {

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest {@link UserBlock} of each user. Every table and every gateway has a copy. The copies converge by merging each other's blocks.
  *
- * <p>If each copy removed expired blocks by its own clock, the copies would not converge. Instead, a block is removed once any other block
- * has a stamp that is later than its end.
+ * <p>If each copy removed expired blocks by its own clock, the copies would not converge. Instead, a block is removed once the copy has
+ * merged any block that was created after the first one expired.
  *
  * <p>Blocks are copied everywhere because a login must not wait for a shard. Also, if each block lived in only one shard, a node that
- * started while that shard was down would let the blocked user in. The price of the copies is that only a small number of blocks is
+ * started while that shard was down would let the blocked user in. Because there are so many copies, only a small number of blocks is
  * allowed.
  */
 public final class UserBlocks {
@@ -55,7 +55,7 @@ public final class UserBlocks {
         return byUser.get(userId);
     }
 
-    /** Whether the user has a block in force that the gateway did not know when it announced the session. */
+    /** Whether the gateway has accepted this session without knowing of a sign-out of its user that is still in force. */
     public boolean isMissedBy(Command.SessionOnline announcement, long nowUtcMillis) {
         return hasNewerBlock(announcement.userId(), announcement.blockStampMillis(), nowUtcMillis);
     }

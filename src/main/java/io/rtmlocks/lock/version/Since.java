@@ -7,10 +7,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The {@link FormatVersion} that added a component of a record, a record of a sealed interface, or a constant of an enum. Nodes that know
- * only earlier versions are not sent it. Whatever has no annotation is in every version.
+ * The {@link FormatVersion} that added a component of a record, a record of a sealed interface, or a constant of an enum. The element is
+ * not sent to nodes that support only earlier versions. An element without this annotation exists in every version.
  *
- * <p>Write the number as a literal. For a new element it is always that of the format that has not been released yet.
+ * <p>Write the number as a literal. A new element always gets the number of the next, unreleased format.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE, ElementType.FIELD})

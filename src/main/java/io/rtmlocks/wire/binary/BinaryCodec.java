@@ -9,7 +9,7 @@ package io.rtmlocks.wire.binary;
  */
 public interface BinaryCodec<T> extends BinaryWriter.Encoder<T>, BinaryReader.Decoder<T> {
 
-    /** Whether a node that supports only this format version can read the value without losing any part of it. */
+    /** Whether a node that supports formats only up to this version can read the value without losing any part of it. */
     default boolean isComplete(T value, int version) {
         BinaryWriter out = new BinaryWriter(version);
         encode(out, value);

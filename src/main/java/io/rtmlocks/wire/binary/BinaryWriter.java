@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes values for a {@link BinaryReader}. Small numbers take few bytes. A collection begins with its size.
  *
- * <p>Text keeps every char, also unpaired surrogates, because all replicas must have equal text.
+ * <p>Strings are written without loss, even if they contain unpaired surrogates, because all replicas must end up with equal strings.
  */
 public final class BinaryWriter {
 
@@ -60,7 +60,7 @@ public final class BinaryWriter {
         version = newVersion;
     }
 
-    /** Whether the reader's version is too old for something that was written, so that it was left out or the reader cannot decode it. */
+    /** Whether any value needed a newer version than the reader's. Such a value was either left out, or cannot be decoded by the reader. */
     boolean isLossy() {
         return isLossy;
     }
@@ -102,7 +102,7 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** Writes the same as {@link #number}. {@link ComponentCodec} calls it by its name. */
+    /** Writes an {@code int} in the same form as {@link #number}. {@link ComponentCodec} calls this method through reflection. */
     public BinaryWriter integer(int value) {
         return number(value);
     }

@@ -110,7 +110,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
         }
     }
 
-    /** Writes the components that the reader knows. */
+    /** Writes a record for an older reader, leaving out the components that the reader's version does not have. */
     private void encodeKnown(BinaryWriter out, T value) throws Throwable {
         int count = (int) components.stream()
                 .filter(each -> each.layout.since() <= out.version())
@@ -127,7 +127,7 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the constructor is that of T
+    @SuppressWarnings("unchecked") // the reader calls the constructor of T
     public T decode(BinaryReader in) throws BadMessageException {
         MethodHandle reader = readerOf(in.number());
         try {
@@ -162,8 +162,8 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
     }
 
     /**
-     * @param writer takes the writer and the record
-     * @param reader takes the reader and returns the component's value
+     * @param writer a method handle that takes a {@link BinaryWriter} and the record, and writes this component
+     * @param reader a method handle that takes a {@link BinaryReader}, and returns the component's value
      */
     private record Component(RecordLayout.Component layout, MethodHandle writer, MethodHandle reader) {
 

@@ -35,7 +35,7 @@ public final class SnapshotWriter {
     private long replyBytes;
     private long bytesInParts;
 
-    /** A list of the snapshot, which is written one element at a time after its size. */
+    /** One of the snapshot's lists, such as its channels. The size is written first, and then one element in each step. */
     private final class Section<T> {
         private final int size;
         private final Iterator<T> elements;

@@ -21,7 +21,7 @@ public final class TaggedCodec<T> implements BinaryCodec<T> {
 
     private final Map<Integer, Variant<T>> byTag = new HashMap<>();
 
-    /** @param since the version that added it */
+    /** @param since the format version that added the type */
     private record Variant<T>(int tag, Class<?> type, int since, BinaryCodec<T> codec) {}
 
     void add(int tag, Class<?> type, BinaryCodec<T> codec) {
