@@ -84,7 +84,10 @@ public record CommandBatch(
         }
     }
 
-    /** Tells a gateway that this batch and the rest of its stream are ignored, because the node is not the leader or has missed a batch. */
+    /**
+     * Tells a gateway that this batch and the rest of its stream are ignored, because the receiving node is not the leader or has missed a
+     * batch.
+     */
     public record Refused(int shard, long stream, long sequenceNumber) implements GatewayMessage {
 
         @Override

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
  * The connections' share of a node's heap. Whatever clients make the node keep is reserved here first, unless it is replicated state or a
  * buffer. The node's gateways and shard leaders use the same object. Thread-safe.
  *
- * <p>{@code limits.connections} assumes typical clients. Those that need more memory may also use what the state leaves free, and their
- * {@link Priority} decides who is refused first.
+ * <p>{@code limits.connections} assumes typical clients. Clients that need more memory may also borrow the unused part of the
+ * {@link StateBudget}, and their {@link Priority} decides who is refused first.
  */
 public final class ConnectionMemory {
 
@@ -26,10 +26,10 @@ public final class ConnectionMemory {
     /** The memory that all subscribers of a channel at one gateway share. */
     public static final int CHANNEL_BYTES = 960;
 
-    /** What a shard's leader keeps for each gateway that is subscribed to a channel. */
+    /** The memory that a shard's leader needs for each gateway that is subscribed to a channel. */
     public static final int AUDIENCE_BYTES = 320;
 
-    /** Each gateway after the first, with its streams, timers and the buffers of its thread. */
+    /** The memory for each gateway after the first: its streams, its timers and the buffers of its thread. */
     public static final int GATEWAY_BYTES = 512 << 10;
 
     /** The sizes above include a name of this length. */
@@ -39,9 +39,9 @@ public final class ConnectionMemory {
     private static final int LEFTOVERS_MIN_DIVISOR = 8;
     private static final int COPIES_DIVISOR = 4;
 
-    /** What memory is needed for, in the order in which a node refuses it as it fills up. */
+    /** The purpose of a reservation. As the memory fills up, the node refuses these in the order in which they are listed. */
     public enum Priority {
-        /** More than a typical page needs. It gets only half of what the state leaves free. */
+        /** More than a typical page needs. It may borrow only half of the unused state budget. */
         EXTRA,
         /** A new session, and its first subscriptions. */
         ORDINARY,
@@ -67,7 +67,7 @@ public final class ConnectionMemory {
     private volatile long shareBytes = Long.MAX_VALUE / 2;
     private long usedBytes;
 
-    /** What has been {@linkplain #add added} to a full node. It does not count against the owners' headroom. */
+    /** The bytes that {@link #add} has counted although the memory was full. They do not reduce the headroom for lock owners. */
     private long excessBytes;
 
     /** There is no limit until {@link #setShareBytes} is called. */
@@ -88,7 +88,10 @@ public final class ConnectionMemory {
         return usedBytes;
     }
 
-    /** The limit for owners does not depend on the size of the state, so that a growing state cannot take their headroom. */
+    /**
+     * The memory limit for reservations of this priority. The limit for lock owners does not depend on the size of the replicated state, so
+     * that a growing state cannot take their headroom.
+     */
     public synchronized long bytesMax(Priority priority) {
         StateBudget budget = state.get();
         long freeBytes = Math.max(0, budget.freeBytes());
@@ -137,7 +140,10 @@ public final class ConnectionMemory {
         return Math.max(shareBytes / LEFTOVERS_MIN_DIVISOR, (shareBytes - usedBytes()) / 2);
     }
 
-    /** The budget for the gateways' copies of large channels. It is a quarter of that for leftovers, so it shrinks in the same way. */
+    /**
+     * The budget for the gateways' copies of large channels. It is a quarter of {@link #leftoverBytesMax}, so it also shrinks as
+     * connections use more memory.
+     */
     public long copyBytesMax() {
         return leftoverBytesMax() / COPIES_DIVISOR;
     }

@@ -24,7 +24,7 @@ public record EffectBatch(int shard, long stream, long sequenceNumber, List<Effe
         gateway.onEffects(this);
     }
 
-    /** The gateway has sent every {@code LOCK_LOST} of the stream up to this batch to its clients. */
+    /** Tells the leader that the gateway has sent its clients every {@code LOCK_LOST} in the stream, up to and including this batch. */
     public record LockLostAck(int shard, String gateway, long stream, long sequenceNumber) implements ShardMessage {
 
         @Override

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param bootstrapId identifies the shard's bootstrap, because terms restart at 1 after each one
  * @param leader the address of the node
  * @param streams the stream position of each gateway of the receiving node. A gateway that has missed a message starts a new stream
- * @param version the {@link io.rtmlocks.lock.version.FormatVersion} of the shard: it takes no command that is newer
+ * @param version the {@link io.rtmlocks.lock.version.FormatVersion} of the shard: the shard accepts no command that needs a newer format
  * @param blocksDigest see {@link io.rtmlocks.lock.model.UserBlocks#digest}
  * @param isDiskFull whether the leader refuses requests that add something, for lack of disk space
  * @param isStateFull whether the table refuses them, because it has used up its quota

@@ -100,7 +100,10 @@ final class Links {
         return link != null && link.isHeard(nowMillis);
     }
 
-    /** A new or broken link has to carry large packets to count as recovered. Otherwise the next large message would break it again. */
+    /**
+     * Whether the probes to this node must be padded. A new or broken link has to carry large packets to count as recovered. Otherwise the
+     * next large message would break it again.
+     */
     synchronized boolean needsLargeProbes(String node, long nowMillis) {
         Link link = byNode.get(node);
         return link != null && link.hasPulse(nowMillis) && !link.hasWorkedFor(RECOVERY_MILLIS, nowMillis);

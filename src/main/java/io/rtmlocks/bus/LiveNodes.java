@@ -50,8 +50,8 @@ public record LiveNodes(SortedMap<String, Integer> versions, int quorumSize, boo
     }
 
     /**
-     * The format for messages to the given node or gateway. A node that seems to be down gets the current format, and drops the message if
-     * it cannot read it.
+     * The format for messages to the given node or gateway. If the node seems to be down, its format is unknown, so the current one is
+     * used. The node drops a message that it cannot read.
      */
     public int versionFor(String address) {
         return Math.min(FormatVersion.CURRENT, versions.getOrDefault(NodeBus.nodeOf(address), FormatVersion.CURRENT));

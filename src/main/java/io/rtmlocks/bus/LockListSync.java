@@ -15,8 +15,8 @@ import java.util.Objects;
  * Keeps a gateway's copy of the locks of a large channel, so that a read carries only the locks that have changed since the previous one.
  *
  * <p>Events cannot maintain the copy, because a lock also changes without one: its owner goes offline, or a waiter arrives. So the leader
- * compares the locks at each read with those at the previous read. Both sides let countdowns run with the leader's clock, and the copy is
- * then exactly what the table shows.
+ * compares the locks at each read with those at the previous read. Both sides reduce the remaining times of unchanged locks by the time
+ * that has passed on the leader's clock, so the copy matches the lock table exactly.
  */
 public final class LockListSync {
 
@@ -28,10 +28,14 @@ public final class LockListSync {
         private long[] changedIn = new long[0];
         private long readMillis;
 
-        /** A copy older than this revision needs the whole list, because it has removed locks or comes from another source. */
+        /**
+         * A copy older than this revision needs the whole list, because it still has locks that were removed, or came from another source.
+         */
         private long oldestRevision = Long.MAX_VALUE;
 
         /**
+         * Reduces an answer to the locks that have changed since the gateway's revision, unless the gateway needs the whole list.
+         *
          * @param whole the table's answer to a read with locks
          * @param revision higher than any that this leader has used
          * @return the answer for the gateway
@@ -99,7 +103,11 @@ public final class LockListSync {
             return LockView.BYTES + 2L * (owner.userId().length() + owner.note().length() + profileLength);
         }
 
-        /** @return the snapshot with all its locks */
+        /**
+         * Applies the leader's answer to this copy.
+         *
+         * @return the snapshot with all its locks
+         */
         public Effect.SubscriptionStarted complete(Effect.ChannelRead answer) {
             long elapsedMillis = answer.monotonicMillis() - readMillis;
             if (answer.isPartial()) {

@@ -49,7 +49,7 @@ public final class NodeBus {
         }
     }
 
-    /** @param id differs for each start of each node */
+    /** @param id the node's id on the bus, which is different each time that a node starts */
     public NodeBus(Vertx vertx, String id) {
         this(vertx, vertx.getOrCreateContext(), id);
     }
@@ -235,7 +235,10 @@ public final class NodeBus {
         return node.liveNodes;
     }
 
-    /** Whether messages get through to a majority of the nodes and back. This changes seconds before {@link #liveNodes} does. */
+    /**
+     * Whether messages get through to a majority of the nodes and back. This changes seconds before {@link #liveNodes} reflects a network
+     * fault.
+     */
     public boolean reachesQuorum() {
         LiveNodes nodes = liveNodes();
         return nodes.addresses().stream().filter(pulses::isReachable).count() >= nodes.quorumSize();

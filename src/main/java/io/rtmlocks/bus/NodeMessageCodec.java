@@ -54,7 +54,7 @@ final class NodeMessageCodec {
         return DROPPED_COUNT.sum();
     }
 
-    /** @param version the one that the receiver knows */
+    /** @param version the format to write, which the receiver must support */
     static byte[] encode(List<NodeMessage> messages, int version) {
         return MessageHeader.writerFor(KIND, version).list(messages, MESSAGE).toBytes();
     }

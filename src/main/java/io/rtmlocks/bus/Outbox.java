@@ -33,7 +33,7 @@ final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
     /**
-     * The size of replica messages after which a bundle is sent. Without it the entries of all shards go into one
+     * A bundle is sent as soon as it has this many bytes of replica messages. Otherwise the log entries of all shards would go into one
      * array, and arrays of half a megabyte make the garbage collector mark the whole heap every second.
      */
     static final int REPLICA_BYTES_THRESHOLD = 64 * 1024;

@@ -28,7 +28,8 @@ public final class RightsCopies {
     }
 
     /**
-     * Only {@linkplain Rights#isLarge large} rights are refused. Others take less than the session itself, which the state budget limits.
+     * Adds a reference to the shared copy of these rights. Only {@linkplain Rights#isLarge large} rights can be refused. Smaller ones take
+     * less memory than the session itself, which the state budget already limits.
      *
      * @param isNeeded whether the session may own a lock or wait for one, so that it must not be refused
      * @return the copy to use until {@link #release}; null if there is no room for it

@@ -52,7 +52,7 @@ public record SessionTransfer(
     }
 
     /**
-     * The former gateway has closed the session.
+     * The former gateway's answer to a transfer. If that gateway hands the session over, it has closed the session by now.
      *
      * @param wasKnown whether it had the session
      * @param acknowledgedLosses the lost locks of which the client is known to have been notified

@@ -19,19 +19,22 @@ public final class SharedNodeState {
     private final ConnectionMemory connectionMemory = new ConnectionMemory(this::stateBudget);
     private final RightsCopies rightsCopies = new RightsCopies(connectionMemory);
 
-    /** Sets the bootstrap by which this node takes part in a shard, whether it has a replica or not. */
+    /**
+     * Sets the id of the shard's bootstrap (the creation of its Raft group) that this node follows, even if the node has no replica. The
+     * gateways ignore leaders with another id.
+     */
     public void setBootstrapId(int shard, String bootstrapId) {
         bootstrapIds.put(shard, bootstrapId);
     }
 
-    /** The bootstrap by which this node takes part in the shard, an empty string for none. */
+    /** The id that {@link #setBootstrapId} has set for the shard, or an empty string if there is none. */
     public String bootstrapIdOf(int shard) {
         return bootstrapIds.getOrDefault(shard, "");
     }
 
     /**
-     * Sets whether no client may get a lock of the shard, because others may trust locks that the shard does not know any more. The gateway
-     * refuses their requests.
+     * Sets whether the gateways refuse all acquires for this shard. That is necessary after the shard has lost its state, while clients may
+     * still rely on grants that the shard no longer knows.
      */
     public void setGrantsPaused(int shard, boolean grantsPaused) {
         if (grantsPaused) {
@@ -71,7 +74,7 @@ public final class SharedNodeState {
         return rightsCopies;
     }
 
-    /** A shard of the cluster uses this version, see {@link LeaderAnnouncement}. */
+    /** Records that a shard uses this format version, as its {@link LeaderAnnouncement} says. */
     public void onVersionUsed(int version) {
         usedVersion.accumulateAndGet(version, Math::max);
     }

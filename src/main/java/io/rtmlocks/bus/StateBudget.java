@@ -12,9 +12,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The budget of a node for replicated state, and how much of it the node's replicas use, in total and for each large user. Every replica
- * reports its table here. Leaders derive the quota of their shard from it, and gateways tell the leaders on other nodes what is left.
- * Thread-safe.
+ * The budget of a node for replicated state, and how much of it the node's replicas use, in total and for each user who has a lot of state.
+ * Every replica reports its table here. Leaders derive the quota of their shard from it, and gateways tell the leaders on other nodes what
+ * is left. Thread-safe.
  */
 public final class StateBudget {
 
@@ -99,7 +99,10 @@ public final class StateBudget {
         return usedBytes;
     }
 
-    /** @return what is left, for {@link CommandBatch#freeStateBytes}: negative beyond the budget, and 0 only without one */
+    /**
+     * @return the unused bytes, for {@link CommandBatch#freeStateBytes}. The value 0 is reserved for a node without a budget, so a budget
+     *     that is used up or exceeded gives a negative number
+     */
     public long freeBytes() {
         long freeBytes = bytesMax - usedBytes;
         return bytesMax == 0 ? 0 : freeBytes == 0 ? -1 : freeBytes;
@@ -141,7 +144,7 @@ public final class StateBudget {
         return Math.max(HISTORY_BYTES_MIN, bytesMax / HISTORY_DIVISOR / replicas());
     }
 
-    /** The share of one user. */
+    /** How many bytes of the budget one user may use. */
     public long userBytesMax() {
         return bytesMax / PERCENT * percentPerUser;
     }
@@ -175,7 +178,7 @@ public final class StateBudget {
         return bytesMax - usedBytes <= bytesMax / RESERVE_DIVISOR;
     }
 
-    /** Whether nobody may add anything. */
+    /** Whether the budget is so full that no user may add state. */
     public static boolean isFull(long usedBytes, long bytesMax) {
         return bytesMax - usedBytes <= bytesMax / ROOM_MIN_DIVISOR;
     }

@@ -10,9 +10,9 @@
  * counts as unheard when an announced probe is missing and none has arrived for a second. While a link is new or broken, its probes are
  * larger than a packet, so it recovers only once it carries large packets.
  *
- * <p>An idle node sends each other node the same small amount, however large the cluster is, apart from one announcement and one
- * acknowledgement for each shard and gateway. For that, a leader tells each node the positions of that node's streams only. The periodic
- * messages of all shards leave at the same moment, so they share packets.
+ * <p>The traffic from an idle node to each other node is small, and does not grow with the cluster, apart from one announcement and one
+ * acknowledgement for each shard and gateway. To keep it small, a leader tells each node the positions of that node's streams only. The
+ * periodic messages of all shards leave at the same moment, so they share packets.
  */
 @NullMarked
 package io.rtmlocks.bus;

@@ -43,21 +43,29 @@ import org.jspecify.annotations.Nullable;
  */
 final class Admission {
 
-    /** When other nodes fail, their sessions come to this one on top of its own. */
+    /**
+     * Resumed sessions may exceed {@code limits.sessionsPerUser} by this factor, because the sessions of failed nodes move to this node.
+     */
     private static final int RESUMED_SESSIONS_FACTOR = 4;
 
     private static final long SESSIONS_RETRY_MILLIS = 5_000;
     private static final long OVERLOAD_RETRY_MILLIS = 1_000;
 
-    /** How long a waiting acquire counts as backlog. The gateway is not told when it enters the queue, where it causes no more work. */
+    /**
+     * How long an acquire that may wait counts as backlog. It causes no more work once it is in the lock's queue, but the gateway is not
+     * told when that happens, so a fixed time is used.
+     */
     private static final long WAIT_BACKLOG_MILLIS = 1_000;
 
-    /** The heap of a small request until its reply. A large one counts towards the buffers of its connection. */
+    /** The memory that a small request takes until its reply. A large request counts towards the buffers of its connection. */
     private static final int REQUEST_BYTES = 512;
 
     private static final int REQUESTS_UNDER_WAY_MIN = 20_000;
 
-    /** How many users may have their full share of large replies at once. The estimates of their sizes allow for that. */
+    /**
+     * Up to this many users at once get the full size limit for lists of locks. With more users, each one's limit shrinks in proportion.
+     * The estimated sizes of the replies allow for this overlap.
+     */
     private static final int LIST_SHARES = 4;
 
     private static final int STORAGE_SHARES = 16;
@@ -86,7 +94,7 @@ final class Admission {
     private final long requestsUnderWayMax;
     private final int tokenCheckCost;
 
-    /** @param connections how many the node has */
+    /** @param connections returns the number of client connections of the whole node */
     Admission(
             GatewaySettings settings,
             Accounts accounts,
@@ -131,7 +139,10 @@ final class Admission {
                 Limit.WORK_PER_USER, reason, ErrorCause.TOO_MUCH_WORK, isStrict ? waitMillis : OVERLOAD_RETRY_MILLIS);
     }
 
-    /** Also counts the frame towards the rate limits of its session. A refused frame may still be {@linkplain #demandOf exempt}. */
+    /**
+     * Checks the frame against its session's rate limits, where it is also counted, and against its user's allowance. Returns null if it
+     * passes both. A refused frame may still be {@linkplain #demandOf exempt}.
+     */
     @Nullable
     Refusal refusalOf(ClientSession session, RequestFrame frame) {
         long waitMillis = session.rates().draw(frame.operation(), frame.lockCount());
@@ -172,7 +183,8 @@ final class Admission {
     }
 
     /**
-     * On a full node, each session can still have one request. There is extra room for those that keep or free its grants and waits.
+     * Checks the limits on pending requests. Even if the node is at its limit, each session may have one pending request. Requests that
+     * keep or free the session's grants and waits get extra room.
      *
      * @return null if the session may have another pending request
      */
@@ -240,7 +252,7 @@ final class Admission {
                 : refusal;
     }
 
-    /** The user is about to be sent this refusal. */
+    /** Records a refusal that is about to be sent to the user. */
     void onRefused(Account user, Refusal refusal) {
         reports.requestRefused(refusal.limit(), user.userId());
         if (refusal.limit() == Limit.WORK_PER_USER) {
@@ -256,7 +268,7 @@ final class Admission {
                 + Cost.ofItems(frame.itemCount());
     }
 
-    /** A login token or a token of the HTTP API has been accepted. */
+    /** Charges the user for a login or an HTTP call whose token has been accepted, including the cost of verifying the token. */
     void chargeToken(String userId, int cost, int requestBytes) {
         charge(accountOf(userId), cost + tokenCheckCost + Cost.ofBytesIn(requestBytes));
     }
@@ -284,7 +296,10 @@ final class Admission {
                 request.copiesChannel() ? () -> outputBytesMax(user, request, work) : () -> 0);
     }
 
-    /** The more unshared copies of channels a user is waiting for, and the more users are, the smaller the next one must be. */
+    /**
+     * The size limit for a reply that contains a channel's locks or storage, or 0 for no limit. The limit shrinks with the number of the
+     * user's pending {@linkplain GatewayLoad#countRepeats repeated reads}, and with the number of users who have such reads.
+     */
     private long outputBytesMax(Account user, Request request, GatewayLoad.Work work) {
         int repeats = load.countRepeats(work, user.userId(), request.channel());
         int fullShares = request.operation().isStorage() ? STORAGE_SHARES : LIST_SHARES;
@@ -294,7 +309,10 @@ final class Admission {
         return repeats == 0 ? 0 : Math.max(1, bytes / repeats);
     }
 
-    /** Charges for the reports that a login asks the shards for. They count as backlog until they have arrived, or the login times out. */
+    /**
+     * Charges for resuming a session, for which each of its shards reports its grants and waits. This work counts as backlog until the
+     * reports have arrived, or the login times out.
+     */
     GatewayLoad.Work beginResume(ClientSession session) {
         int cost = Cost.FRAME * session.shards().registered().size()
                 + Cost.ofHoldings(session.grants().size() + session.requests().size());

@@ -38,7 +38,10 @@ record ApiBackend(
         return authenticator.authenticate(null, token).onSuccess(access -> chargeToken(access, bodyBytes));
     }
 
-    /** A user who is being refused is not charged, or retries would keep the allowance spent. The flood limit bounds them instead. */
+    /**
+     * Charges for verifying the token, unless the user's requests are being refused. Otherwise retries would keep the user's allowance from
+     * recovering. The flood limit bounds those retries instead.
+     */
     private void chargeToken(Access access, int bodyBytes) {
         if (admission.refusalOf(accountOf(access)) == null) {
             admission.chargeToken(Backend.userOf(access), Cost.FRAME, bodyBytes);
@@ -65,13 +68,13 @@ record ApiBackend(
 
     @Override
     public Request authorize(Access access, Request request, @Nullable String ticket) {
-        // The request may have waited since its token was checked.
+        // The user may have been signed out since the token was checked.
         LoginRefusedException signedOut = signOuts.refusal(access);
         if (signedOut != null) {
             throw new Problem(signedOut.code(), signedOut.reason());
         }
         if (ticket != null) {
-            // Checking it is the expensive part of the request.
+            // Verifying the ticket is the expensive part of the request, so admission comes first.
             admit(accountOf(access), request);
             admission.charge(accountOf(access), Cost.SIGNATURE);
         }

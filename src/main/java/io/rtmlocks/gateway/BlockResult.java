@@ -5,7 +5,7 @@ import io.rtmlocks.lock.model.UserBlock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a sign-out, or of the lifting of a block.
+ * The result of signing a user out, or of lifting a user's block.
  *
  * @param block null if nothing was changed
  * @param missingShards how many shards have not confirmed the block in time
@@ -15,7 +15,7 @@ public record BlockResult(Outcome outcome, @Nullable UserBlock block, int missin
     public enum Outcome {
         /** All shards have committed the block. */
         DONE,
-        /** The shards that are missing get the block when they are back, from any gateway that has it. */
+        /** Some shards have not confirmed the block. When they are back, they get it from any gateway that has it. */
         UNCONFIRMED,
         /** The gateway has not reached a shard since it started. */
         UNAVAILABLE,

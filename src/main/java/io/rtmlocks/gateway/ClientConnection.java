@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a client, and the session that it has logged in to. Handles the frames that concern these two, and passes requests for
- * channels to the {@link RequestHandler}. Closes when the login takes too long, or its token expires.
+ * One connection of a client, and the session that it has logged in to. Handles the frames that concern the connection or the session, and
+ * passes requests for channels to the {@link RequestHandler}. Closes when the login takes too long, or its token expires.
  */
 final class ClientConnection implements ClientSocket.Listener {
 
@@ -197,7 +197,10 @@ final class ClientConnection implements ClientSocket.Listener {
         socket.close(CloseCode.OVERLOADED);
     }
 
-    /** Refuses a frame that is not admitted. Renewals that are exempt from a limit still count towards the flood limit. */
+    /**
+     * Applies the rate limits to a frame, and sends the refusal if it is not admitted. Renewals of locks that are exempt from a limit still
+     * count towards the flood limit.
+     */
     private boolean isAdmitted(ClientSession session, RequestFrame frame, int length) {
         Admission.Refusal refusal = socket.isOverByteRate() ? TOO_MANY_BYTES : admission.refusalOf(session, frame);
         if (refusal == null) {
@@ -222,9 +225,12 @@ final class ClientConnection implements ClientSocket.Listener {
         }
     }
 
-    /** These frames are handled at once and leave no backlog that would reveal an overload, so the flood limit has to bound them. */
+    /**
+     * Handles a frame that concerns no channel, such as a heartbeat or a logout. These frames are handled at once and leave no backlog that
+     * would reveal an overload, so the flood limit has to bound them.
+     */
     private void onSessionRequest(ClientSession session, RequestFrame frame, int length) throws BadFrameException {
-        // After a renewal, the shards check each wait against the new rights.
+        // After a token renewal, the shards check each waiting acquire against the new rights.
         int waitsToCheck =
                 frame.operation() == Operation.RENEW_TOKEN ? session.requests().size() : 0;
         int cost = admission.costOf(frame, length) + Cost.ofHoldings(waitsToCheck);
@@ -315,7 +321,7 @@ final class ClientConnection implements ClientSocket.Listener {
         succeed(frame.id(), frame.operation(), out -> {});
     }
 
-    /** @param fields of this operation's reply */
+    /** @param fields the fields of the reply that are specific to this operation */
     void succeed(long id, Operation operation, Described fields) {
         gateway.meters().countReply(operation, null);
         socket.send(FrameWriter.success(id, gateway.timers().utcMillis(), fields));

@@ -11,8 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one client's connection takes of its node: one of {@code limits.connections}, and a part of the {@link ConnectionMemory}. A new
- * connection may use the headroom of both, because only its login shows whether it is an owner's. Confined to the gateway's context.
+ * The resources that one client connection reserves on its node: one slot of {@code limits.connections}, and a part of the
+ * {@link ConnectionMemory}. A new connection may use the headroom that both keep for lock owners, because only its login shows whether the
+ * client owns a lock. Confined to the gateway's context.
  */
 final class ClientPlace {
 
@@ -20,13 +21,13 @@ final class ClientPlace {
     private final AtomicInteger clients;
     private final int clientsMax;
 
-    /** Connections that arrive later cannot take the place away before the login. */
+    /** The node's connection count when this connection arrived, so that later arrivals cannot get its login refused. */
     private final int clientsAtArrival;
 
     private long reservedBytes;
     private boolean isLeft;
 
-    /** @param clients of the whole node; includes this one until {@link #leave} */
+    /** @param clients the node's connection count, which includes this connection until {@link #leave} */
     ClientPlace(ConnectionMemory memory, AtomicInteger clients, int clientsMax) {
         this.memory = memory;
         this.clients = clients;
@@ -53,7 +54,11 @@ final class ClientPlace {
                 > clientsMax + priority.partOf(clientsMax / ConnectionLimits.HEADROOM_DIVISOR);
     }
 
-    /** @return false if there is no room for a new login token. There always is for one that is no larger than an earlier one */
+    /**
+     * Adjusts the reserved memory to a new login token.
+     *
+     * @return false if there is no room for the token. A token that needs no more memory than is already reserved always fits
+     */
     boolean renew(Access access, Priority priority) {
         long bytes = bytesOf(access);
         return resize(bytes, priority) || bytes <= reservedBytes;
@@ -69,7 +74,7 @@ final class ClientPlace {
         return fits;
     }
 
-    /** Does nothing when it is called again. */
+    /** Frees the slot and the memory. Does nothing when it is called again. */
     void leave() {
         if (!isLeft) {
             isLeft = true;

@@ -24,7 +24,8 @@ import java.util.function.Consumer;
  * Passes each effect of a shard to the part of the gateway that it concerns. To a shard, a call of the HTTP API is a session too, but its
  * id is never that of a client's session. So an effect for a session that is not in the registry goes to {@link ShardCalls}.
  *
- * <p>An effect that fails for a session ends its connection, and the batch goes on. Any other failure is thrown, and ends the stream.
+ * <p>If handling a session's effect throws, that session's connection is closed, and the rest of the batch is still handled. Any other
+ * failure is thrown, and ends the stream.
  */
 record EffectHandler(
         ShardSender shardSender,
@@ -39,7 +40,7 @@ record EffectHandler(
     private static final String GRANTS_PAUSED_REASON =
             "the service lost most of its disks and grants no locks until all earlier grants have expired: try again later";
 
-    /** @param stream the one that has accepted the batch */
+    /** @param stream the stream in which the batch has arrived */
     void handle(EffectBatch batch, ShardStream stream) {
         replies.onBatchReceived();
         Consumer<Effect> receiver = effect -> handle(effect, batch);
@@ -118,8 +119,8 @@ record EffectHandler(
     }
 
     /**
-     * The session may have missed a grant or a loss. Its grants in this shard therefore count as unconfirmed until the shard reports the
-     * session again.
+     * Closes the connection after an effect could not be handled. The session may have missed a grant or a loss. Its grants in this shard
+     * therefore count as unconfirmed until the shard reports the session again.
      */
     private static void endConnection(ClientSession session, int shard) {
         session.shards().onStreamStarted(shard);
@@ -142,7 +143,7 @@ record EffectHandler(
         }
     }
 
-    /** The stream has not sent this request, because its shard cannot take it yet. */
+    /** Refuses a request that was not sent, because its shard has paused its grants or does not support the request yet. */
     void onNotSent(Command.ClientRequest command, ShardStream stream) {
         boolean isPaused = stream.isPausedAcquire(command.request());
         String reason = isPaused ? GRANTS_PAUSED_REASON : CommandBatch.NOT_KNOWN_REASON;

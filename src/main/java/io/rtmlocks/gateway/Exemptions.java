@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Exempts requests that keep or free a lock from a limit. The exemption is itself limited: each grant, wait or lease of the sender allows
  * {@value #USES_MAX} requests per operation and second. Only requests that a limit would refuse are counted here.
  *
- * <p>A session gets as many exemptions for each of {@code ping}, {@code renewToken} and {@code login}. Exempt requests still count towards
- * the rate limits. An owner that keeps acquiring its own lock again, faster than {@code limits.acquirePerSecond}, is refused.
+ * <p>A session gets the same number of exemptions for each of {@code ping}, {@code renewToken} and {@code login}. Exempt requests still
+ * count towards the rate limits. An owner that keeps acquiring its own lock again, faster than {@code limits.acquirePerSecond}, is refused.
  *
  * <p>Only a shard knows whether a lease exists, or what a session owns after a {@code partial} login. The node counts each user's requests
  * for which it assumed an exemption that proved wrong or could not be checked. After 2,000 of them, it makes the assumption for only 100
@@ -48,7 +48,7 @@ final class Exemptions {
             return counts.merge(exemption, 1, Integer::sum) <= USES_MAX;
         }
 
-        /** Every gateway calls this, so that a busy one cannot delay the next period for the others. */
+        /** Resets the counts once per period. Every gateway calls this, so that a busy gateway cannot delay the reset for the others. */
         synchronized void sweep(long nowMillis) {
             if (nowMillis >= periodEndMillis) {
                 periodEndMillis = nowMillis + PERIOD_MILLIS;
@@ -70,7 +70,10 @@ final class Exemptions {
         return Demand.of(request, new SessionHoldings(session, request.operation()));
     }
 
-    /** The same for a request of the HTTP API. Only its shard knows whether a lease exists; the caller reports it if not. */
+    /**
+     * Uses an exemption for a request of the HTTP API. Only the shard knows whether the lease exists, so the caller must charge the user's
+     * {@link Credit} if the request fails.
+     */
     Demand demandOf(Account user, Request request) {
         return Demand.of(request, new Demand.Holdings() {
             @Override
@@ -80,7 +83,7 @@ final class Exemptions {
         });
     }
 
-    /** For a frame that keeps the session itself alive. */
+    /** Uses an exemption for a frame that keeps the session itself alive, such as a ping. */
     Demand demandOf(String sessionId, Operation operation) {
         return use(sessionId, operation, sessionId) ? Demand.KEEPS : Demand.OTHER;
     }
@@ -98,7 +101,7 @@ final class Exemptions {
             this.operation = operation;
         }
 
-        /** If a shard was down at the login, the gateway does not know the grants there. */
+        /** If the shard was down at the login, the gateway does not know the session's grants there, and has to believe the client. */
         @Override
         public boolean owns(ChannelKey channel, String lockName) {
             GrantRef grant = session.shards().isUnreported(shardSender.shardOf(channel))

@@ -9,11 +9,11 @@ import java.util.List;
 /**
  * The settings of a node's gateways. Their limits apply to all of them together.
  *
- * @param config that of the node
- * @param connectionsMax fewer than {@code limits.connections} if the process may open fewer files
+ * @param config the node's configuration
+ * @param connectionsMax the value of {@code limits.connections}, or less if the limit on open files requires it
  * @param resumeSecrets the first signs resume tokens, all are accepted; the same on all nodes
- * @param deliveryTimeoutMs after which a request fails that no shard has taken
- * @param replyTimeoutMs after which the outcome of a request that does not wait is unknown
+ * @param deliveryTimeoutMs the time after which a request fails if no shard has accepted it
+ * @param replyTimeoutMs the time after which an unanswered request fails with an unknown outcome, unless it waits for a lock
  * @param resumesMax how many logins may be resuming their sessions at a time
  * @param backlogMax the units of work that may be under way before the node counts as overloaded
  * @param fanOut how subscribers share the gateway's time
@@ -28,13 +28,13 @@ public record GatewaySettings(
         int backlogMax,
         FanOutLimits fanOut) {
 
-    /** Enough to keep the shards busy, and few enough that each finishes well within its timeout. */
+    /** Enough concurrent resumes to keep the shards busy, and few enough that each finishes well within its timeout. */
     private static final int RESUMES_MAX = 400;
 
     /** Some 3,000 plain requests: enough to keep the shards busy, and few enough that others are answered well within their timeout. */
     private static final int BACKLOG_MAX = 6_000;
 
-    /** With the times and limits of the service. */
+    /** Creates settings with the standard timeouts and limits. */
     public GatewaySettings(Config config, int connectionsMax, List<String> resumeSecrets) {
         this(
                 config,

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/** What operators and backends can learn and do about users at one gateway. Can be called on any thread. */
+/** Lets operators and backends inspect, disconnect and sign out users through one gateway. Can be called on any thread. */
 public final class GatewayUsers {
 
-    /** @param count online, or offline and not forgotten */
+    /** @param count the number of the user's sessions, including offline ones that the gateway still remembers */
     public record UserSessions(int count, SignOut.SeenTokens tokens) {}
 
     private final SessionRegistry sessions;

@@ -55,16 +55,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A gateway of a node: owns the connections and sessions of its clients. All its state belongs to the context of this verticle; public
- * methods may be called on any thread. It knows no rule of locks.
+ * methods may be called on any thread. It contains no locking logic, which is left to the shards.
  */
 public final class GatewayVerticle extends VerticleBase {
 
     /**
      * The present state of a gateway in numbers.
      *
-     * @param connections before and after their login
-     * @param httpConnections those of them over HTTP
-     * @param sessions online, or offline and not forgotten
+     * @param connections all client connections, whether or not they have logged in
+     * @param httpConnections the connections that use HTTP instead of a WebSocket
+     * @param sessions all sessions, including offline ones that the gateway still remembers
      * @param pendingRequests requests without a reply, waits included
      * @param trackedRequests requests whose timeout runs
      * @param queuedLogins logins that wait for their turn
@@ -100,7 +100,7 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /**
-     * What the gateways of a node have in common: its settings, its caches, what its limits count, and where its sessions are.
+     * What the gateways of a node have in common: its settings, its caches, the counters of its limits, and where its sessions are.
      *
      * @param clients the connections that are open for clients
      */
@@ -376,7 +376,7 @@ public final class GatewayVerticle extends VerticleBase {
      * Starts to accept clients, unless the node drains. Fails when the port is taken.
      *
      * @param port see {@link ClientServer#listen}
-     * @param service what load balancers learn; called on the context of this verticle
+     * @param service supplies the state that the health endpoints report; called on the context of this verticle
      */
     public Future<Void> listen(int port, Supplier<ServiceState> service) {
         return onContext(() -> {
@@ -423,7 +423,7 @@ public final class GatewayVerticle extends VerticleBase {
         return shared.limits.buffers();
     }
 
-    /** The connections of clients at the whole node. Any thread may ask. */
+    /** The number of client connections of the whole node. Thread-safe. */
     public int clientCount() {
         return shared.clients.get();
     }
@@ -465,7 +465,7 @@ public final class GatewayVerticle extends VerticleBase {
                 sessions.leftovers().bytes());
     }
 
-    /** Call it once the verticle has started. */
+    /** The operations on this gateway's users. Call this only after the verticle has started. */
     public GatewayUsers users() {
         return new GatewayUsers(sessions, presence, signOuts, context);
     }
@@ -475,7 +475,7 @@ public final class GatewayVerticle extends VerticleBase {
         return onContext(() -> closeAll().compose(v -> server.shutdown()));
     }
 
-    /** Completes when the clients over HTTP have got the close code as well. */
+    /** Closes all connections. Completes when the clients that use HTTP instead of a WebSocket have also received the close code. */
     private Future<Void> closeAll() {
         isDraining = true;
         calls.drain();

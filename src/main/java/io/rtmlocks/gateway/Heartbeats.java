@@ -25,9 +25,15 @@ import java.util.function.IntSupplier;
  */
 final class Heartbeats {
 
-    /** With the defaults a grant then has 7.8 s left at each heartbeat, and clients ask their shard below 7.5 s. */
+    /**
+     * The interval between a lock owner's heartbeats, as a fraction of {@code heartbeatMs}. With the defaults, a grant still has 7.8 s left
+     * at each heartbeat, and clients ask their shard only when less than 7.5 s is left.
+     */
     private static final double OWNER_PERIOD_SHARE = (double) Times.OWNER_HEARTBEAT_MILLIS / Times.HEARTBEAT_MILLIS;
-    /** When a busy node is lost, its owners need longer to reconnect. This gives them at least 7.8 s instead of 5.8 s. */
+    /**
+     * The shorter interval on a node with many clients. If that node is lost, its lock owners need longer to reconnect, and this interval
+     * gives them at least 7.8 s instead of 5.8 s.
+     */
     private static final double CROWDED_OWNER_PERIOD_SHARE = 0.2;
 
     private static final int CROWDED_FROM_CLIENTS = 1_000;
@@ -60,7 +66,10 @@ final class Heartbeats {
         }
     }
 
-    /** The session has been sent many events. This heartbeat leaves out the list of grants, which could be longer than those events. */
+    /**
+     * Sends an extra heartbeat after many events, to learn whether the client keeps up. It leaves out the list of grants, which could be
+     * longer than those events.
+     */
     void onExtraDue(ClientSession session) {
         if (!session.shards().isAwaiting() && shardSender.isConfirmedOnline(session)) {
             session.delivery()
@@ -68,7 +77,7 @@ final class Heartbeats {
         }
     }
 
-    /** The session may have become an owner. */
+    /** Starts the timer for an owner's additional heartbeats, if the session now owns a lock. */
     void onGrantsChanged(ClientSession session) {
         if (session.grants().hasAny() && !ownerTimers.containsKey(session)) {
             double share =

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  * A login, from its frame to its reply. It gets the session of its resume token, from this gateway or another one, or else a new session.
  * The gateway does not read from the connection meanwhile.
  *
- * <p>A session is resumed when all shards that know it have reported what it holds and waits for. Shards that are down are left
- * out, so that they do not cost the session its locks in the others.
+ * <p>A session is resumed when all shards that know it have reported what it holds and waits for. Shards that are down are left out,
+ * because waiting for them could make the session lose its locks in the other shards.
  */
 final class Login implements PendingLogin {
 
@@ -86,7 +86,7 @@ final class Login implements PendingLogin {
     private @Nullable ClientSession resumedSession;
     private boolean isTransfer;
 
-    /** Whether a gateway or a shard knows the session; one is enough. */
+    /** Whether at least one gateway or shard knows the session. */
     private boolean isKnown;
 
     private boolean isSuperseded;
@@ -114,7 +114,10 @@ final class Login implements PendingLogin {
     }
 
     /**
-     * @param admits asked if the token gives the user another id than the claimed one; it answers a login that it refuses
+     * Verifies the login token, and then continues the login.
+     *
+     * @param admits repeats the admission check if the token names another user id than the client claimed. If it returns false, it has
+     *     already sent the refusal
      * @return completes when the token has been accepted or refused
      */
     Future<Access> start(Predicate<String> admits) {
@@ -150,7 +153,10 @@ final class Login implements PendingLogin {
         }
     }
 
-    /** Only the shards know what a session of another gateway owns, so its client is believed, as it is in the {@link LoginQueue}. */
+    /**
+     * Lock owners and waiters get a higher priority. This gateway cannot tell what a session of another gateway owns, so it believes a
+     * client that says its login is urgent, as the {@link LoginQueue} does.
+     */
     private Priority priorityOfResume() {
         ClientSession local = gateway.sessions().byResumeToken(resumeToken, userId);
         return isUrgent || (local != null && local.ownsOrWaits()) ? Priority.OWNER : Priority.RESUME;
@@ -160,7 +166,7 @@ final class Login implements PendingLogin {
         return connection.socket().isClosed();
     }
 
-    /** The {@link LoginQueue} admits this login. */
+    /** Called by the {@link LoginQueue} when it is this login's turn. */
     void begin() {
         try {
             connection.socket().runOrClose(this::findSession);
@@ -172,7 +178,7 @@ final class Login implements PendingLogin {
         }
     }
 
-    /** The user may have been signed out while the login waited for its turn. */
+    /** Resumes the session, or starts a new one. Checks for a sign-out again, because one may have happened while the login was queued. */
     private void findSession() {
         LoginRefusedException refusal = gateway.signOuts().refusal(access);
         if (refusal != null) {
@@ -218,7 +224,10 @@ final class Login implements PendingLogin {
         return refusal == null;
     }
 
-    /** Behind a load balancer, a client that is leaving this node may reach it again, and has no time to wait for lost shards. */
+    /**
+     * Whether this gateway has the session, and reaches the leaders of all its shards. If not, a node that is cut off refuses the login at
+     * once: a load balancer may have sent a client back here that is trying to leave, and that has no time to wait for lost shards.
+     */
     private boolean canResumeHere() {
         ClientSession session = gateway.sessions().byResumeToken(resumeToken, userId);
         return session != null
@@ -284,7 +293,7 @@ final class Login implements PendingLogin {
                         }));
     }
 
-    /** A shard that the login waits for may be down by now. */
+    /** Completes the login if all shards that have not reported yet are down by now. */
     void finishIfComplete() {
         if (resumedSession != null && resumedSession.pendingLogin() == this) {
             connection.socket().runOrClose(resumedSession.shards()::finishIfComplete);
@@ -380,8 +389,9 @@ final class Login implements PendingLogin {
     }
 
     /**
-     * The client gets the reply of a wait that began at another node, also when it does not repeat the request. A shard that has forgotten
-     * the wait treats a resent copy as a new request. The request therefore has the token's limits, and makes no lock permanent.
+     * Records a waiting acquire that began at another node, so that the client gets its reply even without repeating the request. If the
+     * gateway resends it to a shard that has forgotten the wait, the shard treats it as a new request. The rebuilt request therefore
+     * carries the login token's limits, and does not make the lock permanent.
      */
     private void addPendingWait(ClientSession session, List<QueuedRequest> places) {
         QueuedRequest first = places.get(0);
@@ -427,7 +437,10 @@ final class Login implements PendingLogin {
         session.shards().stopAwaiting();
     }
 
-    /** Begins a new session when no shard knows the former one, or a shard has lost its state and with it a lock of the session. */
+    /**
+     * Finishes the login. It begins a new session instead of resuming if no shard knows the former one, if a later login has superseded
+     * this one, or if a shard has lost its state and with it a lock of the session.
+     */
     private void onShardsReplied(ClientSession session) {
         session.setPendingLogin(null);
         boolean mayBeKnown = isKnown || session.shards().isPartlyReported();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Admits the logins that resume a session, a limited number at a time. When all clients of a lost node arrive at once, each admitted login
- * therefore finishes well within its timeout, and one that waits has cost the shards nothing.
+ * therefore finishes well within its timeout, and a queued login causes the shards no work.
  *
  * <p>Urgent logins go first, and users take turns. A login whose connection has ended is dropped, and one that has waited too long is
  * refused. Confined to the gateway's context.
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LoginQueue {
 
-    /** With the time of the login itself, this stays below the ten seconds after which clients give a connection up. */
+    /** The longest wait in the queue. Together with the login itself, it stays below the ten seconds after which clients give up. */
     private static final int WAIT_MILLIS_MAX = 5_000;
 
     private static final int STARTS_PER_TURN_MAX = 50;
@@ -80,7 +80,10 @@ final class LoginQueue {
         return nextUserIn(urgent) != null || nextUserIn(others) != null;
     }
 
-    /** The search is short: while a place is free, at most two users can have reached their limit of half the places. */
+    /**
+     * The first user in the queue who may start another login, or null. The search is short: while a place is free, at most two users can
+     * have reached their limit of half the places.
+     */
     private @Nullable String nextUserIn(Map<String, Queue<Waiting>> waiting) {
         return underWay.size() < underWayMax
                 ? waiting.keySet().stream()
@@ -96,7 +99,7 @@ final class LoginQueue {
         login.begin();
     }
 
-    /** The login needs nothing more from the shards. Does nothing when it is called again. */
+    /** Frees the place of a login that needs nothing more from the shards. Does nothing when it is called again. */
     void onFinished(Login login) {
         if (underWay.remove(login)) {
             underWayByUser.computeIfPresent(login.userId(), (user, count) -> count == 1 ? null : count - 1);

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Presence {
 
-    /** Fixes the order of a gateway's timer and a shard's deadline that have the same duration. */
+    /** Added where a gateway's timer and a shard's deadline would have the same duration, so that they expire in a defined order. */
     private static final long TTL_MARGIN_MILLIS = 1_000;
 
     /** The close reason for a session that {@link #evict} ends. Clients show it to developers. */
@@ -67,7 +67,9 @@ final class Presence {
         this.settings = settings;
     }
 
-    /** A connection resumes the session; the one that it had is closed. The login resends the waits that the shards turn out to lack. */
+    /**
+     * Gives the session a new connection, and closes its previous one. The login later resends any waiting acquires that the shards lack.
+     */
     void resume(ClientSession session, ClientSocket socket) {
         ClientSocket previousSocket = session.connect(socket);
         if (previousSocket != null) {
@@ -121,7 +123,8 @@ final class Presence {
         if (eviction == null) {
             subscriptions.removeAll(session);
         } else {
-            // A request that is sent now would announce the session as one that the user's block has let in.
+            // Drop the held-back requests. Sending one now would announce the session to a shard as if it had passed the check against the
+            // user's block.
             subscriptions.abandonAll(session);
         }
         session.goOffline();
@@ -140,7 +143,7 @@ final class Presence {
         session.shards().awaitLogout(onShardsReplied);
     }
 
-    /** Ends the subscriptions that the new token does not allow. The shards end such waits. */
+    /** Ends the subscriptions that the new token does not allow. The shards end the waiting acquires that it does not allow. */
     void renewAccess(ClientSession session, Access access) {
         subscriptions.endForbidden(session, access.rights());
         session.renewAccess(access);
@@ -166,8 +169,8 @@ final class Presence {
     }
 
     /**
-     * The shard turns out to know a session that came from another gateway. If the client has left during that login, the shard still has
-     * to confirm the connection, or {@link #applyLastClosure} would never run.
+     * Registers a shard that turns out to know a session that came from another gateway. If the client has left during that login, the
+     * shard still has to confirm the connection, or {@link #applyLastClosure} would never run.
      */
     void register(ClientSession session, int shard) {
         session.shards().register(shard);
@@ -180,7 +183,10 @@ final class Presence {
         }
     }
 
-    /** Whether a later login with the same token is sure to win over this one: by its attempt, or because the former gateway decides. */
+    /**
+     * Whether a later login with the same resume token is sure to get a higher epoch than this one. That holds if the client numbers its
+     * login attempts, or if the former gateway has confirmed the move and so has put the logins in order.
+     */
     private static boolean isOrdered(ClientSession session) {
         return session.logins().attempt() > 0 || session.shards().isMoveConfirmed();
     }
@@ -218,7 +224,9 @@ final class Presence {
         }
     }
 
-    /** A new stream to this shard begins: its leader may not know which sessions are online here, nor their pending requests. */
+    /**
+     * Resends the online sessions and their pending requests at the start of a new stream, because the shard's leader may not know them.
+     */
     void announceAll(int shard) {
         for (ClientSession session : sessions.all()) {
             session.shards().onStreamStarted(shard);
@@ -235,8 +243,8 @@ final class Presence {
     }
 
     /**
-     * Repeats the pending requests, because a leader that is new since the session went offline does not have them. The client gets
-     * LOCK_LOST for what expired before it gets new snapshots.
+     * Brings a session back online when its idle client sends something again. Repeats the pending requests, because a leader that is new
+     * since the session went offline does not have them. The client gets LOCK_LOST for what expired before it gets new snapshots.
      */
     void onActiveAgain(ClientSession session) {
         bringOnline(session);
@@ -246,7 +254,7 @@ final class Presence {
 
     /** The session's present connection is over. */
     void onConnectionClosed(ClientSession session, Closure closure) {
-        // Whatever fails here, the shards must learn of the end, or the session's locks would never expire.
+        // Even if this throws, the shards must learn that the connection has ended, or the session's locks would never expire.
         FailureScope.CONNECTION.run(() -> subscriptions.removeAll(session));
         if (session.isOnline()) {
             shardSender.announceOffline(session, returnMillis(session, closure));
@@ -314,7 +322,7 @@ final class Presence {
     /**
      * The session cannot be resumed, and a new one begins on its connection.
      *
-     * @param isSuperseded whether it goes on at another node
+     * @param isSuperseded whether a later login has resumed the session at another node
      */
     void abandon(ClientSession session, boolean isSuperseded) {
         session.disconnect(Closure.OTHER);

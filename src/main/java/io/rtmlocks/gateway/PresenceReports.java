@@ -14,7 +14,7 @@ import io.rtmlocks.wire.CloseCode;
 /**
  * Handles what the shards report about this gateway's sessions: in which epoch and at which gateway they know them, and what they own.
  *
- * @param address that of this gateway
+ * @param address the address of this gateway
  */
 record PresenceReports(
         String address,
@@ -54,7 +54,10 @@ record PresenceReports(
         }
     }
 
-    /** The session may be online here, if the shard has applied the end of its connection to another gateway. */
+    /**
+     * Handles a shard's report that it has taken the session offline. The session may still be online here, because the report can be about
+     * its connection to another gateway.
+     */
     void onOfflineApplied(ClientSession session, int shard, Effect.OfflineApplied effect) {
         if (session.epoch() == effect.epoch()) {
             presence.onOfflineApplied(session, shard);
@@ -64,7 +67,7 @@ record PresenceReports(
     }
 
     /**
-     * The shard does not know the session in the epoch of the caller.
+     * Handles a shard's report that the session is not online there in the epoch in which the command was sent.
      *
      * @param knownEpoch the epoch that it knows, 0 for none
      * @param knownGateway the gateway at which the shard knows the session; empty if there is none, or the shard does not name it
@@ -86,7 +89,7 @@ record PresenceReports(
         }
     }
 
-    /** @param requestId 0 for what the gateway asked by itself: the snapshot of a channel */
+    /** @param requestId 0 if the gateway itself made the request, to get the snapshot of a channel */
     private void resend(ClientSession session, long requestId) {
         PendingRequest pending = session.requests().sentAs(requestId);
         if (requestId == 0) {

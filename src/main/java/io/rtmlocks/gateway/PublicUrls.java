@@ -17,7 +17,10 @@ import java.util.TreeMap;
  */
 final class PublicUrls {
 
-    /** An announcement may be lost, or come before its node is known. So it is repeated after 1, 2, 4 … refreshes, up to this many. */
+    /**
+     * The longest pause between two announcements of the URL, in calls of {@link #refresh}. An announcement may be lost, or arrive before
+     * the receiver knows the node, so it is repeated with pauses that double up to this limit.
+     */
     static final int PAUSE_REFRESHES_MAX = 32;
 
     private final NodeBus bus;

@@ -26,7 +26,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
 
     private static final char SEPARATOR = '/';
 
-    /** Longer than a response takes. */
+    /** How long to wait for the other gateway. It is longer than any regular response stays open. */
     private static final int TIMEOUT_MILLIS = 30_000;
 
     private final NodeBus bus;
@@ -50,7 +50,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
         }
     }
 
-    /** @param connections those of this gateway */
+    /** @param connections supplies the HTTP connections of this gateway */
     RequestForwarder(
             NodeBus bus,
             SessionRegistry sessions,
@@ -120,7 +120,7 @@ final class RequestForwarder implements HttpConnections.Gateways {
         });
     }
 
-    /** Ends the responses that will not come. Called periodically. */
+    /** Ends the responses that have timed out, or whose gateway is down. Called periodically. */
     void sweep() {
         for (Iterator<PendingResponse> all = pendingResponses.values().iterator(); all.hasNext(); ) {
             PendingResponse pending = all.next();

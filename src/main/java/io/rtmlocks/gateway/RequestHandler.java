@@ -45,7 +45,7 @@ record RequestHandler(
         int metadataBytesMax) {
 
     /**
-     * @param cost of the frame
+     * @param cost the units of work to charge for the frame
      * @return whether the request is under way, and has been charged for; otherwise it has been refused
      */
     boolean onRequest(ClientConnection connection, ClientSession session, RequestFrame frame, int frameLength, int cost)

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out which shards a session uses when it comes from another gateway, and answers that question for sessions that leave this one.
  *
- * <p>The former gateway names the shards. If the session has moved on from there, the question follows it. If no gateway can tell, the
- * leaders are asked outside their logs, in one search for all sessions that arrive together. Either way, only the shards that know the
- * session write anything. A gateway that does not answer may only be cut off, and deliver requests later, so the next logins search
- * again. Confined to the gateway's context.
+ * <p>The former gateway names the shards. If the session has moved on from there, that gateway forwards the question. If no gateway can
+ * tell, the leaders are asked in a <em>search</em>, which needs no log entry and covers all sessions that arrive together. Either way, only
+ * the shards that know the session write anything. A gateway that does not answer may only be cut off, and deliver requests later, so the
+ * next logins search again. Confined to the gateway's context.
  */
 final class SessionLocator {
 
-    /** A node that has stopped never confirms that it has let go of the session. */
+    /** How long to wait for the former gateway to confirm a transfer. If its node has stopped, the confirmation never comes. */
     private static final int TRANSFER_TIMEOUT_MILLIS = 1_000;
     /** How often a transfer may follow a session from one gateway to the next. */
     private static final int HOPS_MAX = 4;
@@ -64,7 +64,7 @@ final class SessionLocator {
     }
 
     /**
-     * A login resumes the session.
+     * Starts to find the shards of a session that a login is resuming.
      *
      * @param origin null for a session of this gateway
      */
@@ -103,7 +103,10 @@ final class SessionLocator {
                 .forEach(this::onTimeout);
     }
 
-    /** Another gateway takes a session over. The confirmation has what this gateway knows of it and could not deliver. */
+    /**
+     * Handles another gateway's request to take a session over. The confirmation names the session's shards, and contains the frames that
+     * this gateway could not deliver.
+     */
     void onTransfer(SessionTransfer transfer) {
         boolean isOwn = transfer.gateway().equals(bus.address());
         ClientSession session = isOwn ? null : sessions.byId(transfer.sessionId());
@@ -124,8 +127,8 @@ final class SessionLocator {
     }
 
     /**
-     * @return null unless this gateway has issued the token or has had a login with it. Otherwise the session may have used any shard at
-     *     the gateway that did.
+     * @return the session's shards and epoch, if this gateway has issued the resume token or has had a login with it. Otherwise null,
+     *     because the session has since been at another gateway, where it may have used any shard
      */
     private static SessionTransfer.@Nullable Location locationOf(ClientSession session, SessionTransfer transfer) {
         boolean isSentToIssuer = transfer.hopsLeft() == HOPS_MAX;
@@ -177,7 +180,10 @@ final class SessionLocator {
         dueForSearch.add(session);
     }
 
-    /** A search in the former stream has no answer. The logins have waited for this leader, so they do not wait for the next search. */
+    /**
+     * Repeats the shard's searches, because those in the former stream will not be answered. They are sent at once, since the logins have
+     * already had to wait for this leader.
+     */
     void onStreamStarted(int shard) {
         searches.values().removeIf(search -> search.shard == shard);
         sendSearches(

@@ -44,7 +44,9 @@ final class SessionReplies {
     /** Latencies end at this time, so that the clock is read once for a whole batch of replies. */
     private long batchReceivedNanos;
 
-    /** The requests that have shared a read get the same reply object, one after the other. */
+    /**
+     * The latest encoded reply to a read. Requests that have shared a read get the same reply object in a row, so it is encoded only once.
+     */
     private @Nullable Encoded latestRead;
 
     private record Encoded(StampedReply reply, SharedReply frame) {}
@@ -70,7 +72,10 @@ final class SessionReplies {
         batchReceivedNanos = meters.nowNanos();
     }
 
-    /** Drops a reply to a request that is not pending, unless it ends a wait that the session has brought from another gateway. */
+    /**
+     * Passes a shard's reply on to the client. Drops a reply to a request that is not pending, unless it ends a wait that the session has
+     * brought from another gateway.
+     */
     void onReplied(ClientSession session, int shard, Effect.Replied effect) {
         PendingRequest pending = session.requests().answeredBy(effect);
         if (pending != null && subscriptions.takesReply(session, pending, effect)) {
@@ -126,7 +131,7 @@ final class SessionReplies {
         return latestRead.frame;
     }
 
-    /** Call this after each batch. */
+    /** Releases the cached encoding of the latest read. Call this after each batch of effects. */
     void forgetSharedReply() {
         if (latestRead != null) {
             latestRead.frame.close();
@@ -183,8 +188,8 @@ final class SessionReplies {
     }
 
     /**
-     * The outcome is unknown if another copy of the request may be applied: one that the shard got earlier, or one that the client sends
-     * on its next connection before it reads this refusal.
+     * Tells the client that the shard's leader has refused its request. The outcome is unknown if another copy of the request may be
+     * applied: one that the shard got earlier, or one that the client sends on its next connection before it reads this refusal.
      */
     void onNotAccepted(ClientSession session, Effect.NotAccepted refusal) {
         Shortage shortage = Shortage.of(refusal);
@@ -201,7 +206,10 @@ final class SessionReplies {
         refuse(session, pending, code, shortage.reason, shortage.cause);
     }
 
-    /** The refusal is not kept for a later connection, because the client repeats the request there, and that may succeed. */
+    /**
+     * Refuses a request that the gateway could not send to its shard. The refusal is not kept for a later connection, because the client
+     * repeats the request there, and that may succeed.
+     */
     void onNotSent(ClientSession session, long number, String reason, @Nullable ErrorCause cause) {
         PendingRequest pending = session.requests().sentAs(number);
         if (pending != null

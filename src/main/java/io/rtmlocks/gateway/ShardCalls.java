@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardCalls {
 
-    /** About the length of a lock, or of an item without its value, in JSON. */
+    /** The approximate length in JSON of a lock, or of a storage item without its value. */
     private static final int ELEMENT_LENGTH = 128;
 
     private final ShardSender shardSender;
@@ -68,7 +68,9 @@ final class ShardCalls {
     /** Attempts with the same idempotency key have the same session. */
     private final Map<String, List<Attempt>> attemptsBySession = new LinkedHashMap<>();
 
-    /** The ends of attempts that their shard has not confirmed, by session. Each new stream repeats them. */
+    /**
+     * The commands that tell a shard that an attempt was given up, by session. Each new stream repeats them until the shard confirms them.
+     */
     private final Map<String, List<Departure>> departuresBySession = new LinkedHashMap<>();
 
     private boolean isDraining;
@@ -106,7 +108,10 @@ final class ShardCalls {
                     : 0;
         }
 
-        /** Includes pauses of this process, unlike the timeouts, because the shard keeps expiring its records of calls during a pause. */
+        /**
+         * The time since the call arrived. Unlike the timeouts, it includes pauses of this process, because the shard keeps expiring its
+         * records of calls during a pause.
+         */
         long ageMillis() {
             return timers.monotonicMillis() - receivedMonotonicMillis;
         }
@@ -262,7 +267,10 @@ final class ShardCalls {
         }
     }
 
-    /** A resent copy can arrive after the shard has forgotten the first one. Its refusal does not prove that the first one failed. */
+    /**
+     * Whether a resent copy may have arrived after the shard had forgotten the first copy. A rejection then does not prove that the first
+     * copy failed.
+     */
     private boolean mayHaveRunTwice(Attempt attempt) {
         return attempt.pending.isPossiblyApplied()
                 && attempt.ageMillis() >= attempt.waitMillis() + Call.WITHOUT_KEY_MILLIS;
@@ -293,7 +301,10 @@ final class ShardCalls {
                 : 0;
     }
 
-    /** The outcome is unknown rather than a failure, because the displacing attempt may be an abandoned one that was delayed. */
+    /**
+     * Ends an attempt that another one with the same idempotency key has displaced. The outcome is reported as unknown rather than as a
+     * failure, because the other attempt may be an abandoned one that was delayed.
+     */
     private void onTransferred(Effect.SessionTransferred effect) {
         String reason =
                 "another request with the same Idempotency-Key waits in the place of this one: send it again to learn the outcome";
@@ -301,7 +312,7 @@ final class ShardCalls {
                 .forEach(attempt -> fail(attempt, new Problem(ErrorCode.OUTCOME_UNKNOWN, reason)));
     }
 
-    /** The latest copy of a request was not applied. */
+    /** Fails the attempts of a request whose latest copy the shard did not apply. An earlier copy may still have been applied. */
     private void onNotApplied(String sessionId, long requestId, String reason, ErrorCause cause) {
         List<Attempt> attempts = findRequest(sessionId, requestId);
         attempts.forEach(
@@ -313,13 +324,13 @@ final class ShardCalls {
         findEpoch(caller.sessionId(), caller.epoch()).forEach(attempt -> giveUp(attempt, false, reason, cause));
     }
 
-    // Ends without a reply
+    // Calls that end without a reply from their shard
 
     void abandon(Caller abandoned) {
         find(abandoned.sessionId(), abandoned::equals).forEach(attempt -> giveUp(attempt, "the connection is closed"));
     }
 
-    /** Requests that do not wait still get their replies. */
+    /** Refuses new calls, and ends those that may wait for a lock, because the node is stopping. The others still get their replies. */
     void drain() {
         isDraining = true;
         all().stream()

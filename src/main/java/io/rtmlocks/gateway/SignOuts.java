@@ -84,7 +84,10 @@ final class SignOuts {
 
     // Logins
 
-    /** Fails with a {@link LoginRefusedException}. Completes immediately, unless the node has just started and does not know the blocks. */
+    /**
+     * Checks a verified token against the blocked users. The future fails with a {@link LoginRefusedException} if the token is refused. It
+     * completes immediately, unless the node has just started and does not know the blocks yet.
+     */
     Future<Access> admit(Access access) {
         if (sync.isLoaded()) {
             LoginRefusedException refusal = refusal(access);
@@ -96,15 +99,16 @@ final class SignOuts {
         return login.loaded.future().compose(v -> admit(access));
     }
 
-    /** @return why an access that was {@linkplain #admit admitted} is refused by now, null if it is not */
+    /** @return why a token that was {@linkplain #admit admitted} earlier is now refused, or null if it is still accepted */
     @Nullable
     LoginRefusedException refusal(Access access) {
         return SignOut.refusal(blocks.of(access.userId()), access, timers.utcMillis());
     }
 
     /**
-     * This runs only once for each block, so a failure must not leave any session of the user connected. If ending a session fails, closing
-     * its connection is enough: the shards revoke its locks when they get the block, and its next login is checked against the block.
+     * Ends the sessions of a blocked user. This runs only once for each block, so a failure must not leave any session of the user
+     * connected. If ending a session fails, closing its connection is enough: the shards revoke its locks when they get the block, and its
+     * next login is checked against the block.
      */
     private void endSessions(UserBlock block) {
         if (block.tokens() == null) {
@@ -156,7 +160,7 @@ final class SignOuts {
         return bytesInForce <= bytesMax && bytes <= 2 * bytesMax;
     }
 
-    /** A repeated call waits for the shards again. */
+    /** Lifts the user's block. If it is already lifted, the call still waits for all shards to confirm that, so it can be retried. */
     Future<BlockResult> lift(String userId) {
         UserBlock block = blocks.of(userId);
         if (!sync.isLoaded() || block == null) {

@@ -5,6 +5,20 @@
  * <p>{@link GatewayVerticle} creates the parts of one gateway. The gateways of a node share the listening port and the counts of the
  * overload guards. Their only shared state is in {@code GatewayVerticle.SharedState} and {@code NodeBus.LocalNode}.
  *
+ * <p>The sub-packages:
+ *
+ * <ul>
+ *   <li>{@code socket} accepts connections, and carries their frames over a WebSocket or HTTP
+ *   <li>{@code session} has the state that a gateway keeps for each session
+ *   <li>{@code upstream} sends commands to the leaders of the shards, and times requests out
+ *   <li>{@code fanout} manages subscriptions, and sends snapshots and events to the subscribers
+ *   <li>{@code api} serves the HTTP API for backends
+ *   <li>{@code budget} has the overload guards, which limit the work and memory that clients can use
+ *   <li>{@code web} serves the demo, the manual and the SDK as files
+ * </ul>
+ *
+ * <p>Where to look:
+ *
  * <ul>
  *   <li>Who handles a frame? {@link ClientConnection} and {@link Login} if it concerns no channel, and otherwise {@link RequestHandler}
  *   <li>Who handles what a shard sends? {@link ShardMessageHandler} checks the order of the stream, and {@link EffectHandler} passes each
@@ -27,9 +41,10 @@
  * the rights for each request, but the leader checks waiting requests again when the rights change, because a wait can outlive its gateway.
  *
  * <p>When a node is lost, all its clients arrive at the others. The {@link LoginQueue} resumes a limited number of sessions at a time,
- * owners and waiters first. Most clients are still waiting for their handshakes then, where no queue can order them. The heartbeats of a
- * crowded node therefore tell its clients in advance how long to wait unless they own or want a lock ({@code spreadMs}). Frames that have
- * waited behind a login get a turn of the event loop of their own, so that they do not hold up other clients.
+ * owners and waiters first. Most clients are still waiting for their handshakes then, and have not reached that queue. The heartbeats of a
+ * crowded node therefore tell its clients in advance how long to wait before they reconnect, unless they own or want a lock
+ * ({@code spreadMs}). Frames that have waited behind a login get a turn of the event loop of their own, so that they do not hold up other
+ * clients.
  */
 @NullMarked
 package io.rtmlocks.gateway;

@@ -30,7 +30,7 @@ final class ApiCall {
     private final List<CallId> sent = new ArrayList<>(1);
     private boolean isAbandoned;
 
-    /** @param scopedKey the idempotency key with the resource, null for none */
+    /** @param scopedKey the idempotency key combined with the route and the URL's parameters; null if the request has no key */
     ApiCall(
             Backend backend,
             Callers callers,
@@ -62,12 +62,12 @@ final class ApiCall {
         return scopedKey != null;
     }
 
-    /** The sender of the one request of this call that may change something. */
+    /** Creates the id under which this call's main request is sent. It is derived from the idempotency key, if there is one. */
     CallId newCaller() {
         return scopedKey == null ? callers.withoutKey() : callers.withKey(userId() + '\0' + scopedKey, fields);
     }
 
-    /** Sends the request that the fields make in the protocol. */
+    /** Builds the request for this operation from the call's fields, and sends it. */
     Future<Reply> send(Operation operation) throws BadFrameException {
         return send(fields.toRequest(operation));
     }
@@ -81,7 +81,7 @@ final class ApiCall {
         return backend.authorize(access, request, fields.ticket());
     }
 
-    /** Sends a read beside the call's own request, without a check of the rights. */
+    /** Sends a read without checking the rights. It does not use the idempotency key, so the call can still send its main request. */
     Future<Reply> read(Request request) {
         return sendAllowed(callers.withoutKey(), userId(), request);
     }
@@ -108,7 +108,7 @@ final class ApiCall {
         return backend.signOut(userId, banSeconds, revocation, remoteAddress).map(Response.NO_CONTENT);
     }
 
-    /** The connection has ended. */
+    /** Gives up the requests that this call has sent, because nobody waits for its response any more. */
     void abandon() {
         isAbandoned = true;
         sent.forEach(backend::abandon);

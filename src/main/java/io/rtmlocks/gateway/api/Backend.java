@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Backend extends SignOutService {
 
-    /** The caller of a request. A node that runs without tokens has only one. */
+    /** The user id of the caller. On a node that runs without tokens, all callers share one id. */
     static String userOf(Access access) {
         return access.userId().isEmpty() ? "backend" : access.userId();
     }
@@ -21,17 +21,21 @@ public interface Backend extends SignOutService {
     /** Checks the token of a request, as that of a login is checked. The user is empty if the node runs without tokens. */
     Future<Access> authenticate(@Nullable String token, int bodyBytes);
 
-    /** A large response costs its user more. */
+    /** Charges the user for the size of a response. */
     void onResponse(Access access, int bodyBytes);
 
-    /** @return the request as the rights and the ticket, if any, allow it */
+    /**
+     * Checks the request against the user's rights, and against the ticket if there is one.
+     *
+     * @return the request, restricted to what they allow
+     */
     Request authorize(Access access, Request request, @Nullable String ticket);
 
     /**
      * Sends a request to its shard, if the allowance admits it, and repeats it after a change of leader.
      *
-     * @param access of the user who pays for it
-     * @param userId the user of its session, see {@link io.rtmlocks.lock.model.Call}
+     * @param access identifies the user whose allowance is charged
+     * @param userId the user on whose behalf the request is made, see {@link io.rtmlocks.lock.model.Call}
      *
      * @return the reply of the shard, which may be a rejection
      */

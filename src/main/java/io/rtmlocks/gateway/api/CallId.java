@@ -6,6 +6,6 @@ import io.rtmlocks.lock.model.Caller;
 /**
  * Names one attempt of a request, see {@link io.rtmlocks.lock.model.Call}.
  *
- * @param hasKey whether the backend can repeat the request
+ * @param hasKey whether the request has an idempotency key, so that it can be retried safely
  */
 public record CallId(Caller caller, boolean hasKey) {}

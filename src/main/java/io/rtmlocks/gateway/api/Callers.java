@@ -11,8 +11,9 @@ import java.util.Base64;
 import java.util.Random;
 
 /**
- * Names the senders of calls, see {@link Call}. Every node derives the same session from the same idempotency key, so the
- * shard recognizes a retry wherever it arrives. The ids are shorter than those of logins, and never equal one. Confined to one context.
+ * Creates the session ids and request ids under which HTTP calls are sent to shards, see {@link Call}. Every node derives the same session
+ * from the same idempotency key, so the shard recognizes a retry wherever it arrives. These session ids are shorter than those of logged-in
+ * clients, so the two cannot collide. Confined to one context.
  */
 final class Callers {
 
@@ -36,7 +37,7 @@ final class Callers {
         return new CallId(new Caller(encode(id), ++lastAttempt, 1), false);
     }
 
-    /** @param scopedKey the key, with its user and the resource */
+    /** @param scopedKey the idempotency key, combined with the user id and the resource */
     CallId withKey(String scopedKey, CallFields fields) {
         long format15Id = (ByteBuffer.wrap(Sha256.of(fields.format15Content())).getLong() >>> 1) | 1;
         long requestId = Call.requestIdOf(

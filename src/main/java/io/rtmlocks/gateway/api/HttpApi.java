@@ -45,13 +45,13 @@ public final class HttpApi {
     private static final String BEARER = "Bearer ";
     private static final int KEY_LENGTH_MAX = 255;
 
-    /** A path, and nothing that a client could take for another host. */
+    /** A valid {@code X-Forwarded-Prefix}: only a path, so that a client cannot mistake a {@code Location} for the URL of another host. */
     private static final Pattern PREFIX = Pattern.compile("((?:/[\\w.~%@:+-]+){1,32})/?");
 
     private final Backend backend;
     private final Callers callers;
 
-    /** Calls that have shared a read are answered one after the other, and share the encoding too. */
+    /** The latest list of locks with its JSON. Calls that have shared a read are answered in a row, so the list is encoded only once. */
     private WeakReference<EncodedList> latestList = new WeakReference<>(null);
 
     private record EncodedList(Described list, String json) {}
@@ -146,7 +146,7 @@ public final class HttpApi {
         throw new Problem(HttpURLConnection.HTTP_BAD_METHOD, ErrorCode.MALFORMED, "this path allows only " + methods);
     }
 
-    /** Vert.x leaves the body out of the response to HEAD. */
+    /** Treats HEAD as GET. Vert.x leaves the body out of the response to HEAD. */
     private static String methodOf(HttpServerRequest request) {
         return request.method().equals(HttpMethod.HEAD)
                 ? "GET"
@@ -160,7 +160,7 @@ public final class HttpApi {
                 : null;
     }
 
-    /** @return the idempotency key with the resource, null for none */
+    /** @return the idempotency key combined with the route and the URL's parameters; null for a GET, or if there is no key */
     private static @Nullable String scopedKeyOf(HttpServerRequest request, Route route, Map<String, Object> urlFields) {
         String key = route.method().equals("GET") ? null : request.headers().get("Idempotency-Key");
         if (key != null && (key.isEmpty() || key.length() > KEY_LENGTH_MAX)) {
@@ -206,7 +206,9 @@ public final class HttpApi {
         return latest.json;
     }
 
-    /** The path that a proxy has removed. Anybody may name it, because it changes nothing but the sender's own response. */
+    /**
+     * The path prefix that a proxy has removed. The header is accepted from any sender, because it only affects that sender's own response.
+     */
     private static String prefixOf(HttpServerRequest request) {
         Matcher prefix =
                 PREFIX.matcher(Objects.requireNonNullElse(request.headers().get("X-Forwarded-Prefix"), ""));
@@ -218,7 +220,7 @@ public final class HttpApi {
         refuse(request, new Problem(HttpURLConnection.HTTP_ENTITY_TOO_LARGE, ErrorCode.MALFORMED, reason));
     }
 
-    /** Also for a request that the server does not pass to {@link #onRequest}. */
+    /** Sends an error response. The server also calls this for requests that it does not pass to {@link #onRequest}. */
     public static void refuse(HttpServerRequest request, Problem problem) {
         HttpServerResponse response = request.response();
         if (problem.status() == HttpURLConnection.HTTP_UNAUTHORIZED) {

@@ -19,10 +19,13 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.Function;
 
-/** The operations on leases. A lease that another user has taken, or that is for another user, needs the right to delegate. */
+/**
+ * The operations on leases. The caller needs the right {@code delegate} to take a lease for another user, or to use a lease that another
+ * user has taken.
+ */
 final class LeaseActions {
 
-    /** As the name of a lock in a check of rights: only a rule for all locks of the channel matches it. */
+    /** Stands for all locks in a check of rights: only a rule that covers every lock of the channel matches the empty name. */
     private static final List<String> ALL_LOCKS = List.of("");
 
     /** No lease has this id. */
@@ -38,7 +41,7 @@ final class LeaseActions {
         Request.AcquireLock allowed = (Request.AcquireLock) call.authorize(asked);
         if (!owner.equals(call.userId())) {
             checkDelegation(call, asked.channel(), asked.allLockNames());
-            // The profile is that of the backend.
+            // Remove the profile that the token has added, because it describes the backend and not the owner.
             allowed = allowed.withTerms(asked.terms());
         }
         return call.sendAllowed(caller, owner, allowed)
@@ -76,8 +79,9 @@ final class LeaseActions {
     }
 
     /**
-     * The URL names neither the locks of the lease nor its taker. Unless the token allows the request for any of them, the lease is read
-     * first. It can only lose locks afterwards.
+     * Checks the rights for a request on an existing lease, and sends it. The URL says neither which locks the lease has nor who took it,
+     * so the lease is read first, unless the token allows the request for every lock and user. The check stays valid after that read,
+     * because a lease never gains locks.
      */
     private static Future<Reply> send(ApiCall call, Function<String, Request> requestFor) throws BadFrameException {
         String id = call.fields().text(LEASE_ID);
@@ -95,8 +99,8 @@ final class LeaseActions {
                 checkRights(call, request, (Lease.View) read.result());
                 return call.sendAllowed(call.newCaller(), call.userId(), request);
             }
-            // An earlier attempt may have ended the lease, and the shard still has its reply. If not, the read says how
-            // it has ended.
+            // If an earlier attempt of this call has ended the lease, the shard still has its reply, and a request with the same key
+            // fetches it. Otherwise the failed read says how the lease has ended.
             return call.hasKey() && isGone(read.cause())
                     ? call.sendAllowed(call.newCaller(), call.userId(), requestFor.apply(NO_LEASE))
                             .recover(failure -> Future.failedFuture(isGone(failure) ? read.cause() : failure))

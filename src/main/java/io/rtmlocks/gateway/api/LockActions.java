@@ -16,12 +16,12 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The operations on locks and storage. Each is the request of the protocol with the same fields. */
+/** The operations on locks and storage. Each maps to the WebSocket request that has the same fields. */
 final class LockActions {
 
     private LockActions() {}
 
-    /** A value, so that {@link HttpApi} recognizes the lists of calls that have shared a read. */
+    /** A list of locks. It is compared by value, so that {@link HttpApi} can reuse its JSON for calls that have shared a read. */
     record Locks(List<LockView> locks) implements Described {
 
         @Override
@@ -86,7 +86,7 @@ final class LockActions {
         return write(call, Operation.REMOVE_METADATA);
     }
 
-    /** A call owns no locks, so a guard means a grant of its user, such as one of a lease. */
+    /** Writes to the storage. An HTTP call owns no locks itself, so a lock guard refers to a grant of the calling user, such as a lease. */
     private static Future<Response> write(ApiCall call, Operation operation) throws BadFrameException {
         Request.WriteMetadata write = (Request.WriteMetadata) call.fields().toRequest(operation);
         Request.LockGuard guard = write.guard();

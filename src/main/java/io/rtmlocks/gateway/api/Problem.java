@@ -33,7 +33,7 @@ public final class Problem extends RuntimeException implements Described {
     private final transient @Nullable Described members;
     private long waitMillis;
 
-    /** @param members those beside the standard ones, or null */
+    /** @param members additional fields of the JSON object, or null */
     Problem(int status, ErrorCode code, String detail, @Nullable Described members) {
         super(detail, null, false, false);
         this.status = status;
@@ -55,7 +55,7 @@ public final class Problem extends RuntimeException implements Described {
         this(statusOf(code), code, detail, out -> out.text("cause", cause.name()));
     }
 
-    /** A failure that another part of the node has stated with a status. */
+    /** Creates a problem from an HTTP status that another part of the node has chosen, and derives the error code from it. */
     public static Problem ofStatus(int status, String detail) {
         ErrorCode code = switch (status) {
             case HTTP_BAD_REQUEST -> ErrorCode.MALFORMED;
@@ -66,14 +66,14 @@ public final class Problem extends RuntimeException implements Described {
         return new Problem(status, code, detail);
     }
 
-    /** The allowance of the caller is used up for this time. */
+    /** Creates the problem for a caller who has used up the allowance, and may retry after {@code waitMillis}. */
     public static Problem tooMuchWork(String detail, long waitMillis) {
         Problem problem = new Problem(ErrorCode.RATE_LIMITED, detail, ErrorCause.TOO_MUCH_WORK);
         problem.waitMillis = waitMillis;
         return problem;
     }
 
-    /** @param reply one with a rejection */
+    /** @param reply a reply that contains a rejection */
     public static Problem of(Request request, Reply reply) {
         Rejection rejection = Objects.requireNonNull(reply.rejection());
         Rejection.Detail detail = rejection.detail();
@@ -129,7 +129,7 @@ public final class Problem extends RuntimeException implements Described {
         return code;
     }
 
-    /** @return after what time the same request, with the same idempotency key, may have another outcome; 0 for never */
+    /** @return the value for {@code Retry-After}; 0 if a retry with the same idempotency key cannot have another outcome */
     long retryAfterSeconds() {
         return code.isRetryable() && code != ErrorCode.NOT_ACQUIRED
                 ? 1 + TimeUnit.MILLISECONDS.toSeconds(waitMillis)

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The path and the query of a request, decoded. The path is split first and never normalized, so a segment may be any name, even
- * {@code ..} or one with a slash. Bytes that are not UTF-8 are refused: a lenient decoder would make two names one.
+ * The path and the query of a request, decoded. The path is split first and never normalized, so a segment may be any name, even {@code ..}
+ * or one with a slash. Bytes that are not UTF-8 are refused: a lenient decoder would map different names to the same string.
  */
 record RequestTarget(List<String> segments, Map<String, List<String>> query) {
 
@@ -46,7 +46,7 @@ record RequestTarget(List<String> segments, Map<String, List<String>> query) {
         }
     }
 
-    /** @param part of the request, for the error */
+    /** @param part names the part of the request that is decoded, for the error message */
     static String utf8(byte[] bytes, String part) {
         try {
             return StandardCharsets.UTF_8

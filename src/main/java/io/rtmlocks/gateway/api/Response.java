@@ -6,7 +6,7 @@ import java.net.HttpURLConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request that has succeeded gets.
+ * The response to a successful request.
  *
  * @param body null for none
  * @param createdId the last segment of the path of what the request has created, null for nothing

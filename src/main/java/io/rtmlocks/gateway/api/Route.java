@@ -64,7 +64,10 @@ record Route(String method, List<String> template, Http fields, Action action) {
         return isMatch;
     }
 
-    /** The fields in the URL. A parameter of the query replaces the one of the path, since many clients cannot send {@code ..} there. */
+    /**
+     * The fields in the URL. A query parameter overrides the path parameter of the same name, because many clients cannot send a name such
+     * as {@code ..} in a path.
+     */
     Map<String, Object> fieldsIn(RequestTarget target) {
         Map<String, Object> values = new HashMap<>();
         for (int i = 0; i < template.size(); i++) {

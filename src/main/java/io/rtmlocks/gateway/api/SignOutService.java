@@ -5,7 +5,7 @@ import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.wire.ErrorCode;
 import io.vertx.core.Future;
 
-/** Ends all that a user has in the whole cluster, as an operator can. */
+/** Signs a user out in the whole cluster, as an operator can: ends the user's sessions and revokes their locks. */
 public interface SignOutService {
 
     /** For a gateway that is not part of a node. */

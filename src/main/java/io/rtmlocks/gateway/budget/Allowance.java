@@ -15,7 +15,7 @@ public final class Allowance {
     /** The time constant of {@link #weight}. */
     static final int WEIGHT_MILLIS = 1_000;
 
-    /** Long enough for the backlog to drain, and for the processors to do something else. */
+    /** How long {@link #enforce} lasts: long enough for the backlog to drain, and for the processors to do other work. */
     private static final int ENFORCED_MILLIS = 1_000;
 
     private static final int BURST_SECONDS = 10;

@@ -119,7 +119,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         intake = frames;
     }
 
-    /** When the budget has to close connections, it closes those that are logged in last. */
+    /** When the budget has to close connections, it begins with those that have not logged in. */
     public void setLoggedIn(boolean isLoggedIn) {
         allocation.setLoggedIn(isLoggedIn);
     }

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpRequest;
 /** Can delay the HTTP requests of one TCP connection, and is told when the buffer budget affects it. Called on its event loop. */
 public interface ConnectionGuard {
 
-    /** Slows nothing down, and reports nothing. */
+    /** A guard that delays no request and reports nothing. */
     ConnectionGuard NONE = new ConnectionGuard() {};
 
     /** @return how long the request must wait before it is checked again; 0 if it may begin now */
@@ -21,7 +21,7 @@ public interface ConnectionGuard {
      */
     default void chargeFloodLimit(int cost) {}
 
-    /** Decodes a large read of a connection without a login, now or in a later turn. */
+    /** Runs the decoding of a large chunk of input from a connection without a login, now or in a later turn of the event loop. */
     default void decodeInTurn(Runnable decoding) {
         decoding.run();
     }

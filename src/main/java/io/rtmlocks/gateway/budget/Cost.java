@@ -51,7 +51,7 @@ public final class Cost {
         return auth.algorithms().stream().mapToInt(Cost::ofSignature).max().orElse(0);
     }
 
-    /** The time grows with the cube of a curve's size. */
+    /** The cost of verifying a signature. For elliptic curves, it grows with the cube of the key size. */
     private static int ofSignature(TokenAlgorithm algorithm) {
         return switch (algorithm) {
             case ES256, EDDSA -> SIGNATURE;

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * refused if, in about the last second, they asked for at least half as much work as the heaviest user of the overloaded resource.
  * They are then held to the allowance for a second, so that the backlog can drain.
  *
- * <p>Only the thread is a gateway's own. Everything else is counted in one {@link NodeLoad}, so that the limits do not depend on the
- * number of gateways. Confined to the gateway's context.
+ * <p>Only the lateness of the thread is measured for each gateway. Everything else is counted in one {@link NodeLoad}, so that the limits
+ * do not depend on the number of gateways. Confined to the gateway's context.
  */
 public final class GatewayLoad {
 
@@ -43,7 +43,7 @@ public final class GatewayLoad {
 
     private static final int LATE_MILLIS = 100;
 
-    /** One late tick may be a pause of the process. */
+    /** An overload needs this many late ticks in a row, because a single one may be due to a pause of the process. */
     private static final int LATE_TICKS_MIN = 2;
 
     private static final int STRAINED_MILLIS = 10_000;
@@ -107,7 +107,7 @@ public final class GatewayLoad {
             this.endMillis = endMillis;
         }
 
-        /** Does nothing when it is called again. */
+        /** Removes the work from the backlog. Does nothing when it is called again. */
         public void finish() {
             if (!isOver) {
                 isOver = true;

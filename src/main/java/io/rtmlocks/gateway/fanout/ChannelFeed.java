@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * This gateway's subscription to a channel, which all its sessions share. It exists while one of them is subscribed.
  *
- * <p>A subscriber that needs a snapshot waits for the next read of the channel. The read is answered in its place among the shard's
- * commands, so the snapshot has every change that was complete before the subscriber asked, and the events after it follow in the stream.
- * One read is under way at a time, and serves all who waited when it was sent. Reads of a large channel are spaced out, and carry only what
- * the gateway's {@linkplain LockListSync copy} lacks. If the node has no memory left for copies, each read carries all locks.
+ * <p>A subscriber that needs a snapshot waits for the next read of the channel. The shard answers the read in order with its commands, so
+ * the snapshot has every change that was complete before the subscriber asked, and the events after it follow in the stream. One read is
+ * under way at a time, and serves all who waited when it was sent. Reads of a large channel are spaced out, and carry only what the
+ * gateway's {@linkplain LockListSync copy} lacks. If the node has no memory left for copies, each read carries all locks.
  *
  * <p>The copy alone cannot serve a snapshot, because waiters, notes and absent owners change without a numbered event.
  */
@@ -39,7 +39,7 @@ final class ChannelFeed {
 
     private static final int READ_INTERVAL_MILLIS = 100;
 
-    /** A copy is of use only while subscribers keep arriving. */
+    /** The copy of the channel's locks is dropped after this time without a read, because it only helps while subscribers keep arriving. */
     private static final int COPY_KEPT_MILLIS = 30_000;
 
     private static final long NO_READ = 0;
@@ -97,7 +97,7 @@ final class ChannelFeed {
         return Math.max(lockCount, subscribers.size()) >= services.limits.largeFrom();
     }
 
-    /** @return a subscriber that is stopped */
+    /** @return the new subscriber, which gets nothing until it is started */
     Subscriber add(ClientSession session, Subscriber.Options options) {
         Subscriber subscriber = new Subscriber(session, this, services, options);
         if (subscribers.isEmpty()) {
@@ -134,13 +134,13 @@ final class ChannelFeed {
         }
     }
 
-    /** Any thread may ask. */
+    /** The number of subscribers that get this kind of event. Thread-safe. */
     @SuppressWarnings("EnumOrdinal")
     int receiversOf(EventKind kind) {
         return receiversByKind.get(kind.ordinal());
     }
 
-    /** @return what this gateway charges the event's publisher */
+    /** @return the units of work that this gateway charges the event's publisher */
     int onEvent(Effect.Published event, long committedNanos) {
         if (event instanceof StorageEvent storage) {
             subscribers.forEach(subscriber -> subscriber.onStorageChanged(storage));
@@ -164,7 +164,10 @@ final class ChannelFeed {
         asked.remove(subscriber);
     }
 
-    /** Events and the read under way may be lost, and the new leader does not know the copy. One read serves all subscribers again. */
+    /**
+     * Fetches a new snapshot for all subscribers, in one read. Events and the pending read may have been lost with the former stream, and
+     * the copy of the locks is valid for one stream only.
+     */
     void onStreamStarted() {
         dropCopy();
         readUnderWay = services.readNumbers.getAsLong();
@@ -211,7 +214,7 @@ final class ChannelFeed {
         return asked.stream().anyMatch(subscriber -> subscriber.options().includes(kind));
     }
 
-    /** Ignores the answer to a read of an earlier feed of the channel. */
+    /** Gives the snapshot to the subscribers that waited for it. Ignores the answer to any other read, such as one of an earlier feed. */
     void onRead(Effect.ChannelRead answer) {
         if (answer.read().number() != readUnderWay) {
             return;

@@ -46,7 +46,7 @@ public final class ChannelFeeds {
         return feedsByShard.computeIfAbsent(shard, key -> new LinkedHashMap<>());
     }
 
-    /** @return a subscriber that is stopped */
+    /** @return the new subscriber, which gets nothing until it is started */
     Subscriber add(ClientSession session, Subscriber.Options options) {
         ChannelKey channel = options.kinds().channel();
         return feedsOf(shardSender.shardOf(channel))
@@ -59,7 +59,7 @@ public final class ChannelFeeds {
         shardSender.streamOf(channel).announceNoSubscribers(channel);
     }
 
-    /** The shard sends this gateway the events of the channel. It is told to stop if there is no feed. */
+    /** Finds the feed for an event or snapshot that has arrived. If there is none, tells the shard to stop sending the channel's events. */
     private @Nullable ChannelFeed receiverOf(ChannelKey channel) {
         ChannelFeed feed = feedsOf(shardSender.shardOf(channel)).get(channel);
         if (feed == null) {
@@ -84,7 +84,7 @@ public final class ChannelFeeds {
         }
     }
 
-    /** @param subscriber that of the snapshot's session, if it has one */
+    /** @param subscriber the subscriber of the session that asked for the snapshot; null if that session is not subscribed */
     void onOwnSnapshot(@Nullable Subscriber subscriber, Effect.SubscriptionStarted snapshot) {
         ChannelFeed feed = receiverOf(snapshot.channel());
         if (feed != null && subscriber != null) {
@@ -92,13 +92,16 @@ public final class ChannelFeeds {
         }
     }
 
-    /** The subscriber is about to get a reply. It gets the earlier events first, and those of its own change right afterwards. */
+    /**
+     * Call this before sending the subscriber a reply. It sends the earlier events now, and schedules those that the request has caused to
+     * follow right after the reply.
+     */
     void catchUpAround(Subscriber subscriber) {
         subscriber.catchUp();
         scheduler.catchUp(List.of(subscriber));
     }
 
-    /** The gateway has handled a batch of effects. */
+    /** Call this after each batch of effects, to send the frames that must not wait for the next round of their channel. */
     public void onEffectsHandled() {
         scheduler.serveUrgent();
     }

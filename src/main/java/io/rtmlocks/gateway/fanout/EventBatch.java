@@ -20,7 +20,7 @@ final class EventBatch {
     /** A client that reads slowly is noticed between two writes, so one write must not be much larger than a socket's queue. */
     private static final int BYTES_MAX = 64 * 1024;
 
-    /** Grows along the chain. */
+    /** The position of this batch in the chain. */
     final long number;
 
     private final List<Effect.Published> events = new ArrayList<>(0);
@@ -40,7 +40,7 @@ final class EventBatch {
     /** When its first event was committed, see {@link io.rtmlocks.bus.EffectBatch}. */
     long committedNanos;
 
-    /** The events from one position up to another, and how many of each kind they are. */
+    /** The encoded events from {@code from} up to, but excluding, {@code to}, with the number of events of each kind. */
     record Encoding(int from, int to, TextFrame frame, Map<EventKind, Integer> countsByKind) {}
 
     EventBatch(long number) {
@@ -61,7 +61,7 @@ final class EventBatch {
         return next;
     }
 
-    /** Whether the event may be added: the numbers of a batch have no gap. */
+    /** Whether the event may be added: the batch must have room, and its sequence numbers must stay consecutive. */
     boolean takes(Effect.Published event) {
         return bytes < BYTES_MAX && (event.seq() == 0 || lastSeq == 0 || event.seq() == lastSeq + 1);
     }

@@ -24,10 +24,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class FanOut implements FanOutScheduler.Job {
 
-    /** Copying this much to a socket takes about as long as the call itself. */
+    /** This many bytes count as one more write, because copying them to a socket takes about as long as the system call itself. */
     private static final int BYTES_PER_WRITE = 16 * 1024;
 
-    /** A channel may have grown since its latest snapshot, so a few events are always kept for slow subscribers. */
+    /**
+     * At least this many bytes of events are kept for slow subscribers, even if the latest snapshot was smaller, because the channel may
+     * have grown since.
+     */
     private static final int KEPT_BYTES_MIN = 4 * 1024;
 
     private final ChannelFeed feed;
@@ -63,7 +66,11 @@ final class FanOut implements FanOutScheduler.Job {
         this.options = options;
     }
 
-    /** @param snapshot reflects the lock events up to {@code seq}, and all other events published so far */
+    /**
+     * Adds a subscriber, which gets the snapshot and then all later events.
+     *
+     * @param snapshot reflects the lock events up to {@code seq}, and all other events published so far
+     */
     Cursor join(Subscriber subscriber, TextFrame snapshot, long seq) {
         Cursor cursor = new Cursor(subscriber, snapshot.retain(), seq);
         cursors.add(cursor);
@@ -171,7 +178,7 @@ final class FanOut implements FanOutScheduler.Job {
         feed.onFanOutClosed(options);
     }
 
-    /** What a subscriber has not been sent yet. A write can close the socket, and the cursor with it. */
+    /** A subscriber's position in the chain of events. Any write can close the socket, which also closes the cursor. */
     final class Cursor {
         private final Subscriber subscriber;
         private @Nullable TextFrame snapshot;
@@ -180,7 +187,7 @@ final class FanOut implements FanOutScheduler.Job {
         private long seq;
         private boolean isClosed;
 
-        /** The cost of the present call of {@link #sendBefore}. */
+        /** The number of writes that the current call of {@link #sendBefore} has made. A long frame counts as several. */
         private int writes;
 
         private Cursor(Subscriber subscriber, TextFrame snapshot, long seq) {
@@ -258,7 +265,7 @@ final class FanOut implements FanOutScheduler.Job {
             return next != null;
         }
 
-        /** The subscriber gets nothing more. */
+        /** Removes the subscriber from this fan-out, and closes the fan-out if no subscriber is left. */
         void close() {
             isClosed = true;
             batch.readers--;

@@ -2,7 +2,7 @@
 package io.rtmlocks.gateway.fanout;
 
 /**
- * How a gateway shares its time among subscribers. Tests use small numbers, so that a few clients make a crowd.
+ * How a gateway shares its time among subscribers. Tests use small numbers, so that a few clients reach these thresholds.
  *
  * @param largeFrom a channel with this many locks, or this many subscribers at the gateway, is large (protocol/channels.md)
  * @param pausesFrom with fewer subscribers at the gateway, a channel never pauses between its rounds
@@ -10,6 +10,6 @@ package io.rtmlocks.gateway.fanout;
  */
 public record FanOutLimits(int largeFrom, int pausesFrom, int writesPerTurn) {
 
-    /** A turn takes a few milliseconds. */
+    /** With these limits, the writes of one event loop turn take a few milliseconds. */
     public static final FanOutLimits STANDARD = new FanOutLimits(100, 20, 512);
 }

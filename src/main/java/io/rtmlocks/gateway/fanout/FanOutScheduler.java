@@ -13,9 +13,10 @@ import java.util.concurrent.TimeUnit;
  * Spreads the writes to subscribers over turns of the event loop, so that a crowd on one channel delays neither other channels nor the
  * shards on the same thread. Jobs take turns. Confined to the gateway's context.
  *
- * <p>It also measures the turns. Each one books {@value #TIME_PER_COST} times its CPU time, and a channel that has finished a round
- * {@linkplain #pause pauses} until the booked time is over. So rounds leave most of the thread free, however many channels are busy, and
- * events wait only while they follow each other faster than that. Elapsed time would also count garbage collections and other threads.
+ * <p>It also limits the CPU time of these writes. Each turn reserves a period of {@value #TIME_PER_COST} times its CPU time, and a channel
+ * that has finished a round {@linkplain #pause pauses} until the reserved time is over. So rounds leave most of the thread free, however
+ * many channels are busy, and events wait only while they follow each other faster than that. CPU time is used because elapsed time would
+ * also count garbage collections and other threads.
  */
 final class FanOutScheduler {
 
@@ -27,7 +28,7 @@ final class FanOutScheduler {
     /** The longest time from the start of one round to the next, unless the round itself takes longer. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** Writes that can be interrupted. */
+    /** A series of writes that can be interrupted, and continued in a later turn. */
     interface Job {
 
         /** @return how much of the budget is left, which is 0 or less if the job has to be continued */
@@ -52,7 +53,7 @@ final class FanOutScheduler {
         this.bookedUntilNanos = lastTurnEndNanos;
     }
 
-    /** Begins after the present turn, so that one job covers all events of that turn. */
+    /** Schedules a job. It begins after the current turn of the event loop, so that it covers all events of that turn. */
     void add(Job job) {
         jobs.add(job);
         if (!isScheduled) {
@@ -63,7 +64,7 @@ final class FanOutScheduler {
 
     /** Runs the action when a channel may begin its next round. Call it from the job that has finished the round. */
     void pause(long roundStartNanos, Runnable action) {
-        // The cost of the present turn is booked before this timer fires.
+        // Wait for a timer first, so that bookedUntilNanos includes the cost of the current turn.
         context.owner().setTimer(1, id -> {
             long endNanos = Math.min(bookedUntilNanos, roundStartNanos + PAUSE_NANOS_MAX);
             long millis = TimeUnit.NANOSECONDS.toMillis(endNanos - lastTurnEndNanos) - 1;
@@ -91,7 +92,7 @@ final class FanOutScheduler {
         });
     }
 
-    /** The gateway has handled a batch of effects. */
+    /** Serves the subscribers that {@link #catchUp} has queued as urgent. Called after each batch of effects. */
     void serveUrgent() {
         for (Subscriber next = urgent.poll(); next != null; next = urgent.poll()) {
             next.catchUp();
@@ -110,12 +111,12 @@ final class FanOutScheduler {
                 }
             }
 
-            // Most of the cost is in flushing the sockets, which is a task ahead of this one.
+            // Measure in a later task, because most of the cost is in flushing the sockets, and that task is already queued.
             context.runOnContext(v -> bookTurn(clocks.cpuNanos().getAsLong() - startCpuNanos));
         } finally {
             isScheduled = !jobs.isEmpty();
             if (isScheduled) {
-                // The event loop reads its sockets before a timer, but not before another task.
+                // Use a timer, because the event loop reads its sockets before it runs a timer, but not between two tasks.
                 context.owner().setTimer(1, id -> runTurn());
             }
         }

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The feeds at all gateways of a node. They share one budget for their copies of large channels, and an event costs the same wherever its
- * receivers are. Thread-safe.
+ * The feeds at all gateways of a node. They share one budget for their copies of large channels, and an event's publisher is charged the
+ * same however the receivers are spread over the gateways. Thread-safe.
  */
 public final class NodeFeeds {
     private final Map<ChannelKey, List<ChannelFeed>> byChannel = new ConcurrentHashMap<>();

@@ -45,7 +45,10 @@ final class SnapshotFrames implements AutoCloseable {
                 && (snapshot.queues() != null || !options.includes(EventKind.QUEUE));
     }
 
-    /** Whether one of these grants is not among the listed owners of its lock. A session's snapshot lists all its own. */
+    /**
+     * Whether one of these grants is not among the listed owners of its lock. The session then needs its own snapshot, which always lists
+     * its grants.
+     */
     boolean omitsAny(Stream<GrantRef> grants) {
         return crowdedLocks.omitAny(grants);
     }

@@ -78,7 +78,10 @@ final class Subscriber {
     /** The latest storage of the channel, until the client has been sent all events. */
     private @Nullable StorageEvent owedStorage;
 
-    /** Whether the shard may have applied an unsubscribe, which a snapshot of its own would undo. */
+    /**
+     * Whether the shard may have applied an unsubscribe. The subscriber must not ask for its own snapshot then, because that would
+     * subscribe the session again.
+     */
     private boolean mayHaveLeft;
 
     Subscriber(ClientSession session, ChannelFeed feed, ChannelFeed.Services services, Options options) {
@@ -133,7 +136,7 @@ final class Subscriber {
         state = next;
     }
 
-    /** Events may be missing. */
+    /** Fetches a new snapshot, because the client may have missed events. */
     void renew() {
         if (state != State.STOPPED) {
             leaveState(State.STALE);
@@ -141,7 +144,7 @@ final class Subscriber {
         }
     }
 
-    /** After an unexpected failure, nobody knows what the client has received. */
+    /** Closes the connection after an unexpected failure, because it is unknown which frames the client has received. */
     void onWriteFailed() {
         ClientSocket socket = session.delivery().socket();
         if (socket != null) {
@@ -217,7 +220,9 @@ final class Subscriber {
         }
     }
 
-    /** The answer to a read that was sent while the subscriber waited. */
+    /**
+     * Handles a snapshot that was read for all waiting subscribers. If it omits a grant of this session, asks for one that lists the grant.
+     */
     void onSharedSnapshot(SnapshotFrames frames) {
         if (options.includes(EventKind.LOCK) && frames.omitsAny(session.grants().in(options.kinds.channel()))) {
             needsOwnSnapshot = true;
@@ -227,14 +232,20 @@ final class Subscriber {
         }
     }
 
-    /** A snapshot that this subscriber has asked for, or an earlier one of its session. */
+    /**
+     * Handles a snapshot that was made for this session alone. An earlier subscriber of the session may have asked for it, with other
+     * options.
+     */
     void onOwnSnapshot(SnapshotFrames frames) {
         if (state == State.AWAITING_OWN && frames.covers(options)) {
             onSnapshot(frames);
         }
     }
 
-    /** The shard repeats the session's losses when it confirms the session. A snapshot before that could show the next owner first. */
+    /**
+     * Uses the snapshot only if the shard has confirmed that the session is online, which is when it repeats any {@code LOCK_LOST}.
+     * Otherwise the client could see a lock's next owner before it learns that it has lost the lock.
+     */
     private void onSnapshot(SnapshotFrames frames) {
         if (!session.isOnline() || session.shards().isUnconfirmed(feed.shard())) {
             leaveState(State.STALE);

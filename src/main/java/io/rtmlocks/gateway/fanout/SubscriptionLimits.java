@@ -52,7 +52,7 @@ public record SubscriptionLimits(GatewayLimits limits, ConnectionMemory memory, 
         return new Refusal(ErrorCode.FAILED, reason, ErrorCause.TOO_MANY_SUBSCRIPTIONS);
     }
 
-    /** Subscribing stops the ttl that an unsubscribe has started, so it can keep a lock. */
+    /** An owner's subscription has priority, because it can keep a lock: unsubscribing starts the lock's ttl, and subscribing stops it. */
     private static Priority priorityOf(ClientSession session, ChannelKey channel, int sessionCount) {
         if (session.grants().in(channel).findAny().isPresent()) {
             return Priority.KEEP;

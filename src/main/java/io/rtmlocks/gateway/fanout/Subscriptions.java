@@ -47,7 +47,7 @@ public final class Subscriptions {
     private final GatewayMeters meters;
     private final TimerWheel timers;
 
-    /** @param isCompact the option of a request to subscribe, which concerns no shard */
+    /** @param isCompact the {@code compact} option of a request to subscribe. Only the gateway needs it, so it is not sent to the shard */
     private record Submitted(PendingRequest pending, boolean isCompact) {
 
         Subscriber.Options options() {
@@ -64,10 +64,10 @@ public final class Subscriptions {
         private final ChannelKey channel;
         private final Subscriber subscriber;
 
-        /** By request id, in the order in which they came. */
+        /** The requests that wait until {@link #change} is answered, by request id, in order of arrival. */
         private final Map<Long, Submitted> heldBack = new LinkedHashMap<>(0);
 
-        /** Null while the client does not count as subscribed. */
+        /** The options of the subscription that is in effect; null while the client does not count as subscribed. */
         private Subscriber.@Nullable Options accepted;
 
         /** The request to subscribe or unsubscribe that is under way. */
@@ -156,7 +156,7 @@ public final class Subscriptions {
         subscription.change = change;
         subscription.subscriber.catchUp();
         if (changedBy(session, change.pending) == null) {
-            // That write has closed the connection.
+            // Sending the outstanding events has closed the connection.
             return;
         }
         if (mayOwnIn(session, channel)) {
@@ -222,7 +222,10 @@ public final class Subscriptions {
         }
     }
 
-    /** The reply to an earlier request may have closed the connection. The client repeats its requests on the next one. */
+    /**
+     * Submits a held-back request, or drops it if sending an earlier reply has closed the connection. The client then repeats the request
+     * on its next connection.
+     */
     private void submitOrDrop(ClientSession session, Submitted next) {
         if (!session.isConnected()) {
             session.requests().fail(next.pending);
@@ -294,7 +297,10 @@ public final class Subscriptions {
         }
     }
 
-    /** A new owner may edit the storage as it knows it from events, so it must have the previous owner's writes before its grant. */
+    /**
+     * Sends the latest storage before a grant. The new owner may edit the storage as it knows it from events, so it must have the previous
+     * owner's writes first.
+     */
     public void beforeGrant(ClientSession session, ChannelKey channel) {
         Subscription subscription = channelsOf(session).get(channel);
         if (subscription != null) {
@@ -386,7 +392,10 @@ public final class Subscriptions {
         removeAll(session, pending -> send(session, pending, pending.request()));
     }
 
-    /** The session is evicted, or goes on at another gateway. This one must send nothing more for it. */
+    /**
+     * Ends the subscriptions of a session that is evicted or has moved to another gateway. Its held-back requests are dropped, because this
+     * gateway must send nothing more for it.
+     */
     public void abandonAll(ClientSession session) {
         removeAll(session, session.requests()::fail);
     }
@@ -409,12 +418,12 @@ public final class Subscriptions {
         }
     }
 
-    /** The client has read what was queued, or a shard has confirmed the session. */
+    /** Continues to send snapshots and events, after the client has read what was queued or a shard has confirmed the session. */
     public void proceed(ClientSession session) {
         List.copyOf(channelsOf(session).values()).forEach(each -> each.subscriber.proceed());
     }
 
-    /** The session may have missed events of all its channels. */
+    /** Fetches new snapshots of all the session's channels, because it may have missed events. */
     public void renewSnapshots(ClientSession session) {
         List.copyOf(channelsOf(session).values()).forEach(each -> each.subscriber.renew());
     }

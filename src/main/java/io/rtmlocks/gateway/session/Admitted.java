@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
  *
  * @param userId the user who is charged for it
  * @param onDone to be run when it has its reply
- * @param outputBytesMax see {@link io.rtmlocks.lock.model.Command.ClientRequest}; asked once, and only if the request needs a copy of its
- *     own
+ * @param outputBytesMax see {@link io.rtmlocks.lock.model.Command.ClientRequest}; called at most once, and only if the reply needs a size
+ *     limit
  */
 public record Admitted(String userId, Runnable onDone, LongSupplier outputBytesMax) {}

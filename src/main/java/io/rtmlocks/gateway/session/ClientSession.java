@@ -182,14 +182,14 @@ public final class ClientSession {
         lastClosure = closure;
     }
 
-    /** Waits outlive a connection, so their bytes move to the next one. */
+    /** Switches to another connection. Waiting acquires outlive a connection, so their memory counts towards the new one from now on. */
     private void useSocket(@Nullable ClientSocket socket) {
         countInBuffers(-requestBytes);
         delivery.connect(socket);
         countInBuffers(requestBytes);
     }
 
-    /** @param bytes of a large request, which count towards the buffer budget until its reply; negative when it gets the reply */
+    /** @param bytes the memory of a large request, which counts towards the buffer budget; negative when the request has been answered */
     public void addRequestBytes(long bytes) {
         requestBytes += bytes;
         countInBuffers(bytes);

@@ -35,14 +35,14 @@ public final class FrameDelivery {
 
     private static final int RECENT_LOSSES_MAX = 64;
 
-    /** A client that acknowledges no heartbeat must not fill the memory. */
+    /** Limits the memory for a client that never acknowledges a heartbeat. */
     private static final int UNACKNOWLEDGED_LOSSES_MAX = 100;
 
     private final List<String> queuedFrames = new ArrayList<>();
     private final List<Effect.Loss> queuedLosses = new ArrayList<>();
     private final Deque<SentLoss> unacknowledgedLosses = new ArrayDeque<>();
 
-    /** Shards may report a loss twice. */
+    /** The latest lost locks, which are kept to filter out duplicates, because a shard may report a loss twice. */
     private final Set<Effect.Loss> recentLosses = new LinkedHashSet<>();
 
     private @Nullable ClientSocket socket;
@@ -141,7 +141,10 @@ public final class FrameDelivery {
         }
     }
 
-    /** The same for the reply to a read. A long one is not held back during a logout, because each request would need a copy of it. */
+    /**
+     * Sends the reply to a read, if the session has a connection. A long reply is not held back during a logout, because queueing it would
+     * need a separate copy for each request.
+     */
     public void sendIfConnected(SharedReply reply, long id, BooleanSupplier hasLocks) {
         ClientSocket current = socket;
         if (!reply.isLong()) {
@@ -164,7 +167,7 @@ public final class FrameDelivery {
         }
     }
 
-    /** Sends a frame before those that other sessions get in this turn. */
+    /** Sends a frame, and flushes its socket ahead of the other sockets in this turn of the event loop. */
     public void sendFirst(String frame) {
         if (socket != null) {
             socket.flushFirst();
@@ -197,7 +200,9 @@ public final class FrameDelivery {
         }
     }
 
-    /** Whether the client may not know of a loss. Its shard has to repeat it if the session moves to another gateway. */
+    /**
+     * Whether a {@code LOCK_LOST} is still unsent or unacknowledged. The shard has to repeat it if the session moves to another gateway.
+     */
     public boolean owesLoss() {
         return !queuedLosses.isEmpty() || !unacknowledgedLosses.isEmpty();
     }

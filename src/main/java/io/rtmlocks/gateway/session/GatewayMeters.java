@@ -35,7 +35,7 @@ public final class GatewayMeters {
     private final LimitReports limits;
     private final Counters<EventKind> eventsDelivered;
 
-    // A counter of replies begins with its first one: most errors never occur.
+    // These counters are created on first use, because most errors never occur.
     private final Map<Operation, Counter> successes = new EnumMap<>(Operation.class);
     private final Map<Failure, Counter> failures = new HashMap<>();
 

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Counts what the sessions of a gateway keep in memory beyond their connections: the whole of a closed session, and the losses that a
- * connected one remembers. Nothing is refused for this memory. Beyond its budget, the gateway forgets the oldest of these early:
+ * Counts what the sessions of a gateway keep in memory beyond their connections: the whole of a closed session, and the lost locks that a
+ * connected one remembers. No request is refused for lack of this memory. If the budget is exceeded, the gateway forgets the oldest of
+ * these early:
  *
  * <ol>
  *   <li>what no client would miss, such as a closed session without grants, waits and replies;
@@ -23,10 +24,10 @@ import java.util.function.Predicate;
  */
 public final class Leftovers {
 
-    /** A user's share is the budget divided by this. The same amount is freed at once, so that the sessions are rarely searched. */
+    /** A user's share is the budget divided by this. A cleanup also tries to get this far below the budget, so that cleanups are rare. */
     private static final int USER_SHARE_DIVISOR = 8;
 
-    /** In the order in which they were last counted. */
+    /** The memory of each session, in the order in which the sessions were last counted. */
     private final Map<ClientSession, Long> bytesBySession = new LinkedHashMap<>();
 
     private long bytes;

@@ -9,17 +9,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which gateway of this node has the session of a resume token, and which sessions went on at other nodes. The gateways of a node share it,
- * so that a token means the same at each. Thread-safe.
+ * Which gateway of this node has the session of a resume token, and which sessions have moved to other nodes. The gateways of a node share
+ * it, so that a token means the same at each. Thread-safe.
  */
 public final class NodeSessions {
 
     private static final int MOVED_SESSIONS_MAX = 10_000;
 
-    /** In the order of the logins. Two gateways can have the same token until they have agreed on which login is the later attempt. */
+    /**
+     * The gateways that have each resume token, in the order of the logins. Two gateways can have the same token until they have agreed on
+     * which login is the later attempt.
+     */
     private final Map<String, List<String>> gatewaysByToken = new HashMap<>();
 
-    /** A client whose login reply was lost at another node comes back with a token of this one. */
+    /**
+     * Where each session has moved. This is needed if the login reply of the other node was lost, because the client may then come back
+     * with a resume token that this node has issued.
+     */
     private final Map<String, String> nextGatewaysBySession = new LinkedHashMap<>();
 
     synchronized void onTokenValid(String token, String sessionId, String gateway) {
@@ -27,7 +33,7 @@ public final class NodeSessions {
         nextGatewaysBySession.remove(sessionId);
     }
 
-    /** The token is not valid any more, unless another gateway has the session meanwhile. */
+    /** Records that this gateway no longer accepts the token. It stays valid if another gateway has taken the session over with it. */
     synchronized void onTokenEnded(String token, String gateway) {
         List<String> gateways = gatewaysByToken.get(token);
         if (gateways != null && gateways.remove(gateway) && gateways.isEmpty()) {

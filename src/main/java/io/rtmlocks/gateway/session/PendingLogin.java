@@ -13,20 +13,23 @@ public interface PendingLogin {
     /** A shard reports what the session holds and waits for. */
     void onShardResumed(ClientSession session, int shard, Effect.Resumed resumed);
 
-    /** The gateway that had the session has let go of it, if it knew it. */
+    /** The session's former gateway has answered the request to hand the session over. */
     void onTransferConfirmed(ClientSession session, SessionTransfer.Confirmed confirmed);
 
     /**
-     * The session goes on at another gateway, by a later attempt with the same token.
+     * A later login attempt with the same resume token has resumed the session at another gateway, so this login must fail.
      *
      * @param laterGateway empty if it is not known
      */
     void onOutdated(ClientSession session, String laterGateway);
 
-    /** The session goes on at another node, with a later token than this login has: a new session begins. */
+    /** A login with a newer resume token has resumed the session at another node, so this login begins a new session. */
     void onSuperseded(ClientSession session);
 
-    /** The shards have not reported in time, or before the connection counts as idle. They report only sessions that are online. */
+    /**
+     * The login's timeout has passed, or its connection has become idle, before all shards have reported. An idle connection ends the login
+     * too, because shards report only sessions that are online.
+     */
     void onTimeout(ClientSession session);
 
     /** This is no longer the pending login of its session, whether it has finished, has failed or has been replaced. */

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The requests of a session that have no reply yet, in the order in which they came.
  *
  * <p>A client chooses its ids, and may give one to another request while a shard's answer to the first is still under way. An answer
- * therefore finds its request by the {@linkplain PendingRequest#number number} under which the gateway has sent it, and by its {@link
- * Subject}. The number of a read is the gateway's own. That of any other request is the client's id, because the shard has to recognize a
- * copy that comes through another gateway.
+ * therefore finds its request by the {@linkplain PendingRequest#number number} under which the gateway has sent it, and by its
+ * {@link Subject}. The gateway generates the number of a read. Any other request uses the client's id as its number, because the shard has
+ * to recognize a copy that comes through another gateway.
  *
  * <p>It also remembers which ids the client may have used before. If a request with such an id fails, the gateway cannot promise that it
  * had no effect, because an earlier copy may have been applied.
@@ -38,7 +38,10 @@ public final class PendingRequests {
 
     private long highestEarlierId;
 
-    /** Only the subject is kept, because the request can be large, and no budget counts it after its reply. */
+    /**
+     * Identifies the session's latest acquire. Only the subject is kept, because the request can be large, and no budget counts it after
+     * its reply.
+     */
     private @Nullable Subject latestAcquire;
 
     public int size() {
@@ -87,7 +90,7 @@ public final class PendingRequests {
      * Adds a request of the client, in place of an earlier one with its id. An exact copy of a read keeps its number, so that a client that
      * repeats it faster than the shard answers still gets a reply.
      *
-     * @param readNumbers negative, and never the same twice
+     * @param readNumbers supplies unique negative numbers for reads
      */
     public PendingRequest add(long id, Request request, LongSupplier readNumbers, long receivedNanos) {
         PendingRequest earlier = byId.get(id);
@@ -127,7 +130,7 @@ public final class PendingRequests {
         read.withhold();
     }
 
-    /** The request gets its outcome. Returns false when it is not pending any more. */
+    /** Removes a request whose outcome is now known. Returns false if it was no longer pending. */
     public boolean complete(PendingRequest request) {
         boolean isPending = fail(request);
         if (isPending) {
@@ -136,7 +139,7 @@ public final class PendingRequests {
         return isPending;
     }
 
-    /** The gateway replies in place of the shard. Returns false when the request is not pending any more. */
+    /** Removes a request that the gateway ends without an answer from its shard. Returns false if it was no longer pending. */
     public boolean fail(PendingRequest request) {
         boolean isPending = remove(request);
         if (isPending) {
@@ -150,7 +153,10 @@ public final class PendingRequests {
         return byId.remove(request.id, request);
     }
 
-    /** If there are too many such ids, the oldest one is dropped, and all ids up to it count as possibly applied from then on. */
+    /**
+     * Remembers that the request with this id may have been applied. If there are too many such ids, the oldest one is dropped, and all ids
+     * up to it count as possibly applied from then on.
+     */
     public void markOutcomeUnknown(long id) {
         unknownOutcomes.add(id);
         if (unknownOutcomes.size() > UNKNOWN_OUTCOMES_MAX) {
@@ -171,7 +177,7 @@ public final class PendingRequests {
                         .sum();
     }
 
-    /** Gives up the room for requests that are gone, because a map never shrinks by itself. */
+    /** Copies the maps to free their unused capacity, because a hash map never shrinks by itself. */
     void trim() {
         byId = new LinkedHashMap<>(byId);
         readsByNumber = new HashMap<>(readsByNumber);
@@ -253,7 +259,7 @@ public final class PendingRequests {
             forShard = newForShard;
         }
 
-        /** The request waits at the gateway, see {@code Subscriptions}. */
+        /** Keeps the request from being sent to its shard, for example while it waits for a change in {@code Subscriptions}. */
         public void withhold() {
             forShard = null;
         }
@@ -290,7 +296,10 @@ public final class PendingRequests {
             end();
         }
 
-        /** A replaced request ends without a reply. Its work stays in the backlog until it times out, so that resending has a cost. */
+        /**
+         * Frees the request's buffer memory. If a request is replaced and so gets no reply, its work stays in the backlog until it times
+         * out, so that resending has a cost.
+         */
         private void end() {
             hasEnded = true;
             freeBuffer.run();

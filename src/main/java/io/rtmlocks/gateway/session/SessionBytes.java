@@ -18,16 +18,19 @@ public final class SessionBytes {
     /** Once it is decoded, a write of many small keys takes this many times the size of its frame. */
     public static final int DECODED_FACTOR = 5;
 
-    /** An element of a map or a set, or a string without its characters. */
+    /** The size of an entry in a map or a set, or of a string without its characters. */
     static final int ENTRY_BYTES = 64;
 
     /** The fixed size of a closed session, including its timer and its resume tokens. */
     private static final int CLOSED_SESSION_BYTES = 3 << 10;
 
-    /** The user id is also in both resume tokens, in base64. */
+    /** How many times the size of the user id is counted. Both resume tokens contain the id too, in base64. */
     private static final int USER_ID_COPIES = 6;
 
-    /** Includes room for a loss with a reason, because a closed session is not counted again when it loses a grant. */
+    /**
+     * The size of a grant, with room for a {@code LOCK_LOST} and its reason, because a closed session is not counted again when it loses a
+     * lock.
+     */
     private static final int GRANT_BYTES = 1 << 10;
 
     private SessionBytes() {}

@@ -34,7 +34,7 @@ public final class SessionGrants {
 
     private final NavigableMap<GrantRef, Integer> shardsByGrant = new TreeMap<>(BY_LOCK);
 
-    /** The bootstrap in which each shard last confirmed the session. */
+    /** Each shard's bootstrap id when it last confirmed the session. Another id means that the shard has been bootstrapped again. */
     private final Map<Integer, String> bootstrapIdsByShard = new HashMap<>();
 
     /**
@@ -98,7 +98,7 @@ public final class SessionGrants {
                 .sum();
     }
 
-    /** @return null when they are too many */
+    /** @return the grants to list in a heartbeat, or null if there are too many */
     public @Nullable Collection<GrantRef> listed() {
         return shardsByGrant.size() > LoginOptions.HELD_MAX ? null : shardsByGrant.keySet();
     }

@@ -16,16 +16,16 @@ public final class SessionLogins {
 
     private static final int EPOCH_BITS = 20;
 
-    /** Leaves room for the epochs between two logins. */
+    /** Limits the offset that {@link #offsetEpoch} adds, so that enough epochs remain for coming back online between two logins. */
     private static final int EPOCH_OFFSET_MASK = (1 << 16) - 1;
 
-    /** Leaves room for the few epochs of a login whose reply was lost. */
+    /** The range of epochs for each login attempt. An attempt whose reply was lost uses only a few of them. */
     private static final int EPOCHS_PER_ATTEMPT = 256;
 
     private long count = 1;
     private long epoch = (count << EPOCH_BITS) + 1;
 
-    /** That of the last login, 0 if it named none. */
+    /** The attempt number of the last login, or 0 if the client sent none. */
     private int attempt;
 
     private String resumeToken = "";
@@ -63,12 +63,12 @@ public final class SessionLogins {
         return usedAttempt > 0 && usedAttempt < attempt && usedToken.equals(previousResumeToken);
     }
 
-    /** Whether the login at another gateway has the token of the last one, or a later token. */
+    /** Whether the login at the other gateway used the same resume token as the last login here, or a newer one. */
     public boolean mayYieldTo(SessionTransfer transfer) {
         return count <= transfer.loginCount();
     }
 
-    /** Whether the login at another gateway was sent before the last one. */
+    /** Whether the last login here is a later attempt with the same resume token than the login at the other gateway. */
     public boolean isLaterAttemptThan(SessionTransfer transfer) {
         return count == transfer.loginCount() && transfer.attempt() > 0 && transfer.attempt() < attempt;
     }
@@ -116,7 +116,10 @@ public final class SessionLogins {
         epoch = Math.max(epoch, firstEpochOf(attempt));
     }
 
-    /** Two nodes may take a session over at once with the same token. Different epochs let all shards agree on the later one. */
+    /**
+     * Adds a pseudo-random offset to the epoch. Two nodes may take a session over at once with the same token, and different epochs let all
+     * shards agree on which node wins.
+     */
     void offsetEpoch() {
         epoch += resumeToken.hashCode() & (attempt == 0 ? EPOCH_OFFSET_MASK : EPOCHS_PER_ATTEMPT / 2 - 1);
     }

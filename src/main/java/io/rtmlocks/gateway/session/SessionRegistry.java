@@ -34,7 +34,7 @@ public final class SessionRegistry {
     /**
      * What a resume token says of a session.
      *
-     * @param loginCount the number of its logins, that of the token included
+     * @param loginCount the number of the session's logins, including the one that issued the token
      * @param gatewayAddress the gateway that issued the token, or has the session since
      * @param hasMovedOn whether that gateway has taken the session from this node, which issued the token
      */
@@ -161,7 +161,7 @@ public final class SessionRegistry {
         return next == null || next.isEmpty() || next.equals(gatewayAddress) ? null : next;
     }
 
-    /** Whether the session of the token has had a later login with it at this gateway. */
+    /** Whether this gateway has already had a later login attempt with this resume token. */
     public boolean isOutdated(String resumeToken, int attempt) {
         ClientSession session = byResumeToken.get(resumeToken);
         return session != null && session.logins().isOutdated(resumeToken, attempt);
@@ -185,13 +185,17 @@ public final class SessionRegistry {
     /** @param nextGateway the gateway that has resumed the session, empty if it is not known */
     public void moveAway(ClientSession session, String nextGateway) {
         remove(session);
-        // The tokens show whether a gateway of this node has the session. A shard may name one that it has left since.
+        // Ignore a gateway of this node, because a shard may name one that the session has already left. NodeSessions finds the right one
+        // by the resume tokens.
         String elsewhere = isOwnNode(nextGateway) ? "" : nextGateway;
         nodeSessions.onMovedAway(
                 session.id(), session.logins().resumeToken(), session.logins().previousResumeToken(), elsewhere);
     }
 
-    /** If the session has meanwhile returned from another gateway, a new object has its id. That object stays in the registry. */
+    /**
+     * Removes the session and its resume tokens. If the session has meanwhile returned from another gateway, a new object has its id. That
+     * object stays in the registry.
+     */
     public void remove(ClientSession session) {
         byId.remove(session.id(), session);
         leftovers.remove(session);
@@ -199,7 +203,7 @@ public final class SessionRegistry {
         removeToken(session.logins().previousResumeToken());
     }
 
-    /** The last field is random, so that two tokens of one login differ. */
+    /** Creates a signed resume token. The last field is random, so that two tokens of one login differ. */
     private String sign(ClientSession session) {
         String loginCount = String.valueOf(session.logins().count());
         byte[] content = String.join(

@@ -29,10 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionShards {
 
-    /** Both parts can refer to a login and its connection, which the session must not keep in memory once the wait is over. */
+    /**
+     * A wait for the replies of shards. Both callbacks can refer to a login and its connection, so they are dropped together when the wait
+     * ends, to free that memory.
+     */
     private record Wait(IntPredicate isDispensable, Runnable onAllReplied) {}
 
-    /** Includes the vacated ones. */
+    /** The shards to which the session has been announced, including those in {@link #vacatedShards}. */
     private final BitSet registeredShards = new BitSet();
 
     private final BitSet vacatedShards = new BitSet();
@@ -41,11 +44,11 @@ public final class SessionShards {
     private final BitSet onlineShards = new BitSet();
 
     private final BitSet grantingShards = new BitSet();
-    /** The shards whose last report had waits. */
+    /** The shards in which the session was waiting for a lock, according to their last report. */
     private final BitSet waitingShards = new BitSet();
     /** The shards that were down at the last login, so that its reply says nothing of them. */
     private final BitSet unreportedShards = new BitSet();
-    /** The unreported shards that have had no leader since. Heartbeats confirm nothing about them. */
+    /** Those of the {@link #unreportedShards} that have had no leader since the login. Heartbeats confirm nothing about them. */
     private final BitSet absentShards = new BitSet();
 
     private final BitSet refusingShards = new BitSet(0);
@@ -82,7 +85,7 @@ public final class SessionShards {
                 .toList();
     }
 
-    /** The session comes from another gateway, which remembers it until that time. */
+    /** Records that the session has come from another gateway, which may remember it until the given time. */
     public void onMoved(long rememberedUntilMillis) {
         unconfirmedUntilMillis = rememberedUntilMillis;
     }
@@ -95,7 +98,10 @@ public final class SessionShards {
         return unconfirmedUntilMillis == Long.MIN_VALUE;
     }
 
-    /** While a move is unconfirmed, any shard may know the session, even one that has denied it or has been vacated. */
+    /**
+     * Marks the shards that have to be asked whether they know the session. Until the former gateway has confirmed the move, any shard may
+     * know it, even one that has denied that or has been vacated.
+     */
     public void markUncertain(int shardCount, long nowMillis) {
         if (nowMillis <= unconfirmedUntilMillis) {
             uncertainShards.set(0, shardCount);
@@ -112,7 +118,7 @@ public final class SessionShards {
         return uncertainShards.stream().boxed().toList();
     }
 
-    /** The session does not use this uncertain shard. */
+    /** Records that the session has turned out not to use this shard. */
     public void onUnused(int shard) {
         uncertainShards.clear(shard);
         unreportedShards.clear(shard);
@@ -160,7 +166,7 @@ public final class SessionShards {
 
     /**
      * Whether every shard that may know the session has seen it online in this epoch. If not, a later login with the same token can have a
-     * lower epoch, and a logout from here would end it.
+     * lower epoch, and a logout from here would end the session under that login.
      */
     public boolean haveAllConfirmed() {
         return uncertainShards.isEmpty() && registeredShards.stream().allMatch(onlineShards::get);
@@ -171,7 +177,7 @@ public final class SessionShards {
         refusingShards.set(shard);
     }
 
-    /** Whether that has happened since the previous call. */
+    /** Whether {@link #onRefusal} has been called for this shard since the previous call of this method. */
     public boolean takeRefusal(int shard) {
         boolean hasRefused = refusingShards.get(shard);
         refusingShards.clear(shard);
@@ -202,7 +208,7 @@ public final class SessionShards {
                 && (waitingShards.get(shard) || !resumed.heldLocks().isEmpty());
     }
 
-    /** Whether the last login reply lacks a shard in which the session may have something. */
+    /** Whether the last login reply was incomplete, because a shard that may have locks or waits of the session was down. */
     public boolean isPartlyReported() {
         return !unreportedShards.isEmpty();
     }
@@ -245,7 +251,9 @@ public final class SessionShards {
         await(new BitSet(), shard -> false, action);
     }
 
-    /** Waits for the registered shards and these, and for no others any more. Runs the action at once when there are none. */
+    /**
+     * Waits for the registered shards and {@code moreShards}, replacing any earlier wait. Runs the action at once if no reply is needed.
+     */
     private void await(BitSet moreShards, IntPredicate isDispensable, Runnable action) {
         awaitedShards.clear();
         awaitedShards.or(registeredShards);
@@ -278,14 +286,14 @@ public final class SessionShards {
         finishIfComplete();
     }
 
-    /** Stops waiting, if that is still for this action. */
+    /** Stops waiting, unless the wait with this action has already ended or been replaced. */
     public void stopAwaiting(Runnable awaitingAction) {
         if (wait != null && awaitingAction == wait.onAllReplied) {
             stopAwaiting();
         }
     }
 
-    /** Runs the action if only dispensable shards are still awaited. */
+    /** Ends the wait and runs its action, if every shard has replied or may be skipped because it is down. */
     public void finishIfComplete() {
         Wait current = wait;
         if (current != null && awaitedShards.stream().allMatch(current.isDispensable)) {

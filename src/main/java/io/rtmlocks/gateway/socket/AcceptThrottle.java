@@ -37,7 +37,7 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
     /** Counts the open connections. */
     interface Room {
 
-        /** @return the limit that refuses the connection, or null; then it counts until it is closed */
+        /** @return the limit that refuses the connection, or null if it is admitted. An admitted connection counts until it is closed */
         @Nullable
         Limit take(Channel connection, String address);
     }
@@ -133,7 +133,7 @@ final class AcceptThrottle extends ChannelInboundHandlerAdapter {
         private final Map<String, RateLimit> addressLimits = new HashMap<>();
         private long lastSweepMillis;
 
-        /** @param isProxy whether an address is a trusted proxy, to which only the limit for all applies */
+        /** @param isProxy whether an address is a trusted proxy, to which only the total limit applies */
         AcceptRate(GatewayLimits limits, Predicate<String> isProxy, long nowMillis) {
             this.isProxy = isProxy;
             this.acceptsPerSecondPerAddress = acceptsPerSecond(limits.handshakesPerSecondPerAddress());

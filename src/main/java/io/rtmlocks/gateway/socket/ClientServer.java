@@ -39,7 +39,7 @@ public final class ClientServer {
     /** Gets the connections of clients. */
     public interface ConnectionHandler {
 
-        /** @param isOriginAllowed whether the page of the client may connect. It learns a refusal from a close code */
+        /** @param isOriginAllowed whether the page of the client may connect. If not, the handler must tell it so with a close code */
         void onConnection(ClientSocket socket, boolean isOriginAllowed);
     }
 
@@ -63,9 +63,7 @@ public final class ClientServer {
     private final HttpConnections httpConnections;
     private @Nullable HttpServer server;
 
-    /**
-     * @param gateways for clients over HTTP
-     */
+    /** @param gateways forwards the requests of the HTTP transport to the gateway that has their connection */
     public ClientServer(
             Context context,
             TimerWheel timers,
@@ -93,7 +91,8 @@ public final class ClientServer {
     /**
      * Starts to accept connections. Fails when the port is taken.
      *
-     * @param port servers of one {@link Vertx} share it, and its connections, unless it is 0. A negative number stands for a free port
+     * @param port the port to listen on. Servers of one {@link Vertx} with the same number share the port and divide its connections,
+     *     unless the number is 0. A negative number stands for a free port
      * @param tls null for connections without TLS
      * @param otherPaths gets the requests for other paths than that of the protocol
      */
@@ -160,8 +159,8 @@ public final class ClientServer {
     }
 
     /**
-     * Any page may read the response, from which it learns whether it may connect. A page that may connect can also send cookies, which a
-     * sign-in gate in front of the node asks for.
+     * Sets the CORS headers. Any page may read the response, from which it learns whether it may connect. A page with an allowed origin may
+     * also send cookies, which an authenticating proxy in front of the node may require.
      */
     private void allowPageToRead(HttpServerRequest request) {
         List<String> origins = request.headers().getAll(HttpHeaders.ORIGIN);
@@ -206,7 +205,10 @@ public final class ClientServer {
         }
     }
 
-    /** Also answers a CORS preflight. Any page passes it, because the request that follows is checked, and tells the page why it fails. */
+    /**
+     * Answers an OPTIONS request, which may be a CORS preflight. Every origin passes the preflight, because the request that follows is
+     * checked, and its response can tell the page why it is refused.
+     */
     private static void listMethods(HttpServerRequest request) {
         String headers = request.getHeader(HttpHeaders.ACCESS_CONTROL_REQUEST_HEADERS);
         request.response()
@@ -218,7 +220,10 @@ public final class ClientServer {
                 .end();
     }
 
-    /** Such a request comes from a browser's address bar, or through a proxy that drops the headers of the handshake. */
+    /**
+     * Answers a request for {@code /rtm} that lacks the WebSocket upgrade. Such a request comes from a browser's address bar, or through a
+     * proxy that drops the headers of the handshake.
+     */
     private void requireUpgrade(HttpServerRequest request) {
         meters.refusalLog().noWebSocket(addressOf(request));
         request.response()
@@ -242,7 +247,10 @@ public final class ClientServer {
         }
     }
 
-    /** The URL stays in memory, and no real one is longer than this once {@link HttpRequestGate} has removed its query. */
+    /**
+     * Checks the path and the length of the URL. The length is limited because the URL stays in memory while the WebSocket is open. No
+     * legitimate URL exceeds the limit once {@link HttpRequestGate} has removed its query.
+     */
     private static boolean isForThisService(ServerWebSocketHandshake handshake) {
         String host = String.valueOf(handshake.headers().get(HttpHeaders.HOST));
         return handshake.path().equals(PATH) && host.length() + handshake.uri().length() <= URL_LENGTH_MAX;
@@ -253,7 +261,7 @@ public final class ClientServer {
         handshakeGuard.onUpgraded(webSocket, address);
         FrameTransport transport = new WebSocketTransport(webSocket, address, writeCoalescer);
         open(transport, isOriginAllowed(webSocket.headers(), webSocket.isSsl(), address));
-        // Vert.x keeps the handshake for as long as the WebSocket is open.
+        // Free the headers, because Vert.x keeps the handshake in memory for as long as the WebSocket is open.
         webSocket.headers().clear();
     }
 

@@ -23,12 +23,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConnectionLimits {
 
-    /** The node accepts this part of a limit beyond it: for sessions that resume, and to refuse the others with a reason. */
+    /**
+     * The node accepts an eighth more connections than a limit allows, so that sessions can resume and other clients learn why they are
+     * refused.
+     */
     public static final int HEADROOM_DIVISOR = 8;
 
     private static final int HEADROOM_MIN = 16;
 
-    /** Idle HTTP connections may use up this part of a limit. Anybody can open them, without logging in. */
+    /** Idle HTTP connections may use only a tenth of a connection limit, because anybody can open them without logging in. */
     private static final int IDLE_DIVISOR = 10;
 
     private final GatewayLimits limits;
@@ -39,7 +42,7 @@ public final class ConnectionLimits {
     private int openConnections;
     private int idleConnections;
 
-    /** @param connectionsMax in total. The node accepts an eighth more, to refuse them with a reason */
+    /** @param connectionsMax the limit for the whole node. The node accepts an eighth more, to refuse them with a reason */
     public ConnectionLimits(GatewayLimits limits, int connectionsMax, Predicate<String> isProxy, long nowMillis) {
         this.isProxy = isProxy;
         this.limits = limits;
@@ -47,7 +50,7 @@ public final class ConnectionLimits {
         this.handshakeLimit = new RateLimit(limits.handshakesPerSecond(), nowMillis);
     }
 
-    /** @return the limit that refuses the connection, or null; then it counts until {@link #releaseConnection} */
+    /** @return the limit that refuses the connection, or null if it is admitted. An admitted one counts until {@link #releaseConnection} */
     @Nullable
     synchronized Limit admitConnection(String address, long nowMillis) {
         if (openConnections >= withHeadroom(connectionsMax)) {

@@ -4,22 +4,22 @@ package io.rtmlocks.gateway.socket;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * Carries the texts of one connection: a WebSocket, or HTTP requests.
+ * Carries the text messages of one connection: a WebSocket, or HTTP requests.
  *
  * <p>Texts keep their order, and each arrives once, or the connection ends. Confined to the gateway's context.
  */
 interface FrameTransport {
 
-    /** What comes from the client. */
+    /** Receives the client's input, and the changes in the state of the connection. */
     interface Receiver {
 
         /** Called before the frames that were read together, unless they are pongs. */
         void onDataReceived();
 
-        /** @param fragment of a message in UTF-8; a final one is valid during the call only */
+        /** @param fragment a part of a message, in UTF-8. The buffer of a final fragment is valid only during this call */
         void onText(Buffer fragment, boolean isFinal);
 
-        /** @param needsReply whether the transport replies with as many bytes */
+        /** @param needsReply whether the transport answers with a frame of the same size, as it does for a ping */
         void onControlFrame(int frameBytes, boolean needsReply);
 
         /** The client is still connected, although its scripts may be blocked. */
@@ -38,7 +38,7 @@ interface FrameTransport {
     /**
      * Begins to read.
      *
-     * @param queuedBytesMax what may wait for the client before {@link #isWriteQueueFull}
+     * @param queuedBytesMax how many bytes may be queued for the client before {@link #isWriteQueueFull} returns true
      */
     void open(Receiver receiver, int queuedBytesMax);
 
@@ -50,10 +50,10 @@ interface FrameTransport {
     /** Sends a text; queues it while the client reads slowly. */
     void write(String text);
 
-    /** The same for texts that other clients get as well. */
+    /** Sends or queues messages whose encoding is shared with other clients. */
     void write(TextFrame frame);
 
-    /** The same for the reply to the request with this id. */
+    /** Sends or queues a shared reply, as the reply to the request with this id. */
     default void write(SharedReply reply, long id) {
         write(reply.textFor(id));
     }
@@ -63,19 +63,19 @@ interface FrameTransport {
     /** Whether the transport has stopped reading, because the client goes on sending and does not read. */
     boolean isJammed();
 
-    /** Flushes what is written in this turn before what others are sent. */
+    /** Flushes this connection ahead of the others at the end of this turn of the event loop. */
     void flushFirst();
 
     /** From now on the connection is among the last that the buffer budget closes. */
     void onLoggedIn();
 
-    /** @param bytes of a request that is under way, for the buffer budget; negative when it has its reply */
+    /** @param bytes the memory of a pending request, for the buffer budget; negative when the request has been answered */
     void addRequestBytes(long bytes);
 
-    /** Asks for {@link Receiver#onPong}, if the transport can. */
+    /** Sends a ping, if the transport has pings. The answer arrives in {@link Receiver#onPong}. */
     void ping();
 
-    /** Stops reading: the client or the network keeps what comes until {@link #resumeReading}. */
+    /** Stops reading. Further input waits at the client or in the network until {@link #resumeReading}. */
     void pauseReading();
 
     void resumeReading();

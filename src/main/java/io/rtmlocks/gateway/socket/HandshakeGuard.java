@@ -95,7 +95,7 @@ final class HandshakeGuard {
         channel.closeFuture().addListener(done -> afterCurrentTurn.execute(timeout::cancel));
     }
 
-    /** All connections of a gateway have the same event loop. */
+    /** Creates the gateway's {@link DecodingTurns} on first use. One is enough, because all its connections have the same event loop. */
     private DecodingTurns decodingTurnsOn(EventLoop loop) {
         if (decodingTurns == null) {
             Slices turns = (millis, task) -> {
@@ -157,7 +157,7 @@ final class HandshakeGuard {
         Future<?> unused = channel.close();
     }
 
-    /** The response may take any time: the time for the next request begins when it ends. */
+    /** Stops the connection's timeout, because the response may take any time. The timeout starts again when the response ends. */
     void onRequestComplete(HttpServerRequest request) {
         ifOpen(request, HttpConnectionTimeout::cancel);
         request.response().endHandler(v -> ifOpen(request, HttpConnectionTimeout::awaitRequest));
@@ -192,7 +192,7 @@ final class HandshakeGuard {
     /**
      * Counts a connection over HTTP until {@link #onClosedOverHttp}.
      *
-     * @param evict ends it, on the gateway's context
+     * @param evict closes the connection if the buffer budget evicts it; runs on the gateway's context
      */
     BufferBudget.Allocation onOpenedOverHttp(String address, Runnable evict) {
         connectionLimits.addClient(address, timers.monotonicMillis());

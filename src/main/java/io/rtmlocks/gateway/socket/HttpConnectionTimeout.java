@@ -74,7 +74,7 @@ final class HttpConnectionTimeout extends ChannelInboundHandlerAdapter {
         return !haveBytesArrived && isComplete.getAsBoolean();
     }
 
-    /** Starts the time for one more request. */
+    /** Restarts the timeout, to wait for the next request. */
     void awaitRequest() {
         cancel();
         haveBytesArrived = false;
@@ -82,7 +82,10 @@ final class HttpConnectionTimeout extends ChannelInboundHandlerAdapter {
         check();
     }
 
-    /** Runs at least once in each {@code handshakeWithinMs}, so a request that begins on an idle connection needs no timer of its own. */
+    /**
+     * Closes the connection if its time is up. Runs at least once in each {@code handshakeWithinMs}, so a request that begins on an idle
+     * connection needs no timer of its own.
+     */
     private void check() {
         long passedMillis = timers.millis() - sinceMillis;
         boolean isIdle = passedMillis >= limits.handshakeWithinMs() && isIdle();

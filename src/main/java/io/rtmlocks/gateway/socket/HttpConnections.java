@@ -29,14 +29,14 @@ import java.util.function.BooleanSupplier;
  */
 public final class HttpConnections {
 
-    /** What a client gets for a request. */
+    /** The response to an HTTP request, which can be written in several parts. */
     public interface Response {
 
         /** @param lines each with its line break; may be empty */
         void write(String lines, boolean isLast);
     }
 
-    /** The gateways of the cluster: a load balancer may send each request of a client to another one. */
+    /** Reaches the other gateways of the cluster, because a load balancer may send each request of a client to a different gateway. */
     public interface Gateways {
 
         /** @return an id that nobody can guess, and by which other gateways find this one */
@@ -68,10 +68,12 @@ public final class HttpConnections {
     /** What a request body may contain in addition to one frame of the maximum size. */
     private static final int OTHER_BYTES_MAX = 64 * 1_024;
 
-    /** No request is shorter. */
+    /** No valid request frame is shorter than this, which bounds the number of lines in a body. */
     private static final int FRAME_BYTES_MIN = 16;
 
-    /** Each line takes time and memory, even if it is no frame. */
+    /**
+     * How many more lines a body may have than valid frames would fit into it. Each line costs time and memory, even if it is malformed.
+     */
     private static final int SHORT_LINES_MAX = 1_000;
 
     /** What WebSocket clients report when a connection ended without a code. */
@@ -115,7 +117,7 @@ public final class HttpConnections {
         return transports.size();
     }
 
-    /** Answers a request for any path with 413 if its head announces more than any body may have. */
+    /** Answers with 413, and returns true, if the request's {@code Content-Length} exceeds the largest body that any path accepts. */
     boolean refusesAnnouncedBody(HttpServerRequest request) {
         boolean isTooLarge = announcedBytes(request) > formBytesMax;
         if (isTooLarge) {
@@ -124,7 +126,7 @@ public final class HttpConnections {
         return isTooLarge;
     }
 
-    /** Netty has checked the header. */
+    /** The {@code Content-Length}, or 0 if there is none. Netty has already checked that it is a number. */
     private static long announcedBytes(HttpServerRequest request) {
         String length = request.headers().get(HttpHeaders.CONTENT_LENGTH);
         return length == null ? 0 : Long.parseLong(length.trim());
@@ -165,7 +167,7 @@ public final class HttpConnections {
         });
     }
 
-    /** The content type is unreliable: curl, for example, declares every body as a form. */
+    /** Recognizes a form by the start of its body. The content type is unreliable: curl, for example, declares every body as a form. */
     private static boolean isForm(Buffer body) {
         return body.length() >= FORM_START.length()
                 && body.getString(0, FORM_START.length()).equals(FORM_START);

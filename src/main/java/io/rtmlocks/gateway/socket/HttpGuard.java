@@ -8,7 +8,10 @@ import io.rtmlocks.telemetry.Limit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Charges the unauthenticated requests of a TCP connection to the address of their client, and reports what the budgets do to it. */
+/**
+ * Charges the unauthenticated requests of a TCP connection to the address of their client, and reports when a limit delays or closes the
+ * connection.
+ */
 final class HttpGuard implements ConnectionGuard {
 
     private final String peer;
@@ -21,7 +24,10 @@ final class HttpGuard implements ConnectionGuard {
     /** The client of the latest request. A proxy sends the requests of many clients on one connection. */
     private String client;
 
-    /** A trusted proxy's own health check is free. If clients could make it wait, the proxy would take the node out for everybody. */
+    /**
+     * Whether the latest request is a trusted proxy's own health check, which is exempt from the flood limit. If a flood could delay the
+     * check, the proxy would take the node out of service for everybody.
+     */
     private boolean isProxyCheck;
 
     HttpGuard(

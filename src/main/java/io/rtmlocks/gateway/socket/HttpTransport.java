@@ -56,7 +56,7 @@ final class HttpTransport implements FrameTransport {
     private long confirmedFrames;
     private int unconfirmedBytes;
 
-    // What the buffer budget counts. Frames that other clients get as well count with their share.
+    // The memory that counts towards the buffer budget. A frame that is shared with other clients counts only in part.
     private long bufferedOutputBytes;
     private long bufferedInputBytes;
     private long requestBytes;
@@ -75,7 +75,7 @@ final class HttpTransport implements FrameTransport {
     private boolean isClosingSent;
 
     /**
-     * @param id a secret of the client
+     * @param id the id of the connection, which is secret because it authenticates the client's requests
      * @param afterCurrentTurn runs a task on the gateway's context, after the tasks that are queued there
      * @param onEnd run when no request can find the connection any more
      */
@@ -101,7 +101,7 @@ final class HttpTransport implements FrameTransport {
         queuedBytesMax = newQueuedBytesMax;
     }
 
-    /** @param frames valid also after the call */
+    /** @param frames must stay valid after the call, because they are queued while reading is paused */
     void onRequest(Envelope envelope, List<Buffer> frames, HttpConnections.Response newResponse) {
         if (envelope.isPong()) {
             receiver.onPong();
@@ -252,7 +252,7 @@ final class HttpTransport implements FrameTransport {
             lines.append(closingLine).append('\n');
             isClosingSent = true;
         }
-        // The first line of a streamed response shows the client that no proxy holds it back.
+        // A streamed response gets its first line at once, even without frames, so that the client sees that no proxy buffers it.
         if (!lines.isEmpty() || (isStreamed && responseLength == 0)) {
             boolean isLast = isClosing || !isStreamed || responseLength + lines.length() >= RESPONSE_LENGTH_MAX;
             writeResponse(lines.toString(), isLast);
@@ -303,13 +303,13 @@ final class HttpTransport implements FrameTransport {
         return unconfirmedBytes >= queuedBytesMax;
     }
 
-    /** Its requests have to be read, because they confirm what the client has received. */
+    /** Always false: the client's requests must still be read, because they confirm which frames it has received. */
     @Override
     public boolean isJammed() {
         return false;
     }
 
-    /** Clients with a WebSocket go first. */
+    /** Does nothing, because only WebSockets can be flushed with priority. */
     @Override
     public void flushFirst() {}
 
@@ -322,7 +322,7 @@ final class HttpTransport implements FrameTransport {
         isPaused = true;
     }
 
-    /** The caller may be working through the effects of other sessions, so the waiting frames get a turn of their own. */
+    /** Handles the waiting frames in a later task, because the caller may be in the middle of the effects for other sessions. */
     @Override
     public void resumeReading() {
         isPaused = false;

@@ -81,7 +81,7 @@ final class IdleTimeout {
     }
 
     /**
-     * Another frame came.
+     * Records that a frame other than a pong has arrived.
      *
      * @return whether the connection was idle
      */

@@ -94,8 +94,8 @@ public final class LimitReports {
     }
 
     private void log(LogEvent event, Limit limit, @Nullable String userId, @Nullable String address) {
-        // Thousands of users wait for their logins after a failover, or meet a full node, and none of them is the
-        // cause.
+        // These two limits are throttled for all users together. After a failover or on a full node they affect thousands of users, none of
+        // whom is the cause.
         String subject =
                 limit == Limit.LOGIN_QUEUE || limit == Limit.CONNECTION_MEMORY ? "" : userId == null ? address : userId;
         if (!(userId == null ? strangerLines : userLines).shouldLog(event + " " + limit + " " + subject)) {

@@ -20,7 +20,7 @@ final class ListeningChannel {
     private ListeningChannel() {}
 
     /**
-     * @param server is listening
+     * @param server a server that is already listening
      * @return null if Vert.x has not created the server
      * @throws IllegalStateException if another version of Vert.x has other fields
      */

@@ -9,7 +9,7 @@ import io.rtmlocks.gateway.budget.BufferBudget;
 import io.rtmlocks.support.time.NodeClocks;
 import java.util.function.LongSupplier;
 
-/** What the limits count for a whole node. Its gateways share it. */
+/** The limits and their counters that all gateways of a node share. */
 public record NodeLimits(
         ConnectionLimits connections,
         ConnectionMemory memory,
@@ -17,7 +17,7 @@ public record NodeLimits(
         BufferBudget buffers,
         TrustedProxies proxies) {
 
-    /** The budget has room for a few of the largest messages, however large those are set. */
+    /** The buffer budget has room for at least this many frames of the maximum size, however large {@code http.frameBytesMax} is. */
     private static final long FRAMES_IN_BUDGET_MIN = 8;
 
     /** @param connectionsMax see {@link ConnectionLimits} */

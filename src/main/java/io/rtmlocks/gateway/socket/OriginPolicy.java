@@ -47,7 +47,10 @@ public final class OriginPolicy {
             return isWebPage() && LOOPBACK_HOSTS.contains(host);
         }
 
-        /** Whether the page comes from the machine that a client calls by this IP address. DNS could point a name anywhere. */
+        /**
+         * Whether the page was loaded from the IP address that the request was sent to. Host names do not count, because DNS could point a
+         * name anywhere.
+         */
         boolean isAt(@Nullable String calledHost) {
             return isWebPage()
                     && host.matches("[0-9.]+|\\[.*")
@@ -56,7 +59,7 @@ public final class OriginPolicy {
         }
     }
 
-    /** Browsers write one or the other. */
+    /** A page that was loaded from a file has one of these origins, depending on the browser. */
     private static final Set<String> ORIGINS_OF_FILES = Set.of(NULL, "file://");
 
     private final Set<Origin> allowedOrigins;

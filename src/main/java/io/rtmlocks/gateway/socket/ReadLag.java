@@ -5,26 +5,27 @@ import java.util.function.LongSupplier;
 
 /**
  * Tells from a client's answers to heartbeats whether it has fallen behind its events. The socket cannot tell, because the buffers of the
- * kernel and of proxies hold half a minute's worth of a slow line, and a grant would wait behind all of it.
+ * kernel and of proxies hold as much data as a slow network delivers in half a minute, and a grant would wait behind all of it.
  *
  * <p>An answer proves that the client has read everything before that heartbeat. One heartbeat is timed at a time, and the client is behind
- * while its answer is overdue. Having been behind, it also gets a window for a while: no more may be unread than it reads in a second.
- * Other clients have no window, so that they get a burst of events whole. A client that has never answered a heartbeat is never behind.
+ * while its answer is overdue. A client that has been behind also gets a send window for a while, which limits its unread data to what it
+ * can read in a second. Other clients have no window, so that they get a burst of events whole. A client that has never answered a
+ * heartbeat is never behind.
  */
 final class ReadLag {
 
-    /** Any client may have this much unread. More calls for a heartbeat. */
+    /** A client with at most this many unread bytes never counts as behind. With more, it is sent a heartbeat to measure its lag. */
     private static final int WINDOW_BYTES_MIN = 32 * 1024;
 
     /** An answer is overdue after a second with 256 KiB unread, after four seconds with 64 KiB, and so on. */
     private static final long OVERDUE_BYTE_MILLIS = 256 * 1024 * 1_000;
 
-    /** Allows for jitter, and for a page that is briefly busy. */
+    /** An answer may always be this late before it counts as overdue, to allow for jitter and for a page that is briefly busy. */
     private static final int OVERDUE_MILLIS_MIN = 250;
 
     private static final int ROUND_TRIP_MILLIS_MAX = 1_000;
 
-    /** So few that they hardly add to the first round trip. */
+    /** The first heartbeat is sent before more than this is unread, so that queued data hardly distorts the measured round-trip time. */
     private static final int FIRST_HEARTBEAT_BYTES = 8 * 1024;
 
     /** Each heartbeat causes work for the client, so one that keeps up gets the next only after this time, or this many bytes. */
@@ -58,12 +59,12 @@ final class ReadLag {
         unreadBytes += bytes;
     }
 
-    /** Whether a heartbeat should go ahead of these bytes, to learn in time that the client answers, and how far away it is. */
+    /** Whether to send a heartbeat before these bytes, to learn early whether the client answers heartbeats, and its round-trip time. */
     boolean needsFirstHeartbeat(int bytes) {
         return !hasAnswered && timedHeartbeat == NONE && unreadBytes + bytes > FIRST_HEARTBEAT_BYTES;
     }
 
-    /** Whether a heartbeat should be sent ahead of its time. */
+    /** Whether to send an extra heartbeat now, to measure the client's lag. */
     boolean needsHeartbeat() {
         if (timedHeartbeat != NONE || unreadBytes <= WINDOW_BYTES_MIN) {
             return false;
@@ -101,7 +102,7 @@ final class ReadLag {
         return wasBehind;
     }
 
-    /** Once true, this stays true until the answer. */
+    /** Whether the client has fallen behind its events. Once true, this stays true until the client answers the timed heartbeat. */
     boolean isBehind() {
         if (!hasAnswered || timedHeartbeat == NONE || unreadBytes <= WINDOW_BYTES_MIN) {
             return false;

@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
  * The long replies that a connection has not been sent yet, and the frames behind them. A {@link SharedReply} waits here as a reference,
  * until the {@link WritePacer} has a turn for it and the client has read the previous one. The queue counts towards the buffer budget.
  *
- * <p>Heartbeats, grants and losses wait here too. So that this costs no lock, the replies of an owner or a waiter are refused once they
- * have waited for {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the gateway's context.
+ * <p>Heartbeats, grants and losses wait here too. That delay must not make a client lose a lock, so the long replies to an owner or a
+ * waiter are replaced by short refusals once they have waited for {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the gateway's context.
  */
 final class ReplyQueue {
 
-    /** Towards the limit of its connection, a shared entry counts with this part of its length. */
+    /** An entry that is shared with other connections counts towards this connection's limit with its length divided by this. */
     private static final int SHARED_DIVISOR = 64;
 
     private static final int ENTRY_BYTES = 64;
     private static final int OWNER_WAIT_MILLIS_MAX = 2_000;
 
-    /** This queue's part of a reply grows as other connections finish with it. */
+    /** How often the queue's memory is recounted. Its share of a reply grows as other connections finish with that reply. */
     private static final int RECOUNT_MILLIS = 250;
 
     /**
@@ -88,12 +88,12 @@ final class ReplyQueue {
         proceed();
     }
 
-    /** Adds a text that must not overtake the replies. The queue is not empty. */
+    /** Adds a text that must not overtake the queued replies. Call this only while the queue is not empty. */
     void add(String text) {
         add(new Entry(null, 0, null, text, text.length(), timers.millis()));
     }
 
-    /** The same for frames that other connections get as well. */
+    /** Like {@link #add(String)}, for frames that are shared with other connections. */
     void add(TextFrame frames) {
         add(new Entry(null, 0, frames.retain(), "", frames.bytesPerUser(), timers.millis()));
     }

@@ -54,7 +54,7 @@ public final class SharedReply implements AutoCloseable {
         return headOf(id) + body;
     }
 
-    /** A short frame to send in its place. Clients repeat the request after a pause. */
+    /** A short refusal to send instead of this reply. Clients repeat the request after a pause. */
     String refusalFor(long id, long utcMillis) {
         String reason = "too many long replies are waiting to be read on this connection: ask for one at a time";
         return FrameWriter.rateLimited(id, utcMillis, operation, reason, ErrorCause.TOO_MANY_IN_FLIGHT, 0);
@@ -68,7 +68,7 @@ public final class SharedReply implements AutoCloseable {
         return pacer;
     }
 
-    /** The part of the text and its encoding that falls to each of the current references. */
+    /** The memory of the text and its encoding, divided by the current number of references. */
     int bytesPerUser() {
         return 2 * length() / users;
     }

@@ -73,7 +73,7 @@ public final class SocketMeters {
         return limits;
     }
 
-    /** For a connection without a login. */
+    /** Reports that a limit has refused a connection that has not logged in. */
     void limitExceeded(Limit limit, String address) {
         limits.connectionRefused(limit, null, address);
     }

@@ -39,7 +39,9 @@ public final class TextFrame implements AutoCloseable {
     private int users = 1;
     private int sockets;
 
-    /** This object holds one reference until it is closed, each write another. */
+    /**
+     * The encoded frames, in a reference-counted buffer. This object holds one reference until it is closed, and each write holds another.
+     */
     @Nullable
     ByteBuf encoded;
 
@@ -63,7 +65,7 @@ public final class TextFrame implements AutoCloseable {
         return length / ++sockets;
     }
 
-    /** The part of the memory that falls to each of the current references. */
+    /** The memory of the texts, divided by the current number of references. */
     int bytesPerUser() {
         return length / users;
     }
@@ -91,7 +93,7 @@ public final class TextFrame implements AutoCloseable {
         connection.writeToChannel(new SharedWrite(connection, encoded.retainedDuplicate()));
     }
 
-    /** Writes a text that only this socket gets, by its writer. */
+    /** Writes a text that only this socket gets. A short text is buffered by the socket's writer, and a long one goes through Vert.x. */
     static void write(ServerWebSocket socket, String text, WriteCoalescer.SocketWriter writer) {
         VertxConnection connection = text.length() <= CHARACTERS_MAX ? connection(socket) : null;
         if (connection == null) {
@@ -108,7 +110,7 @@ public final class TextFrame implements AutoCloseable {
         return handler instanceof VertxHandler<?> vertxHandler ? vertxHandler.getConnection() : null;
     }
 
-    /** Waits in the queue of the connection; cancelled when that closes first. */
+    /** A write of the shared bytes that waits in the connection's queue. It is cancelled if the connection closes first. */
     private record SharedWrite(VertxConnection connection, ByteBuf bytes) implements MessageWrite {
         @Override
         public void write() {

@@ -14,8 +14,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the address of a client behind the proxies in {@code http.trustedProxies}. Each proxy appends the address of its peer to {@code
- * X-Forwarded-For}, so the client is the last address that is not one of them. What stands before it is whatever the client has claimed.
+ * Finds the address of a client behind the proxies in {@code http.trustedProxies}. Each proxy appends the address of its peer to
+ * {@code X-Forwarded-For}, so the client is the last address that is not a trusted proxy. Earlier entries come from the client, and may be
+ * forged.
  */
 public final class TrustedProxies {
 
@@ -26,7 +27,7 @@ public final class TrustedProxies {
 
     private final List<AddressRange> ranges;
 
-    /** @param ranges as the settings have them */
+    /** @param ranges the entries of {@code http.trustedProxies} */
     TrustedProxies(List<String> ranges) {
         this.ranges = ranges.stream()
                 .map(text -> AddressRange.parse(text).orElseThrow())
@@ -44,7 +45,7 @@ public final class TrustedProxies {
 
     /**
      * @param headers gives all values of a header
-     * @return the last proxy if it names no valid address
+     * @return the client's address, or the address of a trusted proxy that has not named a valid one
      */
     String clientOf(String peer, Function<String, List<String>> headers) {
         if (!contains(peer)) {

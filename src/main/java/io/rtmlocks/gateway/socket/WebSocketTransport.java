@@ -76,7 +76,7 @@ final class WebSocketTransport implements FrameTransport {
         }
     }
 
-    /** The bytes are no WebSocket frame: RFC 6455 has a code that says why. */
+    /** Reports a malformed WebSocket frame, with the close code that RFC 6455 defines for the fault. */
     private void onProtocolError(Throwable error) {
         if (error instanceof CorruptedWebSocketFrameException corrupted) {
             WebSocketCloseStatus status = corrupted.closeStatus();

@@ -12,10 +12,13 @@ import java.util.Queue;
  */
 public final class WritePacer {
 
-    /** Takes about a millisecond. */
+    /** Writing this many bytes takes about a millisecond. */
     private static final int BYTES_PER_TURN = 1 << 20;
 
-    /** Over TLS or HTTP, each write is a copy. This pause lets clients read theirs before the budget has to close connections. */
+    /**
+     * The pause between turns while the buffer budget is more than half full. Over TLS or HTTP, each write copies the reply, and the pause
+     * lets clients read their copies before the budget has to close connections.
+     */
     private static final int SCARCE_PAUSE_MILLIS = 50;
 
     private record Write(int bytes, Runnable action) {}

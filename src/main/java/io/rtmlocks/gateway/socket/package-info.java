@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Connections of clients: admission, the WebSocket, and the limits of each connection. Knows no session and no request. */
+/**
+ * The connections of clients, over a WebSocket or HTTP: accepting them, carrying their frames, and applying their limits. This package does
+ * not deal with sessions, or with the meaning of requests.
+ */
 @NullMarked
 package io.rtmlocks.gateway.socket;
 

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 public final class BlockSync {
 
-    /** The rest follows in later rounds. */
+    /** The most missing blocks that are sent to a shard at once. The rest follow when the lists are compared again. */
     private static final int BLOCKS_PER_REPAIR_MAX = 200;
 
     private final ShardSender shardSender;
@@ -58,7 +58,10 @@ public final class BlockSync {
         }
     }
 
-    /** A single mismatch is normal, because the announcement may have been sent while a sign-out was on its way. */
+    /**
+     * Compares the leader's digest of the blocks with the gateway's. A single mismatch is normal, because the announcement may have been
+     * sent while a sign-out was on its way.
+     */
     public void onAnnouncement(LeaderAnnouncement announcement) {
         int shard = announcement.shard();
         boolean isEqual = announcement.blocksDigest() == blocks.digest();
@@ -80,7 +83,7 @@ public final class BlockSync {
         }
     }
 
-    /** Asks the next shard whose list differs, and counts the memory of the own list. Called periodically. */
+    /** Asks the next shard whose list differs, and counts the memory of the gateway's list. Called periodically. */
     public void sweep() {
         if (countedDigest != blocks.digest()) {
             long bytes = blocks.toList().stream().mapToLong(UserBlock::bytes).sum();

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The shared locks of a list that have more owners than it shows. A list that is made for one session always shows that session too. */
+/**
+ * Finds the shared locks whose owners a list of locks shows only in part. A session must always see itself among the owners, so it cannot
+ * use a list that omits one of its grants.
+ */
 public final class CrowdedLocks {
 
     private final Map<String, LockView> byName = new HashMap<>(0);

@@ -25,21 +25,21 @@ public final class RequestTimeouts {
 
     /** Reports the timeout of one request to its sender. It is called at most once, and never after the reply. */
     public interface Sender {
-        /** Nothing has changed. */
+        /** No shard has accepted the request, so it had no effect. */
         void onUndelivered(ShardStream stream);
 
-        /** The outcome is unknown. */
+        /** The reply has not arrived in time, so the request may or may not have been applied. */
         void onOverdue();
     }
 
-    /** A wait that outlives its connection. */
+    /** The wait time of a session's waiting acquire. Once it is delivered, it never times out here, and can outlive its connection. */
     public static final long UNLIMITED_WAIT = -1;
 
     private final ShardSender shardSender;
     private final long deliveryTimeoutMs;
     private final long replyTimeoutMs;
 
-    /** In the order in which they came. */
+    /** The requests whose timeout is running, in order of arrival. */
     private final Queue<Tracked> recent = new ArrayDeque<>();
 
     /** Delivered requests that wait for a lock for a limited time. */
@@ -75,7 +75,7 @@ public final class RequestTimeouts {
 
     /** Called periodically. */
     public void sweep(long nowMillis) {
-        // No budget counts a request after its reply, so it must not stay behind an earlier one that is pending.
+        // Drop all answered requests, even those behind a pending one, because no budget counts their memory any more.
         recent.removeIf(each -> each.pending.hasEnded());
         failUndelivered(nowMillis);
         while (!recent.isEmpty()

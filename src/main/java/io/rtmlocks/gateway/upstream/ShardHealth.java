@@ -7,6 +7,6 @@ package io.rtmlocks.gateway.upstream;
  * @param served those that have a leader, or have only just lost it; none if the node is cut off from the cluster
  * @param withoutLeader those whose leader the gateway cannot reach
  * @param diskFull those whose leader has no disk space for anything new
- * @param stateFull those that have no memory for it
+ * @param stateFull those that have no memory for new state
  */
 public record ShardHealth(int served, int withoutLeader, int diskFull, int stateFull) {}

@@ -53,8 +53,8 @@ public final class ShardSender {
     private long connectedSinceMillis = NOT_CONNECTED;
 
     /**
-     * @param onStreamStarted sends a shard, whose number it gets, all that its leader has to know of this gateway
-     * @param onNotSent gets the requests that are not sent: not all nodes know them yet, or the shard grants no lock yet
+     * @param onStreamStarted called with a shard's number, to send its leader all that it has to know about this gateway
+     * @param onNotSent gets the requests that are not sent, because some nodes do not support them yet or the shard has paused its grants
      */
     public ShardSender(
             NodeBus bus,
@@ -126,7 +126,7 @@ public final class ShardSender {
         } else if (session.shards().takeRefusal(shard)
                 && session.isOnline()
                 && session.rights().isLarge()) {
-            // The leader may have had no room for them.
+            // Send the rights again: the leader may have refused the earlier request because it had no memory for them.
             addRights(shard, session);
         }
         Caller caller = session.caller(pending == null ? 0 : pending.number());
@@ -141,14 +141,14 @@ public final class ShardSender {
         reads.get(shard).deliver(effect, receiver);
     }
 
-    /** Sends or repeats a call. */
+    /** Sends or repeats a request of the HTTP API. */
     public void sendCall(Caller caller, Call call, PendingRequest pending) {
         int shard = shardOf(pending.request().channel());
         Request request = pending.request();
         reads.get(shard).send(new SharedReads.Outgoing(caller, request, call, null, pending, request.readsChannel()));
     }
 
-    /** Sends a command that belongs to no session. It is lost with its stream. */
+    /** Sends a command that belongs to no session. If the stream ends, the command is not resent automatically. */
     public void send(int shard, Command command) {
         add(shard, command, null);
     }
@@ -174,7 +174,8 @@ public final class ShardSender {
     public void announceOnline(ClientSession session, int shard) {
         reads.get(shard).sendAllOf(session.id());
         long blockMillis = sendBlockOf(session.userId(), shard);
-        // The sessions that a block has ended are offline and have no pending login, and stay so.
+        // The stamp tells the shard that the session was checked against the user's block. A session that the block has ended never gets
+        // it, because that session stays offline and has no pending login.
         long stampMillis = session.isOnline() || session.pendingLogin() != null ? blockMillis : 0;
         addRights(shard, session);
         add(
@@ -197,7 +198,7 @@ public final class ShardSender {
         send(shard, new Command.UserBlocked(block));
     }
 
-    /** @param returnMillis for how long the session's locks and waits stay at least; 0 for their ttl */
+    /** @param returnMillis the minimum time for which the shards keep the session's locks and waits; 0 if only their ttl applies */
     public void announceOffline(ClientSession session, long returnMillis) {
         announceDeparture(session, new Command.SessionOffline(session.id(), session.epoch(), returnMillis));
     }
@@ -248,7 +249,10 @@ public final class ShardSender {
         scheduleFlush();
     }
 
-    /** A leader on another node has to keep a copy, so it gets only the rules that can apply in its shard. */
+    /**
+     * Adds the session's rights to the next batch. A leader on another node has to keep a copy, so large rights are reduced to the rules
+     * that can apply in its shard.
+     */
     private void addRights(int shard, ClientSession session) {
         Rights rights = session.rights();
         if (rights.isLarge() && !stream(shard).isLocal()) {
@@ -318,7 +322,8 @@ public final class ShardSender {
 
     /**
      * Whether all shards that know the session count it as online, and will for some time: each leader has acknowledged a recent message of
-     * this gateway, and waits much longer before it counts a gateway as lost. For a session that no shard knows: whether one could.
+     * this gateway, and waits much longer before it counts a gateway as lost. A session that no shard knows yet counts as confirmed unless
+     * this node is cut off.
      *
      * <p>The failure detector cannot tell this: a partitioned node may still see a majority of the nodes while the leaders already count
      * its sessions as offline.

@@ -52,7 +52,10 @@ public final class ShardStream {
 
     private static final long UNKNOWN = -1;
 
-    /** Shorter than the time after which a leader counts a gateway as lost, and longer than two {@link LeaderAnnouncement} periods. */
+    /**
+     * How long after a message was sent its acknowledgement still shows that the leader hears this gateway. Shorter than the time after
+     * which a leader counts a gateway as lost, and longer than two {@link LeaderAnnouncement} periods.
+     */
     static final long ACKNOWLEDGED_WITHIN_MILLIS = 4_000;
 
     private final int shard;
@@ -69,7 +72,7 @@ public final class ShardStream {
     private List<CommandBatch.GrantedRights> rights = new ArrayList<>();
     private @Nullable String leader;
 
-    /** The bootstrap of the last leader; {@link #term} counts within it. */
+    /** The bootstrap id of the last leader. {@link #term} can only be compared with terms of the same bootstrap. */
     private String bootstrapId = "";
 
     private int term;
@@ -90,16 +93,16 @@ public final class ShardStream {
 
     private long lastAnnouncementMillis = UNKNOWN;
 
-    /** The message by which the gateway measures how recently the leader has received one. */
+    /** The number of the message whose acknowledgement the gateway awaits, to learn how recently the leader has heard from it. */
     private long probeNumber = UNKNOWN;
 
     private long probeSentMillis;
     private long acknowledgedSentMillis = UNKNOWN;
 
     /**
-     * @param monotonicMillis goes on while the process is paused
+     * @param monotonicMillis a clock that keeps running while the process is paused
      * @param resync adds to the stream what a new leader has to know of this gateway
-     * @param onNotSent gets the requests that are not sent: not all nodes know them yet, or the shard grants no lock yet
+     * @param onNotSent gets the requests that are not sent, because some nodes do not support them yet or the shard has paused its grants
      */
     ShardStream(
             int shard,
@@ -135,7 +138,7 @@ public final class ShardStream {
         return leader != null && bus.isLocal(leader);
     }
 
-    /** Whether the leader refuses what needs space on its disk. */
+    /** Whether the leader's disk is full, so that it refuses requests that add data. */
     boolean isDiskFull() {
         return leader != null && isDiskFull;
     }
@@ -159,7 +162,7 @@ public final class ShardStream {
         return commands.size() == 1;
     }
 
-    /** A command of the next message stands for this request. */
+    /** Records that a command in the next batch serves this request, so that the request counts as sent with that batch. */
     void carry(@Nullable PendingRequest request) {
         if (request != null) {
             pendingRequests.add(request);
@@ -182,7 +185,7 @@ public final class ShardStream {
         }
     }
 
-    /** As the leader last announced it, see {@link BlockSync}. */
+    /** The digest of the shard's blocked users, as the leader last announced it; see {@link BlockSync}. */
     long blocksDigest() {
         return blocksDigest;
     }
@@ -193,7 +196,7 @@ public final class ShardStream {
         }
     }
 
-    /** The leader checks requests against these rights as well. */
+    /** Adds a session's rights to the next batch, because the leader also checks requests against them. */
     void addRights(CommandBatch.GrantedRights change) {
         rights.add(change);
     }
@@ -264,7 +267,7 @@ public final class ShardStream {
         return refused;
     }
 
-    /** Whether the request is for a lock, and the shard grants none yet. */
+    /** Whether the request is an acquire, and the shard has paused its grants. */
     public boolean isPausedAcquire(Request request) {
         return request instanceof Request.AcquireLock && bus.shared().areGrantsPaused(shard);
     }
@@ -335,7 +338,9 @@ public final class ShardStream {
         }
     }
 
-    /** Repeats pending requests under the same ids. */
+    /**
+     * Starts a new stream, and resends the unconfirmed departures, the sessions and their pending requests. The requests keep their ids.
+     */
     private void startStream() {
         stream++;
         sentMessages = 0;
@@ -371,7 +376,7 @@ public final class ShardStream {
         return true;
     }
 
-    /** The clients have been sent the {@code LOCK_LOST} events of the batch. */
+    /** Tells the leader that the clients have been sent the {@code LOCK_LOST} events of the batch. */
     public void acknowledge(EffectBatch batch) {
         if (leader != null) {
             bus.send(leader, new EffectBatch.LockLostAck(shard, bus.address(), batch.stream(), batch.sequenceNumber()));
@@ -390,7 +395,7 @@ public final class ShardStream {
         return leader == null && lastAnnouncementMillis != UNKNOWN && isLeaderTimedOut(nowMillis);
     }
 
-    /** Whether the shard has had no leader for that long, or never. */
+    /** Whether the shard's leader is {@linkplain #isLeaderLost lost}, or no leader has announced itself to this gateway yet. */
     boolean isDown(long nowMillis) {
         return leader == null && (lastAnnouncementMillis == UNKNOWN || isLeaderTimedOut(nowMillis));
     }

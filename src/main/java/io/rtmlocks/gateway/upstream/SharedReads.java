@@ -49,12 +49,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedReads {
 
-    /** After a shared list, the next round waits a millisecond for this many locks. A crowd then needs few copies of a large channel. */
+    /**
+     * After a shared read, the next round waits one millisecond per this many locks in the reply. More requests then share each read of a
+     * large channel.
+     */
     private static final int LOCKS_PER_PAUSE_MILLI = 40;
 
     private static final int ROUND_TICKS_MAX = 2;
 
-    /** An overloaded shard drops reads without an answer. By this tick, their requests have timed out. */
+    /**
+     * A read without an answer is forgotten after this many ticks, when its requests have timed out. An overloaded shard drops reads
+     * without answering them.
+     */
     private static final int ANSWER_TICKS_MAX = 40;
 
     /**
@@ -96,13 +102,16 @@ final class SharedReads {
         private final long startTick = tick;
         private final Map<String, Queue<Outgoing>> waitingBySession = new LinkedHashMap<>();
 
-        /** The first read of each kind has no limit on its size, because the rounds bound their number. */
+        /**
+         * The distinct reads that this round has sent. The first of each has no limit on the size of its reply, because the rounds already
+         * limit how many of them there are.
+         */
         private final Set<Request> kinds = new HashSet<>();
 
         private int unanswered;
         private int pauseMillis;
 
-        /** A write does not wait for the pause. */
+        /** Whether a write is waiting for this round to end. If so, the pause after the round is skipped. */
         private boolean hasWrite;
 
         Round(ChannelKey channel) {
@@ -151,7 +160,7 @@ final class SharedReads {
                 next.pending);
     }
 
-    /** @param requests equal ones */
+    /** @param requests identical reads, which are sent as one command */
     private void sendRead(List<Outgoing> requests) {
         // The size limit is that of the least busy session, so that a flood does not get the others refused.
         Outgoing first = Collections.min(
@@ -200,7 +209,7 @@ final class SharedReads {
         }
     }
 
-    /** Call this before a command that must not overtake the session's requests. */
+    /** Sends the session's waiting requests now. Call this before a command that must not overtake the session's requests. */
     void sendAllOf(String sessionId) {
         for (Round round : rounds.values()) {
             Queue<Outgoing> waiting = round.waitingBySession.remove(sessionId);
@@ -250,8 +259,8 @@ final class SharedReads {
         if (!(answer instanceof Effect.Replied)) {
             return !session.ownsOrWaits();
         }
-        // The shard repeats a session's losses when it confirms the session.
-        // A list before that could show the next owner first.
+        // The shard repeats any LOCK_LOST when it confirms the session. Before that, a list could show a lock's next owner to a client that
+        // does not know yet that it has lost the lock.
         return session.epoch() == to.caller.epoch()
                 && !session.shards().isUnconfirmed(shard)
                 && !crowded.omitAny(session.grants().in(to.request.channel()));

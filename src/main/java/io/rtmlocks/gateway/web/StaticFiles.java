@@ -44,7 +44,10 @@ public final class StaticFiles {
 
     private static final String DEMO_ROOT = "/web-demo";
 
-    /** A reload does not wait for the SDK. A page may therefore get files of two releases: see {@code src/build/bundle-sdk.js}. */
+    /**
+     * Lets browsers use a cached SDK while they revalidate it, so that a reload does not wait. A page may therefore get files of two
+     * releases: see {@code src/build/bundle-sdk.js}.
+     */
     private static final String SDK_CACHE_CONTROL = "max-age=300, stale-while-revalidate=86400";
 
     private static final String TICKET_KEYS = "/.well-known/jwks.json";
@@ -119,12 +122,12 @@ public final class StaticFiles {
         routing.next();
     }
 
-    /** Only a malformed request fails before a handler reads a file. */
+    /** Answers the router's internal errors with 400, because only a malformed request can fail before a handler reads a file. */
     private static void sendBadRequest(RoutingContext routing) {
         routing.response().setStatusCode(HttpURLConnection.HTTP_BAD_REQUEST).end();
     }
 
-    /** Omits the reason, because it names other nodes. The management port reports it. */
+    /** Answers a health check. The reason for the status is omitted, because it names other nodes. The management port reports it. */
     private static void sendHealth(HttpServerResponse response, ServiceState state, Predicate<ServiceState> check) {
         response.setStatusCode(check.test(state) ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE)
                 .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPES.get("json"))
@@ -153,7 +156,10 @@ public final class StaticFiles {
                 .onFailure(e -> routing.fail(HttpURLConnection.HTTP_UNAVAILABLE, e));
     }
 
-    /** A project's package-lock.json may name the package of a release that this node does not have. npm shows the field {@code error}. */
+    /**
+     * Answers with 404. A project's package-lock.json may name the SDK package of a release that this node does not have, so for a package
+     * the response has advice in the field {@code error}, which npm displays.
+     */
     private void sendNotFound(RoutingContext routing, String name) {
         StaticFile latest = files.get(SdkPackage.LATEST);
         if (latest == null || !name.matches("/sdk/.*[.]tgz")) {
@@ -234,7 +240,9 @@ public final class StaticFiles {
             return Buffer.buffer(compressed.toByteArray());
         }
 
-        /** The reply to HEAD has the length as well. */
+        /**
+         * Sends the file, or 304 if the browser has it. {@code Content-Length} is set explicitly, so that the response to HEAD has it too.
+         */
         void send(HttpServerRequest request) {
             HttpServerResponse response = request.response()
                     .putHeader(HttpHeaders.ETAG, entityTag)
@@ -242,7 +250,7 @@ public final class StaticFiles {
             if (!location.isEmpty()) {
                 response.putHeader(HttpHeaders.CONTENT_LOCATION, location);
             }
-            // A proxy that compresses marks the tag as weak.
+            // Ignore the prefix W/, because a proxy that compresses the response marks its ETag as weak.
             String known = request.getHeader(HttpHeaders.IF_NONE_MATCH);
             if (known != null && List.of(known.replace("W/", "").split(", *")).contains(entityTag)) {
                 response.setStatusCode(HttpURLConnection.HTTP_NOT_MODIFIED).end();
