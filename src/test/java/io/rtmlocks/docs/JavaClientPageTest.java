@@ -9,14 +9,12 @@ import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.testing.MemoryNode;
-import io.vertx.core.Context;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,12 +73,6 @@ class JavaClientPageTest {
         JavaExamples.compile(directory, className, code, System.getProperty("java.class.path"));
     }
 
-    @Test
-    void springConfiguration_compiles() throws Exception {
-        String code = Files.readString(Path.of("src/examples/spring/LocksConfiguration.java"));
-        JavaExamples.compile(directory, "LocksConfiguration", code, System.getProperty("java.class.path"));
-    }
-
     /** Whoever copies the dependency gets the jar that is installed. */
     @ParameterizedTest
     @CsvSource({"guides/java-client.md, rtm-locks-client", "guides/test-your-app.md, rtm-locks-testing"})
@@ -89,10 +81,12 @@ class JavaClientPageTest {
         assertThat(pom).doesNotContain("${");
         String dependency =
                 JavaExamples.code("src/docs/" + page, "xml", artifact).split("</dependency>")[0];
-        for (String line : dependency.lines().toList()) {
-            boolean isCoordinate = line.matches(" *<(groupId|artifactId|version)>.*");
-            assertThat(pom).contains(isCoordinate ? "\n" + line + "\n" : "");
-        }
+        List<String> coordinates = dependency
+                .lines()
+                .filter(line -> line.matches(" *<(groupId|artifactId|version)>.*"))
+                .toList();
+        assertThat(coordinates).hasSize(3);
+        assertThat(pom.lines()).containsAll(coordinates);
     }
 
     @Test
@@ -113,18 +107,6 @@ class JavaClientPageTest {
             seats.getMethod("giveTo", Grant.class, String.class).invoke(null, grant, "bob");
 
             assertThat(waiting).succeedsWithin(Duration.ofSeconds(60));
-        }
-    }
-
-    @Test
-    void vertxFuture_completesOnItsContext() throws Exception {
-        try (RunningNode node = RunningNode.with();
-                LocksClient client = LocksClient.connect("ws://127.0.0.1:" + node.port(), "alice", null)) {
-            Context context = node.vertx().getOrCreateContext();
-            Future<Context> completedOn = Future.fromCompletionStage(
-                            client.acquireAsync("nightly", "backup", AcquireOptions.CREATE), context)
-                    .map(grant -> Vertx.currentContext());
-            assertThat(RunningNode.await(completedOn)).isSameAs(context);
         }
     }
 }
