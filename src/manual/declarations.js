@@ -3,9 +3,16 @@
  * Writes reference pages from the type declarations of the SDK and from the public classes of the Java client. Each declaration and each
  * of its members gets a heading, its signature, and the text of its comment. Both rely on the indentation that the linters enforce.
  */
-import { codeBlock } from "./markdown.js";
+import { posix } from "node:path";
+import { inheritedMembersOf } from "./inheritance.js";
+import { linkBetween } from "./layout.js";
+import { INHERITED_COLUMN, codeBlock, slugOf, tableOf } from "./markdown.js";
+/** @import { LinkOfType } from "./markdown.js" */
 
-/** @typedef {{ name: string, comment: string, signature: string }} Declaration */
+/**
+ * @typedef {{ name: string, comment: string, signature: string }} Declaration
+ * @typedef {Declaration & { file: string, members: Declaration[] }} Type a top-level declaration in a `.d.ts` file
+ */
 
 const COMMENT = String.raw`(?:/\*\*(?<comment>(?:[^*]|\*(?!/))*)\*/\s*)?`;
 /** A line that is not indented, up to the next such line that does not close it. */
@@ -13,6 +20,7 @@ const TOP_LEVEL = new RegExp(String.raw`^${COMMENT}(?<code>[a-z].*(?:\n(?:[ }\])
 /** The same, one level further in. */
 const MEMBER = new RegExp(String.raw`^ {2}${COMMENT}(?<code>[\w"[].*(?:\n {2}[ }\])].*)*)`, "gm");
 const KEYWORDS = /^(?:(?:export|default|declare|abstract|interface|class|type|function|const|readonly|static|get) )*/;
+const IMPORT = /^import (?<names>[^;]*) from "(?<module>[^"]*)\.js";/gm;
 const JAVA_DECLARATION = new RegExp(String.raw`^(?<indent> *)${COMMENT}(?:@.*\s+)*(?<code>public [^{;=]*)`, "gm");
 /** The methods of an interface are public without saying so. */
 const JAVA_ABSTRACT = /^( +)(?!public|private|return|throw)(?=[\w<>?]+ \w+\(.*\)(?: throws [\w, ]+)?;$)/gm;
@@ -36,29 +44,74 @@ function proseOf(comment, language) {
   })].join("\n\n");
 }
 
-/** Overloads share a heading. @param {Declaration[]} declarations @param {string} language */
-const sectionsOf = (declarations, language) =>
-  declarations.flatMap(({ name, comment, signature }, i) => [
+/** Links each code span that consists of a type's name. @param {string} markdown @param {LinkOfType} linkOfType */
+const withLinkedTypes = (markdown, linkOfType) =>
+  markdown.replace(/```[^]*?```|`([^`]*)`/g, (code, name = "") =>
+    (/^[A-Z]/.test(name) && linkOfType(name) ? `[${code}](${linkOfType(name)})` : code));
+
+/**
+ * Overloads share a heading.
+ * @param {(Declaration & { inherited?: string })[]} declarations `inherited` is the table of inherited members
+ * @param {string} language
+ * @param {LinkOfType} linkOfType
+ */
+const sectionsOf = (declarations, language, linkOfType) =>
+  declarations.flatMap(({ name, comment, signature, inherited = "" }, i) => [
     ...(name === declarations[i - 1]?.name ? [] : [`${name.includes(".") ? "###" : "##"} \`${name}\``]),
     codeBlock(language, [signature]),
-    proseOf(comment, language),
+    withLinkedTypes(proseOf(comment, language), linkOfType),
+    inherited,
   ]);
 
 /** @param {string} code */
 const nameOf = (code) => code.replace(KEYWORDS, "").match(/^[\w$]+|^"[^"]*"|^\[[^\]]*\]/)?.[0] ?? "";
 
-/** @param {Record<string, string>} match of `TOP_LEVEL` @returns {Declaration[]} */
+/** @param {Record<string, string>} match of `TOP_LEVEL` */
 function withMembers({ comment, code }) {
   const name = nameOf(code);
   const [, head, body] = code.match(/^((?:export |default |declare )*(?:interface|class) [^]*?) \{\n([^]*)\}$/) ?? [code, code, ""];
   const members = matchesIn(body, MEMBER).map((member) =>
     ({ name: `${name}.${nameOf(member.code)}`, comment: textOf(member.comment), signature: member.code.replaceAll("\n  ", "\n") }));
-  return [{ name, comment: textOf(comment), signature: head }, ...members];
+  return { name, comment: textOf(comment), signature: head, members };
 }
 
-/** @param {string} source the text of a `.d.ts` file @returns {string[]} blocks of Markdown */
-export const typeSections = (source) =>
-  sectionsOf(matchesIn(source, TOP_LEVEL).filter(({ code }) => !/^(import|export (type )?[{*])/.test(code)).flatMap(withMembers), "ts");
+/**
+ * @param {Map<string, string>} sources the text of each `.d.ts` file, by its path
+ * @returns {{ file: string, sections: string[], linkOfType: LinkOfType }[]} blocks of Markdown, with links relative to the file
+ */
+export function typeReference(sources) {
+  const types = [...sources].flatMap(([file, source]) => matchesIn(source, TOP_LEVEL)
+    .filter(({ code }) => !/^(import|export (type )?[{*])/.test(code)).map((match) => ({ ...withMembers(match), file })));
+  const imports = new Map([...sources].map(([file, source]) => [file, matchesIn(source, IMPORT)]));
+
+  /** @type {import("./inheritance.js").FindType} */
+  function find(name, file) {
+    const imported = imports.get(file)?.find(({ names }) => names.match(/\w+/g)?.includes(name));
+    if (imported) return find(name, posix.join(posix.dirname(file), `${imported.module}.d.ts`));
+    return types.find((type) => type.file === file && type.name === name);
+  }
+
+  return [...sources.keys()].map((file) => {
+    /** @param {Type} type @param {string} [heading] */
+    const linkTo = (type, heading = type.name) => `${type.file === file ? "" : linkBetween(file, type.file)}#${slugOf(heading)}`;
+    /** @type {LinkOfType} */
+    const linkOfType = (name) => {
+      const type = find(name, file);
+      return type && linkTo(type);
+    };
+    /** @param {import("./inheritance.js").Member} member */
+    const rowOf = ({ name, declaration, owner, isOptional }) => [
+      `[\`${name}${isOptional ? "?" : ""}\`](${linkTo(owner, declaration.name)})`,
+      `[\`${owner.name}\`](${linkTo(owner)})`,
+      proseOf(declaration.comment, "ts").split(/\n\n|\n- /)[0],
+    ];
+    const declarations = types.filter((type) => type.file === file).flatMap((type) => [
+      { ...type, inherited: tableOf([INHERITED_COLUMN, "from", "meaning"], inheritedMembersOf(type, find).map(rowOf)) },
+      ...type.members,
+    ]);
+    return { file, sections: sectionsOf(declarations, "ts", linkOfType), linkOfType };
+  });
+}
 
 /** @param {string} [comment] */
 const markdownOfJavadoc = (comment) =>
@@ -69,16 +122,33 @@ const markdownOfJavadoc = (comment) =>
     .replace(/ *<li>/g, "- ")
     .replace(/<\/?(?:p|ul|ol|li|b|em)>/g, "");
 
-/** @param {string} source the text of a Java file @returns {string[]} blocks of Markdown; none if its class is not public */
-export function javaSections(source) {
+/**
+ * @param {string} source the text of a Java file
+ * @param {(name: string) => string} sourceOf the text of another class of the same package, or ""
+ * @returns {Declaration[]} the class and its members, with those of a superclass in its package; none if the class is not public
+ */
+export function javaDeclarations(source, sourceOf) {
   const [type, ...members] = matchesIn(source.replace(JAVA_ABSTRACT, "$1public "), JAVA_DECLARATION);
   if (type?.indent !== "") return [];
   const nameIn = (/** @type {string} */ code) => code.match(/(?:class|interface|enum|record) (\w+)|(\w+)\s*(?:\(|$)/)?.findLast(Boolean);
   const constants = / enum /.test(type.code) ? matchesIn(source, JAVA_CONSTANT) : [];
-  const declarations = [type, ...constants, ...members].map(({ comment, code }, i) => ({
+  const [, superclass] = type.code.match(/ extends (\w+)/) ?? [];
+  const inherited = matchesIn(superclass ? sourceOf(superclass) : "", JAVA_DECLARATION)
+    .filter(({ indent, code }) => indent && !code.includes(" abstract "));
+  return [type, ...constants, ...members, ...inherited].map(({ comment, code }, i) => ({
     name: i ? `${nameIn(type.code)}.${nameIn(code)}` : `${nameIn(code)}`,
     comment: markdownOfJavadoc(comment),
     signature: code.trim().replace(/\n {8}/g, "\n"),
   }));
-  return sectionsOf(declarations, "java");
+}
+
+/** @param {Declaration[]} declarations of all classes @returns {{ sections: string[], linkOfType: LinkOfType }} */
+export function javaReference(declarations) {
+  const types = declarations.filter(({ signature }) => / (class|interface|enum|record) /.test(signature));
+  /** A name that several nested types share gets no link. @type {LinkOfType} */
+  const linkOfType = (name) => {
+    const found = types.filter((type) => `.${type.name}`.endsWith(`.${name}`));
+    return found.length === 1 ? `#${slugOf(found[0].name)}` : undefined;
+  };
+  return { sections: sectionsOf(declarations, "java", linkOfType), linkOfType };
 }

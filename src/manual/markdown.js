@@ -14,7 +14,13 @@ import { Marked, Renderer } from "marked";
  * @typedef {object} RenderOptions
  * @property {(href: string) => string | undefined} resolve the address of a link's target on a node; none if a node does not have it
  * @property {(heading: string) => string} [idOf]
+ * @property {LinkOfType} [linkOfType]
+ *
+ * @typedef {(name: string) => string | undefined} LinkOfType the address of the section about a type; none if the name is not a type
  */
+
+/** The first column of a table of inherited members. The search skips these tables, and finds each member where it is declared. */
+export const INHERITED_COLUMN = "inherited member";
 
 /** The nearest language that the highlighter knows. @type {Record<string, string>} */
 const SIMILAR_LANGUAGES = { nginx: "sh", svelte: "html", vue: "html" };
@@ -28,6 +34,13 @@ export const escapeHtml = (/** @type {string} */ text) => text.replace(/[&<>"']/
 
 export const codeBlock = (/** @type {string} */ language, /** @type {string[]} */ lines) =>
   `\`\`\`${language}\n${lines.join("\n")}\n\`\`\``;
+
+/** @param {string[]} head @param {string[][]} rows */
+export const tableOf = (head, rows) =>
+  rows.length
+    ? [head, head.map(() => "---"), ...rows]
+      .map((cells) => `| ${cells.map((cell) => cell.replace(/\s+/g, " ").replaceAll("|", "\\|")).join(" | ")} |`).join("\n")
+    : "";
 
 /** @param {string} html */
 const textOf = (html) =>
@@ -47,11 +60,31 @@ function highlight(code, name) {
   return highlighter.getLanguage(language) ? highlighter.highlight(code, { language }).value : escapeHtml(code);
 }
 
-/** Code and tables may scroll sideways, so they must be reachable by keyboard. @param {RenderOptions["resolve"]} resolve */
-const createMarked = (resolve) =>
+/** In highlighted code: a comment or a string, which is skipped, or a capitalized name. */
+const TYPE_NAME = /<span class="hljs-(?:comment|string)">[^<]*|\b([A-Z]\w*)/g;
+
+/** @param {string} html highlighted code @param {LinkOfType} linkOfType */
+const withTypeLinks = (html, linkOfType) =>
+  html.replace(TYPE_NAME, (match, name) => {
+    const href = name && linkOfType(name);
+    return href ? `<a href="${escapeHtml(href)}">${name}</a>` : match;
+  });
+
+/**
+ * Code and tables may scroll sideways, so they must be reachable by keyboard.
+ * @param {RenderOptions["resolve"]} resolve
+ * @param {LinkOfType} linkOfType
+ */
+const createMarked = (resolve, linkOfType) =>
   new Marked({
     renderer: {
-      code: ({ text, lang = "" }) => `<pre tabindex="0"><code>${highlight(text, lang)}</code></pre>\n`,
+      code: ({ text, lang = "" }) => `<pre tabindex="0"><code>${withTypeLinks(highlight(text, lang), linkOfType)}</code></pre>\n`,
+      checkbox: ({ checked }) => `<input type="checkbox"${checked ? " checked" : ""}> `,
+      listitem(item) {
+        const html = Renderer.prototype.listitem.call(this, item);
+        // The label ends where the first paragraph of the item does.
+        return item.task ? html.replace(/<input [^]*?(?=<\/?(?:p|li|ul|ol|pre)\b)/, "<label>$&</label>") : html;
+      },
       html: ({ text }) => escapeHtml(text.replace(/<!--[^]*?-->/g, "")),
       image: ({ href, text }) => `<img src="${escapeHtml(resolve(href) ?? href)}" alt="${escapeHtml(text.replaceAll("\n", " "))}">`,
       link({ href, title, tokens }) {
@@ -75,8 +108,8 @@ const createMarked = (resolve) =>
  * @param {RenderOptions} options
  * @returns {{ html: string, sections: Section[] }}
  */
-export function render(markdown, { resolve, idOf = slugOf }) {
-  const marked = createMarked(resolve);
+export function render(markdown, { resolve, idOf = slugOf, linkOfType = () => undefined }) {
+  const marked = createMarked(resolve, linkOfType);
   /** @type {Section[]} */
   const sections = [];
   /** How often each anchor has been used. @type {Map<string, number>} */
@@ -97,6 +130,7 @@ export function render(markdown, { resolve, idOf = slugOf }) {
   const blocks = marked.lexer(markdown).map((token) => {
     if (token.type === "heading") return beginSection(token.depth, marked.parseInline(token.text, { async: false }));
     const html = marked.parser([token]);
+    if (token.type === "table" && token.header[0].text === INHERITED_COLUMN) return html;
     const [section, text] = [sections.at(-1), textOf(html)];
     if (section && text) section.text += `${text}\n`;
     return html;

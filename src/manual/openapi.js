@@ -1,18 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Writes a reference page from an OpenAPI description: a section for each operation, and one for each schema. */
 import { load } from "js-yaml";
-import { codeBlock, slugOf } from "./markdown.js";
+import { codeBlock, slugOf, tableOf } from "./markdown.js";
 
 /** @typedef {any} Json a part of the description */
 
 const METHODS = ["get", "post", "put", "patch", "delete"];
-
-/** @param {string[]} head @param {string[][]} rows */
-const tableOf = (head, rows) =>
-  rows.length
-    ? [head, head.map(() => "---"), ...rows]
-      .map((cells) => `| ${cells.map((cell) => cell.replace(/\s+/g, " ").replaceAll("|", "\\|")).join(" | ")} |`).join("\n")
-    : "";
 
 /** @param {Json} schema @returns {string} its type and bounds */
 function typeOf(schema) {

@@ -1,24 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The pages of the reference that the build writes from the files in which their facts stand. */
 import { posix } from "node:path";
-import { javaSections, typeSections } from "./declarations.js";
+import { javaDeclarations, javaReference, typeReference } from "./declarations.js";
 import { openApiSections } from "./openapi.js";
 import { settingsSections } from "./settings.js";
 /** @import { Repository } from "./site.js" */
 
 /**
- * @typedef {object} GeneratedPage
+ * @typedef {object} PageSource
  * @property {string} path in the manual
  * @property {string} markdown its links are relative to the first of its sources
  * @property {Map<string, string>} anchors for each source, by its path in the repository: where it begins on the page, or ""
  * @property {(heading: string) => string} [idOf]
+ * @property {import("./markdown.js").LinkOfType} [linkOfType] relative like the links in `markdown`
  */
 
 const SDK = "src/main/js";
 const JAVA_FOLDERS = ["src/main/java/io/rtmlocks/client", "src/main/integrations", "src/main/java/io/rtmlocks/testing"];
 
-/** @param {Repository} repository @returns {GeneratedPage[]} */
-export function referencePages({ list, read }) {
+/** @param {Repository} repository @returns {PageSource[]} */
+export function referencePages({ list, isFile, read }) {
   /** @param {string} path @param {string} title @param {string} source @param {(text: string) => string[]} sectionsOf */
   function pageOf(path, title, source, sectionsOf) {
     const name = posix.basename(source);
@@ -26,18 +27,26 @@ export function referencePages({ list, read }) {
     return { path: `reference/${path}.md`, markdown, anchors: new Map([[source, ""]]) };
   }
 
-  const types = list(SDK).filter((file) => /^([\w-]+|[\w-]+\/index)\.d\.ts$/.test(file)).map((file) => {
+  const typeFiles = list(SDK).filter((file) => /^([\w-]+|[\w-]+\/index)\.d\.ts$/.test(file));
+  const types = typeReference(new Map(typeFiles.map((file) => [file, read(`${SDK}/${file}`)]))).map(({ file, sections, linkOfType }) => {
     const name = file.replace(/(\/index)?\.d\.ts$/, "");
-    return pageOf(`sdk/${name}`, `Types of \`${name === "rtm-locks" ? name : `rtm-locks/${name}`}\``, `${SDK}/${file}`, typeSections);
+    const title = `Types of \`${name === "rtm-locks" ? name : `rtm-locks/${name}`}\``;
+    return { ...pageOf(`sdk/${name}`, title, `${SDK}/${file}`, () => sections), linkOfType };
   });
 
+  const readIfPresent = (/** @type {string} */ path) => (isFile(path) ? read(path) : "");
   const classes = JAVA_FOLDERS.flatMap((folder) => list(folder).map((file) => `${folder}/${file}`))
     .filter((source) => source.endsWith(".java"))
-    .map((source) => ({ source, sections: javaSections(read(source)) }))
-    .filter(({ sections }) => sections.length);
+    .map((source) => ({
+      source,
+      declarations: javaDeclarations(read(source), (name) => readIfPresent(`${posix.dirname(source)}/${name}.java`)),
+    }))
+    .filter(({ declarations }) => declarations.length);
+  const { sections, linkOfType } = javaReference(classes.flatMap(({ declarations }) => declarations));
   const java = {
     path: "reference/java.md",
-    markdown: ["# Classes of the Java client", ...classes.flatMap(({ sections }) => sections)].join("\n\n"),
+    markdown: ["# Classes of the Java client", ...sections].join("\n\n"),
+    linkOfType,
     anchors: new Map(classes.map(({ source }) => [source, `#${posix.basename(source, ".java").toLowerCase()}`])),
   };
 

@@ -40,8 +40,9 @@ const bookOf = (/** @type {string} */ path) => Object.keys(BOOKS).findLast((inde
  * @returns {{ texts: Map<string, string>, copies: Map<string, string> }} by path in the manual: a file's text, or its source's path
  */
 export function createSite(repository) {
+  /** @type {import("./reference.js").PageSource[]} */
   const written = repository.list(DOCS).filter((path) => path.endsWith(".md"))
-    .map((path) => ({ path, markdown: repository.read(`${DOCS}/${path}`), anchors: new Map([[`${DOCS}/${path}`, ""]]), idOf: undefined }));
+    .map((path) => ({ path, markdown: repository.read(`${DOCS}/${path}`), anchors: new Map([[`${DOCS}/${path}`, ""]]) }));
   const sources = [...written, ...referencePages(repository)];
   /** @type {Map<string, string>} */
   const copies = new Map();
@@ -62,14 +63,18 @@ export function createSite(repository) {
   }
 
   /** @type {Page[]} */
-  const pages = sources.map(({ path, markdown, anchors, idOf }) => {
+  const pages = sources.map(({ path, markdown, anchors, idOf, linkOfType }) => {
     const [from] = anchors.keys();
     const resolve = (/** @type {string} */ href) => {
       if (/^(#|\w+:)/.test(href)) return href;
       const target = targetOf(from, href);
       return target && linkBetween(path, target);
     };
-    const { html, sections } = render(markdown, { resolve, idOf });
+    const resolveType = (/** @type {string} */ name) => {
+      const href = linkOfType?.(name);
+      return href && resolve(href);
+    };
+    const { html, sections } = render(markdown, { resolve, idOf, linkOfType: resolveType });
     if (sections[0]?.depth !== 1) throw new Error(`${DOCS}/${path} must begin with a title.`);
     return { path, title: sections[0].heading, html, sections };
   });

@@ -61,10 +61,25 @@ export interface Options
 }
 `;
 
+const DERIVED_TYPES = `import type { Options } from "../handle.js";
+
+export interface Named<T extends object = {}> extends Options {
+  name: "Options";
+}
+/** Unlike {@link Named}, it has no name. */
+export interface Omitted extends Omit<Named<() => void>, "name" | "open">, Error {}
+export interface Picked extends Partial<Pick<Named, "name">>, Omitted {}
+export interface Redeclared extends Named, Options {
+  open(): void;
+}
+export type Combined<T = any> = Omitted & Pick<Named<T>, "open">;
+export type Either = Named<A> | Named<B>;
+`;
+
 const JAVA = `package io.rtmlocks.client;
 
 /** A {@code Grant} of a lock. */
-public final class Grant {
+public final class Grant extends Base {
     /** Not for users. */
     void hidden() {}
 
@@ -95,9 +110,11 @@ function siteWith(markdown, moved = "") {
     "src/main/resources/api/openapi.yaml": OPEN_API,
     "src/main/resources/admin/openapi.yaml": OPEN_API,
     "src/main/js/handle.d.ts": TYPES,
+    "src/main/js/testing/index.d.ts": DERIVED_TYPES,
     "src/main/js/base/internal.d.ts": TYPES,
     "src/main/java/io/rtmlocks/client/Grant.java": JAVA,
     "src/main/java/io/rtmlocks/client/Inner.java": "final class Inner {\n    public void run() {}\n}",
+    "src/main/java/io/rtmlocks/client/Base.java": "abstract class Base {\n    public void close() {}\n}",
     "src/manual/moved.txt": moved,
     "src/docs/protocol/README.md": "# Protocol\n\n## Contents\n\n- [Frames](frames.md)\n\n## Checklist\n\n1. [Read](../b.md)",
     "src/docs/protocol/frames.md": "# Frames",
@@ -177,12 +194,43 @@ test("types_becomeAPage_withASectionForEachMember", () => {
   assert.deepEqual(search("saveAfterMs").map(({ href }) => href), ["reference/sdk/handle.md#optionssaveafterms"]);
 });
 
+test("type_listsItsInheritedMembers", () => {
+  const page = siteWith("# A").texts.get("reference/sdk/testing.md.html");
+  const inherited = page.split('<h2 id="').slice(1).map((section) =>
+    [section.split('"')[0], [...section.matchAll(/<tr>\n<td><a [^>]*><code>([^<]*)/g)].map(([, name]) => name)]);
+  assert.deepEqual(Object.fromEntries(inherited), {
+    named: ["saveAfterMs?", "open"],
+    omitted: ["saveAfterMs?"],
+    picked: ["name?", "saveAfterMs?"],
+    redeclared: ["name", "saveAfterMs?"],
+    combined: ["saveAfterMs?", "open"],
+    either: [],
+  });
+  assertContains(page, 'href="handle.md#optionssaveafterms"', "<td>Saves after this long.</td>");
+});
+
+test("typeNames_linkToTheirSections_exceptInStrings", () => {
+  const { texts } = siteWith("# A");
+  const page = texts.get("reference/sdk/testing.md.html");
+  assertContains(page, '<a href="handle.md#options">Options</a>', '<a href="#named">Named</a>', 'Unlike <a href="#named"><code>Named');
+  assertContains(page, "&quot;Options&quot;", ">Error</span>");
+  assertContains(texts.get("reference/java.md.html"), '<a href="#grant">Grant</a>', '<a href="#grantlistener">Listener</a>');
+});
+
+test("checkbox_isLabelledByItsItem", () => {
+  for (const gap of ["\n", "\n\n"]) {
+    const { page } = siteWith(`# A\n\n- [ ] Back *up*.${gap}- [x] Done.\n  - Detail`);
+    assertContains(page, '<label><input type="checkbox"> Back <em>up</em>.</label>', " checked> Done.</label>");
+  }
+});
+
 test("javadoc_ofWhatIsPublic_becomesAPage", () => {
   const { page, texts } = siteWith("# A\n\n[class](../../main/java/io/rtmlocks/client/Grant.java)");
   const java = texts.get("reference/java.md.html");
   assertContains(page, 'href="../reference/java.md#grant"');
-  assertContains(java, '<h2 id="grant">', "A <code>Grant</code> of a lock.", '<h3 id="grantrenew">', "Called once.");
+  assertContains(java, '<h2 id="grant">', "<code>Grant</code></a> of a lock.", '<h3 id="grantrenew">', "Called once.");
   assertContains(java, "<code>terms</code>: the new options", "Throws <code>LocksException</code> if the service refuses");
+  assertContains(java, '<h3 id="grantclose">');
   assert.doesNotMatch(java, /Not for users|Inner/);
 });
 

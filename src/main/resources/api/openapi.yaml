@@ -6,7 +6,19 @@ info:
   version: "1"
   license: {name: Apache-2.0}
   description: |
-    The stateless API for backends, on the port of the clients. Any node answers any request.
+    The stateless API for backends, on the port of the clients. Any node answers any request. This one takes the lock `daily` in the
+    channel `reports` for 60 seconds, and waits up to 5 seconds if somebody else has it:
+
+    ```sh
+    curl http://localhost:8080/v1/channels/reports/leases \
+      -H "Content-Type: application/json" \
+      -d '{"lockName": "daily", "create": true, "seconds": 60, "waitMs": 5000}'
+    ```
+
+    The response is 201 with a lease, which has the lock's `fencingToken`. To release the lock, send `DELETE` to the path in the response's
+    `Location` header. Unless the node runs with `auth.mode: none`, both requests need a login token.
+
+    ## Conventions
 
     Names in the path are percent-encoded UTF-8. Many HTTP clients and proxies remove the segments `.` and `..`. For those two names, put
     any placeholder into the path and the name into a query parameter with the same name: `/v1/channels/-/locks?channel=..`.

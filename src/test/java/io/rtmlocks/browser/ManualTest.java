@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The search and the sidebar of the manual that a node serves. */
+/** The search, the layout and the accessibility of the manual that a node serves. */
 @Tag(Tags.BROWSER)
 class ManualTest {
 
@@ -64,6 +64,35 @@ class ManualTest {
                         page,
                         "manual/" + name,
                         () -> assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of()));
+            }
+        }
+    }
+
+    @Test
+    void checklist_hasLabelledBoxes() throws IOException {
+        try (DemoPages pages = new DemoPages()) {
+            Page page = pages.openPage(pages.newWindow(new NewContextOptions()), "/manual/operating/go-live.md");
+
+            page.getByLabel("rolling restart").check();
+
+            PageChecks.takeScreenshotOfWindow(page, "manual/checklist");
+            assertThat(PageChecks.axeViolations(page)).isEqualTo(List.of());
+        }
+    }
+
+    @Test
+    void laptop_showsListingsInFull() throws IOException {
+        try (DemoPages pages = new DemoPages()) {
+            NewContextOptions laptop = new NewContextOptions().setViewportSize(1360, 900);
+            for (String name : List.of("tutorial", "reference/http-api", "reference/sdk/react", "reference/sdk/bar")) {
+                Page page = pages.openPage(pages.newWindow(laptop), "/manual/" + name + ".md");
+                assertThat(page.locator("pre").first()).isVisible();
+
+                Object clipped = page.locator("html, pre")
+                        .evaluateAll("all => all.filter(e => e.scrollWidth > e.clientWidth).map(e => e.textContent)");
+
+                PageChecks.takeScreenshotOfWindow(page, "manual/" + name + "-laptop");
+                assertThat(clipped).as(name).isEqualTo(List.of());
             }
         }
     }

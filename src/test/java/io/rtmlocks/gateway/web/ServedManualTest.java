@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
@@ -29,7 +31,7 @@ class ServedManualTest {
     private static final Path DOCS = Path.of("src/docs");
     private static final String SETTINGS = "/manual/reference/settings.md";
     private static final List<String> GENERATED = Stream.of(
-                    "settings", "http-api", "admin-api", "java", "sdk/rtm-locks", "sdk/testing")
+                    "settings", "http-api", "admin-api", "java", "sdk/rtm-locks", "sdk/react", "sdk/testing")
             .map(name -> "/manual/reference/" + name + ".md")
             .toList();
     private static final Pattern RELATIVE_LINK = Pattern.compile("<[^>]* (?:href|src)=\"(?!\\w+:)([^\"]*)\"");
@@ -83,6 +85,31 @@ class ServedManualTest {
         assertThat(get("/manual/").body())
                 .isEqualTo(get("/manual/README.md").body())
                 .containsPattern("(?s)<main.*href=\"reference/settings.md\"");
+    }
+
+    @Test
+    void resultOfUseLock_listsItsInheritedMembers() {
+        assertThat(get("/manual/reference/sdk/react.md").body())
+                .contains("#handlestatevalue\"", "#handlestateeditable\"", "#handlestateerror\"", "#lockhandleedit\"");
+    }
+
+    @Test
+    void httpReference_opensWithARequestThatWorks() throws Exception {
+        String page = get("/manual/reference/http-api.md").body();
+        String html = page.substring(page.indexOf("<h1"), page.indexOf("<h2"));
+        String text = html.replaceAll("<[^>]*>", "").replace("&quot;", "\"").replace("&#x27;", "'");
+        Pattern command = Pattern.compile("(?s)curl http://localhost:8080(\\S+).*-H \"(.*?): (.*?)\".*-d '(.*?)'");
+        Matcher curl = command.matcher(text);
+        assertThat(curl.find()).as(text).isTrue();
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.port() + curl.group(1)))
+                .header(curl.group(2), curl.group(3))
+                .POST(BodyPublishers.ofString(curl.group(4)))
+                .build();
+
+        HttpResponse<String> response = client.send(request, BodyHandlers.ofString());
+
+        assertThat(response.statusCode()).isEqualTo(201);
+        assertThat(response.body()).contains("fencingToken");
     }
 
     private static List<String> pages() throws IOException {
