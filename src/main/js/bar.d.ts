@@ -2,7 +2,10 @@
 import type RTM from "./rtm-locks.js";
 import type { LockHandle } from "./rtm-locks.js";
 
-/** The name of a text of the status bar. `bar/texts.js` and `elements/texts.js` have the defaults with their placeholders. */
+/**
+ * The name of a text of the status bar. Most defaults are those of `<rtm-lock>`: to see them, import `texts` from `rtm-locks/elements` and
+ * call `console.table(texts)`. The bar rewords a few, and adds its own, mainly about loading and saving.
+ */
 export type BarTextName =
   | "connecting" | "loading" | "editing" | "ending" | "notEditing" | "paused" | "readingWhileTaken" | "waiting" | "waitingForYourself"
   | "saved" | "unsaved" | "unsavedKept" | "saveNow" | "retrying" | "closedSaving" | "closedUnsaved" | "closedLost"
@@ -18,9 +21,16 @@ export interface BarOptions {
   /** What to call the document in a notice about unsaved changes. Defaults to the lock's name. */
   label?: string;
   /**
-   * Replaces messages and labels, as in `{ takeOver: "Übernehmen" }`. They are always shown as plain text. In `saveFailed` and
-   * `loadFailed`, `{message}` is the body of a 4xx response if that is one short line of text. You can also use `{reason}` there, the
-   * error's own message, which by default goes only to the console.
+   * Replaces messages and labels, as in `{ takeOver: "Übernehmen" }`. They are always shown as plain text. Some have placeholders:
+   *
+   * - `{name}` in `waiting`, `readingWhileTaken`, `wanted` and `wantedWithMessage` is the other user's display name or ID, or the text
+   *   `somebody` if that user is unknown.
+   * - `{position}` in `waiting` is the place in line, and `{seconds}` in `countdown` is the time left.
+   * - `{message}` in `wantedWithMessage` is the waiting user's message. In `saveFailed` and `loadFailed`, it is the body of a 4xx response
+   *   if that is one short line of text.
+   * - `{label}` in `closedSaving`, `closedUnsaved` and `closedLost` is the option `label`.
+   * - `{reason}` in `saveFailed`, `loadFailed`, `tokenFailed`, `refused` and `waitingForThisPage` is the error's own message, which by
+   *   default goes only to the console.
    */
   texts?: Partial<Record<BarTextName, string>>;
 }

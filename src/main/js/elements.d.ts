@@ -26,7 +26,7 @@ export interface FormChange {
   editable: boolean;
 }
 
-/** The name of a text. `elements/texts.js` has the defaults with their placeholders. */
+/** The name of a message or label in `texts`. */
 export type TextName =
   | "connecting" | "checking" | "editing" | "waiting" | "waitingForYourself" | "stale" | "staleNotKept" | "confirming" | "paused"
   | "turnWarning" | "reading" | "readingWhileTaken" | "editingOpenly" | "alsoEditing" | "unlocked" | "joinLine"
@@ -40,10 +40,21 @@ export type TextName =
   | "somebody" | "owner" | "ownerYou" | "ownerNone" | "ownerUnknown";
 
 /**
- * The messages and labels of all elements of the page, which are always shown as plain text. `elements/texts.js` lists the defaults.
+ * The messages and labels of all elements of the page, which are always shown as plain text. To see the defaults, import this object
+ * from `rtm-locks/elements` or a node's `/sdk/dist/elements.min.js`, and call `console.table(texts)`.
  *
  * To translate a text for one element, use an attribute such as `text-take-over="Übernehmen"`. To translate it for all elements, change
  * this object right after importing it, as in `Object.assign(texts, { takeOver: "Übernehmen", owner: "{name} bearbeitet dies" })`.
+ *
+ * Some texts have placeholders:
+ *
+ * - `{name}` in `waiting`, `readingWhileTaken`, `alsoEditing`, `wanted`, `wantedWithMessage` and `owner` is the other user's display name
+ *   or ID, or the text `somebody` if that user is unknown.
+ * - `{position}` is the place in line in `waiting`, and the row's number in `rowDraft`.
+ * - `{message}` in `wantedWithMessage` is the waiting user's message.
+ * - `{seconds}` in `countdown` is the time left.
+ * - `{label}` is the field's label in `rowDraft` and `sentDraft`, and lists the fields to enter again in `stalePartlyKept`.
+ * - `{reason}` in `tokenFailed` and `refused` is the technical cause, which by default goes only to the console.
  */
 export const texts: Record<TextName, string>;
 
