@@ -11,30 +11,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One acquire call of the application, for one lock or for several locks of a channel (a <i>list</i>). The call first waits for its turn
- * among this client's calls (see {@link TurnOrder}), and then sends its request.
+ * among this client's calls (see {@link TurnOrder}), and then sends its request. If the reply took so long that the client cannot be sure
+ * how long the grant lasts, the call has the shard confirm the grant before returning it (state PROVING).
  *
  * <pre>
- * state      | input                                | next state | effect
- * -----------+--------------------------------------+------------+-----------------------------------
- * TURNS      | it is its turn for all its locks     | ACQUIRING  | acquireLock
- * ACQUIRING  | granted, and surely valid for a time | DONE       | the caller gets the grants
- * ACQUIRING  | granted, but its times are old       | PROVING    | ask the shard
- * ACQUIRING  | granted in another mode              | DONE       | releaseLock, the call fails
- * PROVING    | the shard has replied                | DONE       | the caller gets the grants
- * ACQUIRING  | its place ended while it was offline | ACQUIRING  | acquireLock
- * ACQUIRING  | the caller promotes or demotes it    | ACQUIRING  | changeWait
- * ACQUIRING  | the service cannot change the wait   | ACQUIRING  | cancelAcquire, then acquireLock
- * ACQUIRING  | a list is part of a deadlock, and    | TURNS      | cancelAcquire; it goes to the end
- *            |   calls of this client are behind it |            |
- * ACQUIRING  | refused                              | DONE       | the call fails
- * TURNS      | timeout, a call of this client is    | DONE       | the call fails
- *            |   ahead that has not ended           |            |
- * ACQUIRING  | timeout                              | ACQUIRING  | cancelAcquire; the reply decides
- * ACQUIRING  | the caller gives up                  | CANCELLING | cancelAcquire
- * CANCELLING | granted                              | DONE       | releaseLock
- * CANCELLING | refused                              | DONE       |
- * PROVING    | the caller gives up                  | DONE       | releaseLock
- * -----------+--------------------------------------+------------+-----------------------------------
+ * state      | input                                 | next state | effect
+ * -----------+---------------------------------------+------------+-----------------------------------
+ * TURNS      | its turn has come for all its locks   | ACQUIRING  | acquireLock
+ * ACQUIRING  | granted, with enough validity left    | DONE       | the caller gets the grants
+ * ACQUIRING  | granted, but the reply may be stale   | PROVING    | getLock, to confirm the grant
+ * ACQUIRING  | granted in another mode               | DONE       | releaseLock, the call fails
+ * PROVING    | the shard has replied                 | DONE       | the caller gets the grants
+ * ACQUIRING  | dropped from the queue while offline  | ACQUIRING  | acquireLock
+ * ACQUIRING  | the caller starts or ends a take-over | ACQUIRING  | changeWait
+ * ACQUIRING  | the service cannot change the wait    | ACQUIRING  | cancelAcquire, then acquireLock
+ * ACQUIRING  | a list is part of a deadlock, and     | TURNS      | cancelAcquire; it requeues behind them
+ *            |   calls of this client are behind it  |            |
+ * ACQUIRING  | refused                               | DONE       | the call fails
+ * TURNS      | timeout, while another call of this   | DONE       | the call fails
+ *            |   client is still ahead of it         |            |
+ * ACQUIRING  | timeout                               | ACQUIRING  | cancelAcquire; the reply decides
+ * ACQUIRING  | the caller gives up                   | CANCELLING | cancelAcquire
+ * CANCELLING | granted                               | DONE       | releaseLock
+ * CANCELLING | refused                               | DONE       |
+ * PROVING    | the caller gives up                   | DONE       | releaseLock
+ * -----------+---------------------------------------+------------+-----------------------------------
  * </pre>
  *
  * Confined to the event loop.
@@ -92,13 +93,14 @@ final class AcquireCall {
         this.isWaiting = isWaiting;
     }
 
-    /** Whether the caller has given up, and the call keeps its turns only until the service has replied. */
+    /** Whether the caller has given up. The call then blocks this client's other calls for its locks only until the service has replied. */
     boolean isCancelling() {
         return state == State.CANCELLING;
     }
 
     /**
-     * Starts the call from any thread. If the user cancels the future or lets it time out, the locks are given back whenever they come.
+     * Starts the call from any thread. If the user cancels the future or lets it time out, the wait ends, and any locks that are granted
+     * anyway are released.
      *
      * @param result converts the grants to the result that the caller gets
      */
@@ -191,7 +193,8 @@ final class AcquireCall {
     /**
      * Cancels a deadlocked request for several locks if other calls of this client are queued behind it, so that they go first. One of them
      * may come from the task that the deadlock is waiting for. The service would let that call overtake, but cannot see it while it waits
-     * inside the client. Calls that have been in a deadlock themselves do not count, so that two lists do not keep yielding to each other.
+     * inside the client. The request does not yield to calls that have been in a deadlock themselves, or two calls could yield to each
+     * other forever.
      */
     private void yieldIfInTheWay() {
         if (state == State.ACQUIRING
@@ -247,7 +250,9 @@ final class AcquireCall {
         }
     }
 
-    /** Returns the grants to the caller, once no query to confirm them is outstanding or one of them has been lost. */
+    /**
+     * Returns the grants to the caller. Called when they need no further confirmation from the shard, or when one of the grants is lost.
+     */
     void handOut() {
         if (state == State.PROVING) {
             state = State.DONE;
@@ -377,7 +382,7 @@ final class AcquireCall {
         }
     }
 
-    /** Fails the call, and gives back the locks that it has got or still gets. */
+    /** Fails the call, and releases any locks that have been granted to it or are granted later. */
     void abort(LocksException reason) {
         grants.completeExceptionally(reason);
         giveUp();
@@ -390,7 +395,10 @@ final class AcquireCall {
         }
     }
 
-    /** Ends the wait. The call fails as unavailable unless the service decides it soon. */
+    /**
+     * Ends the wait after its timeout. If the service's answer is still needed and does not arrive soon, the call fails with
+     * {@code UNAVAILABLE} instead of {@code NOT_ACQUIRED}, because the client cannot tell whether the lock is busy.
+     */
     private void onTimeout(long millis) {
         String notAcquired = "not acquired within " + millis + " ms";
         timedOut = new LocksException("acquireLock", LocksException.NOT_ACQUIRED, notAcquired, "TIMEOUT");

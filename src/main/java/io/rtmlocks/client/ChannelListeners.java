@@ -12,11 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * The channels whose events this client wants. The service has one subscription for each, which ends with the connection, so each login
- * renews it.
+ * The channels whose events this client wants. All listeners of a channel share one subscription at the service. Subscriptions end with the
+ * connection, so the client subscribes again after each login.
  *
- * <p>An unsubscribe would end the waits in its channel and start the ttl of the locks. A channel without listeners is therefore muted,
- * which means subscribed to no events, until the client has no lock and no wait there.
+ * <p>Unsubscribing would cancel this client's waits in the channel, and its locks there would expire after their ttl. A channel without
+ * listeners is therefore muted, which means subscribed to no events, until the client has no lock and no wait there.
  *
  * <p>Confined to the event loop, except {@link #subscribe}.
  */
@@ -34,7 +34,7 @@ final class ChannelListeners {
         this.requests = locks.requests();
     }
 
-    /** Adds a listener of the user, from any thread. Completes when the service has replied. */
+    /** Adds one of the application's listeners. May be called from any thread. Completes when the service has replied. */
     CompletableFuture<Subscription> subscribe(LockRef channel, Set<EventKind> kinds, Consumer<Frame> events) {
         Scheduler scheduler = locks.scheduler();
         Listener listener = new Listener(kinds, event -> scheduler.callListener(() -> events.accept(event)));
@@ -47,7 +47,7 @@ final class ChannelListeners {
         return requests.start("subscribe", options(channel)).whenComplete((reply, failure) -> {
             if (failure != null) {
                 // Despite the failure, the service may have a subscription, from this request or for earlier listeners.
-                // Removing the listener also cleans that up.
+                // Removing the listener also reduces or ends that subscription.
                 remove(channel, listener);
             }
         });

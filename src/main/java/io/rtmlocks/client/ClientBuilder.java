@@ -118,9 +118,9 @@ public final class ClientBuilder {
 
     /**
      * Makes the client connect through the given {@code HttpClient}, for example to use a proxy that requires a password. The JDK completes
-     * that client's handshakes on the common pool, so the client cannot reconnect while all of the pool's threads are busy or
-     * blocked. Run tasks that wait for an {@code RtmLock} on another executor. By default, the client uses its own threads and the proxy
-     * configured in the system properties.
+     * the handshakes of an {@code HttpClient} on the common pool, so the {@code LocksClient} cannot reconnect while all of the pool's
+     * threads are busy or blocked. Run tasks that wait for an {@code RtmLock} on another executor. By default, the client uses its own
+     * threads and the proxy configured in the system properties.
      */
     public ClientBuilder httpClient(@Nullable HttpClient client) {
         http = client;
@@ -140,8 +140,9 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets a listener for the refusals after which the client tries again by itself, such as those for a full disk or a rate limit. They
-     * explain why a call takes long. The operation is {@code login} if the service has refused a new token of the supplier.
+     * Sets a listener for the refusals after which the client tries again by itself, such as those for a full disk or a rate limit. Use it
+     * to find out why a call is slow. If the service has refused a new token from the {@link #tokenSupplier}, the exception's operation is
+     * {@code login}.
      */
     public ClientBuilder onRetry(@Nullable Consumer<LocksException> listener) {
         retryListener = listener;

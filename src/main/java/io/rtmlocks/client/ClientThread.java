@@ -16,8 +16,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clock of this machine, and daemon threads of the client: one for its state, and others for the code of the user. They have the class
- * loader of the thread that makes the client, which matters in a packaged application.
+ * The {@link EventLoop} that is used outside tests. It has the machine's clock, one daemon thread for the client's state, and further
+ * daemon threads for the application's callbacks. All threads get the context class loader of the thread that created the client, so that
+ * callbacks can load the classes of a packaged application.
  */
 final class ClientThread implements EventLoop {
     private static final System.Logger LOG = System.getLogger(ClientThread.class.getName());
@@ -59,8 +60,8 @@ final class ClientThread implements EventLoop {
     }
 
     /**
-     * Runs the task when the future is done, or else after the time. The timer of {@link CompletableFuture} would do, but its thread never
-     * ends, and keeps the class loader of whoever uses it first.
+     * Runs the task when the future is done or the time limit has passed, whichever comes first. It waits on a new thread, because the
+     * timer thread of {@link CompletableFuture} never ends, and could keep the application's class loader alive forever.
      */
     static void runAfter(CompletableFuture<?> end, Duration limit, Runnable task) {
         try {
@@ -128,7 +129,10 @@ final class ClientThread implements EventLoop {
         users.allowCoreThreadTimeOut(true);
     }
 
-    /** Cancels the timers and lets the threads end once idle. A later call still gets a thread, so that it fails instead of hanging. */
+    /**
+     * Cancels the timers and lets the threads end once idle. Tasks that are submitted later still run, so that a call to a closed client
+     * fails instead of hanging.
+     */
     @Override
     public synchronized void stop() {
         isStopped = true;

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state                 | input                                       | next state
  * ----------------------+---------------------------------------------+-----------------------------
- * DISCONNECTED          | open, or the delay is over                  | CONNECTING, at the next URL
+ * DISCONNECTED          | open(), or the reconnect delay is over      | CONNECTING, at the next URL
  * CONNECTING            | the service accepts the login               | CONNECTED
  * CONNECTING, CONNECTED | the socket closes, or the service is silent | DISCONNECTED
- * CONNECTED             | the service accepts the login of the spare  | DISCONNECTED, on to CONNECTED
- * CONNECTING, CONNECTED | a refusal that another try does not change  | FAILED
+ * CONNECTED             | the service accepts the login of the spare  | DISCONNECTED, then CONNECTED at once
+ * CONNECTING, CONNECTED | a refusal that retrying cannot fix          | FAILED
  * any                   | close                                       | CLOSED
  * ----------------------+---------------------------------------------+-----------------------------
  * </pre>
@@ -41,7 +41,7 @@ final class Connection {
     /** The close code that ends the session without a logout. Proxies never use it, so the node knows that the client has left. */
     private static final int LEAVES = 4001;
 
-    /** The node stops or restarts. */
+    /** The close code that a node sends when it stops or restarts. */
     private static final int DRAINING = 1001;
 
     static final int FRAME_TOO_LARGE = 1009;
@@ -68,7 +68,7 @@ final class Connection {
     /** The upper limit of the exponential backoff, which applies to a client that neither owns nor waits for a lock. */
     private static final long PAUSE_MILLIS_MAX = 5_000;
 
-    /** How long the first attempt of a client that has a lock may take. The time doubles with each attempt. */
+    /** The timeout for the first attempt to connect while the client owns or waits for a lock. It doubles with each failure. */
     private static final long OWNER_ATTEMPT_MILLIS = 4_000;
 
     /** The time allowed for a login. When many clients reconnect at once, a node queues their logins for up to 5 s. */
@@ -83,7 +83,7 @@ final class Connection {
     private final SessionProtocol session;
     private final Failover failover;
 
-    /** The URLs of the settings and those that the service has named, in the order in which they are tried. */
+    /** The configured URLs and those that the service has announced, in the order in which they are tried. */
     private List<URI> urls;
 
     private LinkState state = LinkState.DISCONNECTED;
@@ -192,7 +192,7 @@ final class Connection {
         return url.getScheme().equals("wss");
     }
 
-    /** Ends the connection, and opens no other. */
+    /** Closes the connection permanently, without reconnecting. */
     void close(String reason, boolean isLoggedOut) {
         stop(LinkState.CLOSED, reason, DONE, isLoggedOut ? DONE : LEAVES);
     }
@@ -252,7 +252,8 @@ final class Connection {
         failures += OVERLOAD_CODES.contains(code) && !isShardBack ? FAILURES_OF_OVERLOAD : 0;
         if (!isLoggedIn()) {
             attempts++;
-            // Opening spares also advances in the list, so the next URL may be the one that has just failed. Skip it.
+            // Opening a spare socket also advances the position in the URL list, so the next URL may be the one that
+            // has just failed. Skip it.
             attempts += current != null && current.url.equals(selectedUrl()) ? 1 : 0;
         } else if (!isShardBack) {
             shuffleOtherUrls();
@@ -294,8 +295,8 @@ final class Connection {
     private void onFrame(Frame frame) {
         restartIdleTimer();
         failover.onFrame(frame);
-        // After a login on a spare socket, the old node may not know that the session has moved. Strip its heartbeats,
-        // so that they do not extend the validity of any grant.
+        // After a login on a spare socket, the old node may not know that the session has moved. Remove everything but
+        // the sequence number from that node's heartbeats, so that they do not extend the validity of any grant.
         boolean isVoid = failover.isCommitted() && frame.text("event").equals("heartbeat");
         session.onFrame(isVoid ? new Frame(Map.of("event", "heartbeat", "n", frame.number("n"))) : frame);
     }

@@ -24,7 +24,10 @@ public interface EventLoop {
      */
     Runnable schedule(long delayMillis, Runnable task);
 
-    /** Lets idle threads of {@link #users} end. Otherwise a closing client would keep waiting for one that never released a lock. */
+    /**
+     * Lets idle threads of {@link #users} end. A closing client waits until each thread that holds a lock has released it or ended. If a
+     * callback forgot to release its lock, its idle pool thread would otherwise keep the client open.
+     */
     default void endIdleUserThreads() {}
 
     /**

@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
  * SERVED             | a grant has half of its validity left, or the   | OVERDUE: a spare opens
  *                    |   node has not served the session for too long  |
  * OVERDUE            | the node catches up                             | SERVED: the spare closes
- * OVERDUE            | the spare has been open for GRACE_MILLIS        | COMMITTED: it logs in
+ * OVERDUE            | the spare has been open for GRACE_MILLIS        | COMMITTED: the spare logs in
  * OVERDUE, COMMITTED | the spare fails, or takes too long              | the same, with another spare
  * any                | a login is answered                             | SERVED
  * </pre>
  *
- * <p>Timeouts are measured in steps, whose length depends on the situation:
+ * <p>Timeouts are multiples of a unit called a <i>step</i>: one or two steps to open a socket, and four to log in. The length of a step
+ * depends on the situation:
  *
  * <pre>
  * situation                                | length of a step
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * normally                                 | 0.5 s
  * on a slow network                        | twice the time that connecting and logging in took, or five
  *                                          |   round trips of a request if that is less; at most 2 s
- * at a node with many clients              | half of spreadMs; at most 2 s
+ * at a node with many clients              | half of the spreadMs in the node's heartbeats; at most 2 s
  * the client neither owns nor wants a lock | 2 s
  * after 5 s of failed attempts             | grows gradually to 10 s
  * </pre>
@@ -34,13 +35,13 @@ import org.jspecify.annotations.Nullable;
  * <p>A device that has just switched from Wi-Fi to a mobile network might need longer to connect than the timeout allows. After one spare
  * has failed to open in time, the client therefore gives the next ones at least 2 s. If one of those times out too, the timeout keeps
  * doubling as far as {@link #grownMillis} allows. With the default ttl, an owner keeps its grant on a new network with round trips of up to
- * 600 ms, or about 300 ms if the attempt of 2 s reaches a dead node.
+ * 600 ms, or about 300 ms if the first 2 s attempt is wasted on a dead node.
  *
  * <p>The default ttl leaves an owner time for about nine attempts if they are refused, five if the connection never opens, or three if the
  * login hangs. Over the HTTP transport, an attempt that reaches a dead machine hangs at the login.
  *
- * <p>There is no way back from COMMITTED: a login that was sent can take the session at any time, until a later one has succeeded.
- * Confined to the event loop.
+ * <p>Once COMMITTED, the client cannot stay on its old connection, even if the old node recovers. The spare's login may still arrive and
+ * move the session at any time, until a later login has succeeded. Confined to the event loop.
  */
 final class Failover {
     static final long NEVER = Long.MAX_VALUE;
@@ -57,7 +58,8 @@ final class Failover {
      */
     private static final long GRACE_MILLIS = 250;
 
-    // The length of a step: the minimum, the maximum on a slow network or a busy node, and the maximum in a long outage
+    // The length of a step, the unit of all timeouts for connecting: the minimum, the maximum on a slow network or a
+    // busy node, and the maximum in a long outage.
     private static final long STEP_MILLIS = 500;
     private static final long SLOW_STEP_MILLIS = 2_000;
     private static final long OUTAGE_STEP_MILLIS = 10_000;
@@ -105,7 +107,7 @@ final class Failover {
 
     private long nextAttemptMillis;
 
-    /** Sends the login of the open spare. */
+    /** Sends the login on the spare socket; null unless a spare is open and waiting to log in. */
     private @Nullable Runnable logIn;
 
     private long reviewMillis = NEVER;
@@ -122,7 +124,10 @@ final class Failover {
         return isCommitted && connection.isLoggedIn();
     }
 
-    /** Starts the timeout for opening a socket. With a single URL it is shorter, as the attempt may reach the failed node again. */
+    /**
+     * Starts the timeout for opening a socket. With a single URL the timeout is shorter, because that URL may lead to the failed node
+     * again.
+     */
     void onAttempt(int urlCount) {
         attemptMillis = loop.nowMillis();
         isOpening = true;
@@ -205,8 +210,9 @@ final class Failover {
     }
 
     private long stepMillis() {
-        // Use the smaller of two estimates, because a stall may have inflated either. Before the first reply, only the
-        // duration of the login is known.
+        // Estimate how long connecting takes, from the round-trip time and from the duration of the last login. Use the
+        // smaller estimate, because a stall may have inflated either. Before the first reply, there is no round-trip
+        // time.
         long tripsMillis = ROUND_TRIPS_PER_STEP * session.locks().requests().roundTripMillis();
         long lineMillis = Math.min(2 * login.tookMillis, tripsMillis == 0 ? Long.MAX_VALUE : tripsMillis);
         long slowMillis = session.needsConnection()

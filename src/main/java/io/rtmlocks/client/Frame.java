@@ -53,7 +53,7 @@ public record Frame(Map<String, Object> fields) {
         return new Frame(value instanceof Map<?, ?> object ? (Map<String, Object>) object : Map.of());
     }
 
-    /** @throws IllegalArgumentException if the text is no JSON object */
+    /** @throws IllegalArgumentException if the text is not a JSON object */
     static Frame parse(String text) {
         if (new Parser(text).parse() instanceof Map<?, ?> object) {
             return of(object);
@@ -61,7 +61,7 @@ public record Frame(Map<String, Object> fields) {
         throw new IllegalArgumentException("not a JSON object");
     }
 
-    /** Writes a frame or a value of one as JSON: texts, numbers, booleans, collections and maps. */
+    /** Writes a frame's fields, or a single value, as JSON. It supports strings, numbers, booleans, collections and maps. */
     static String write(Object value) {
         if (value instanceof Map<?, ?> object) {
             return object.entrySet().stream()

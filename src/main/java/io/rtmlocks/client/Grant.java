@@ -125,8 +125,8 @@ public final class Grant implements AutoCloseable {
      * service has been silent for 98 % of the lock's ttl.
      *
      * <p>When {@link #validFor} reaches zero, the listener is called without waiting for a message from the service. If {@link #endsIn} has
-     * run out, the cause is {@code MAX_HOLD}, {@code DEADLINE} or, for a take-over, {@code REVOKED}. Other listeners cannot delay the
-     * call, and it is not made after {@link #close}.
+     * run out, the cause is {@code MAX_HOLD}, {@code DEADLINE} or, for a take-over, {@code REVOKED}. The listener is called even while
+     * other listeners are blocking, but not for a grant that you have already {@linkplain #close closed}.
      *
      * <p>Close a lost grant too, because the service may still keep the lock for this client. The client does not release it for you, since
      * your work may still be running. Until you close the grant, other calls for the lock wait, including those of this client.
@@ -163,7 +163,10 @@ public final class Grant implements AutoCloseable {
         });
     }
 
-    /** The grant is not valid until {@link #endUnlessRefused}, because a request that may end it is about to be sent. */
+    /**
+     * Makes {@link #validFor} return zero until {@link #endUnlessRefused} is called. Call this before sending a request that may end the
+     * grant, such as a handover, because somebody else may get the lock before the reply arrives.
+     */
     void suspend() {
         suspensions.incrementAndGet();
     }
@@ -249,7 +252,7 @@ public final class Grant implements AutoCloseable {
         });
     }
 
-    /** Runs on the event loop. */
+    /** Like {@link #releaseAsync}, for callers that are already on the event loop. */
     CompletableFuture<Void> release() {
         return turns.release(this);
     }

@@ -31,7 +31,7 @@ public record GrantList(List<Grant> grants) implements AutoCloseable {
         return CompletableFuture.allOf(grants.stream().map(Grant::releaseAsync).toArray(CompletableFuture[]::new));
     }
 
-    /** Runs on the event loop. */
+    /** Like {@link #releaseAsync}, for callers that are already on the event loop. */
     CompletableFuture<Void> release() {
         return CompletableFuture.allOf(grants.stream().map(Grant::release).toArray(CompletableFuture[]::new));
     }

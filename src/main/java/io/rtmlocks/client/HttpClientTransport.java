@@ -37,9 +37,12 @@ record HttpClientTransport(HttpClient http) implements Transport {
         return message == null ? "nothing is listening there, or the host name does not resolve" : message;
     }
 
-    /** One connection. Sends one text after the other, as the JDK demands, and joins the parts of each text that arrives. */
+    /**
+     * One connection. It starts each send only after the previous one has completed, as the JDK requires, and reassembles incoming messages
+     * from their fragments.
+     */
     private static final class HttpSocket implements Transport.Socket, WebSocket.Listener {
-        /** The time for a close frame to leave, and for the node to close the connection. */
+        /** How long to wait for the close frame to be sent and the node to close the connection, before the socket is aborted. */
         private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
         private final Transport.Listener listener;

@@ -7,15 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the time at which the service takes a grant back even though its owner is online, because the maximum hold time or the notice
- * period of a take-over runs out. Heartbeats do not move it.
+ * period of a take-over runs out. That time is called the <i>end</i> below. Heartbeats do not postpone it.
  *
  * <pre>
- * input                        | the end moves
- * -----------------------------+---------------------------------------------------------------------------
- * a reply with endsInMs        | earlier, if the reply rules out the present end; later, if it is up to date
- * LOCK_ENDING                  | earlier
- * LOCK_KEPT                    | earlier or later
- * a renewal with a shorter one | earlier at once, until it is refused
+ * input                         | the end moves
+ * ------------------------------+---------------------------------------------------------------------------
+ * a reply with endsInMs         | earlier, if the reply shows that less time is left; later, if the reply is up to date
+ * LOCK_ENDING                   | earlier
+ * LOCK_KEPT                     | earlier or later
+ * a renewal with a shorter hold | earlier as soon as the renewal is requested, and back if it is refused
  * </pre>
  *
  * <p>The remaining time in a reply is counted from when the request was first sent, so the computed end is never too late. A reply is <i>up
@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  * <p>No end is reported until a reply has included the field {@code mode}. Nodes of earlier releases omit that field, and they do not
  * report when an end is postponed.
  *
- * <p>The event loop changes it, any thread reads it.
+ * <p>Only the event loop changes this object, but any thread may read it.
  */
 final class LatestEnd {
     static final long NONE = Long.MAX_VALUE;
 
-    /** An end that may be wrong by more than this is worth a query of the shard. */
+    /** If the computed end may be off by more than this, the client asks the shard for the remaining time. */
     private static final long TOLERANCE_MILLIS = 500;
 
     private final EventLoop loop;
@@ -63,7 +63,7 @@ final class LatestEnd {
         return fencingToken;
     }
 
-    /** The end on the clock of this client, or {@link #NONE}. */
+    /** When the service takes the grant back, on this client's clock; {@link #NONE} if no such time is known. */
     synchronized long millis() {
         long millis = Math.min(provenMillis, estimatedMillis);
         for (long renewalEnd : renewalEnds.values()) {

@@ -31,7 +31,9 @@ public final class LockNames {
                         .noneMatch(c -> Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE);
     }
 
-    /** Hashes the chars, because no charset can encode half a surrogate pair. */
+    /**
+     * Hashes the key's raw UTF-16 code units. Encoding the key first would replace unpaired surrogates, so different keys could collide.
+     */
     private static String hashOf(String key) {
         ByteBuffer chars = ByteBuffer.allocate(key.length() * Character.BYTES);
         chars.asCharBuffer().put(key);

@@ -13,19 +13,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lock in this client. The service sees a client as one owner, so the calls of the client for the lock take turns here.
+ * This client's state for one lock. The service sees a client as a single owner, so if several acquire calls want the lock, they queue here
+ * and take turns.
  *
  * <pre>
  * state     | input                                  | next state | effect
  * ----------+----------------------------------------+------------+-----------------------------------
- * FREE      | it is the turn of a call               | RESERVED   | the call has its turn
+ * FREE      | a waiting call's turn comes            | RESERVED   | the call sends acquireLock
  * RESERVED  | the service grants the lock            | GRANTED    |
- * RESERVED  | the call ends without it               | FREE       |
- * GRANTED   | the lock is surely valid for a time    | HELD       | the call gets its grant
+ * RESERVED  | the call ends without the lock         | FREE       |
+ * GRANTED   | the grant needs no more confirmation   | HELD       | the call gets its grant
  * GRANTED   | the service took the lock              | FREE       | the call gets a grant that is lost
  * GRANTED   | the caller has given up                | RELEASING  | releaseLock
  * HELD      | released                               | RELEASING  | releaseLock
- * HELD      | the service keeps it beyond its end    | RELEASING  | releaseLock
+ * HELD      | its end has passed, but no LOCK_LOST   | RELEASING  | releaseLock
  * HELD      | the client closes, no thread uses it   | RELEASING  | releaseLock
  * HELD      | handed over to a waiter, or committed  | FREE       |
  * HELD      | the service took the lock              | FREE       | the grant is lost
@@ -33,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * ----------+----------------------------------------+------------+-----------------------------------
  * </pre>
  *
- * {@link TurnOrder} decides whose turn it is, and {@link AcquireCall} has the transitions while the lock is RESERVED. A validity that ends
- * because the service is silent leaves the lock HELD: the service may still keep it for this client until it is released. Confined to the
- * event loop.
+ * {@link TurnOrder} decides whose turn it is, and {@link AcquireCall} has the transitions while the lock is RESERVED. If a grant stops
+ * being valid only because the service is silent, the state stays HELD until the application releases the grant, because the service may
+ * still count this client as the owner. Confined to the event loop.
  */
 final class LockTurns {
     private enum State {
@@ -52,21 +53,24 @@ final class LockTurns {
     private final Set<AcquireCall> waiting = new LinkedHashSet<>();
     private State state = State.FREE;
 
-    /** The call that has its turn, until it has its grant. */
+    /** The call that is acquiring the lock; null if there is none, or once the call has returned its grant. */
     private @Nullable AcquireCall current;
 
-    /** The {@linkplain TurnOrder.Place#arrival arrival} of the latest call that had its turn. */
+    /** The {@linkplain TurnOrder.Place#arrival sequence number} of the call that most recently began to acquire the lock. */
     private long userArrival;
 
-    /** While the lock is GRANTED or HELD. */
+    /** The current grant; null unless the state is GRANTED or HELD. */
     private @Nullable Grant grant;
 
-    /** The highest fencing token that was lost. {@code LOCK_LOST} may arrive before the grant. */
+    /** The highest fencing token among the lost grants. It is remembered because {@code LOCK_LOST} may arrive before the grant itself. */
     private long lostToken;
 
     private Validity.Loss latestLoss = Validity.Loss.UNCERTAIN;
 
-    /** The latest undelivered event of each type for the owner. Events that arrive before the grant are kept here until it does. */
+    /**
+     * The latest undelivered event of each type for the owner. Events that arrive before the grant wait here until the caller has the
+     * grant.
+     */
     private final Map<String, Frame> ownerEvents = new LinkedHashMap<>();
 
     /** When the newest grant will end. Kept here because a login reply or an event may report that before the grant arrives. */
@@ -78,7 +82,7 @@ final class LockTurns {
     /** The number of unanswered renewals and commits. The next call for the lock does not start until it is zero. */
     private int pendingChanges;
 
-    /** While the client waits to log out: completes when the grant is gone. */
+    /** Delays the logout of a closing client while a thread still uses the lock. Completes when the grant is released or lost. */
     private CompletableFuture<Void> endOfWork = CompletableFuture.completedFuture(null);
 
     LockTurns(LockRef lock, SessionLocks locks) {
@@ -91,7 +95,7 @@ final class LockTurns {
         return lock;
     }
 
-    /** Whether a call has its turn, and no grant yet. */
+    /** Whether a call is acquiring the lock, and the service has not granted it yet. */
     boolean isReserved() {
         return state == State.RESERVED;
     }
@@ -106,7 +110,7 @@ final class LockTurns {
         return state == State.HELD ? validity() : Optional.empty();
     }
 
-    /** The call that has its turn, until it has its grant. */
+    /** The call that is acquiring the lock; empty if there is none, or once the call has returned its grant. */
     Optional<AcquireCall> call() {
         return Optional.ofNullable(current);
     }
@@ -130,12 +134,15 @@ final class LockTurns {
         return other.equals(grant);
     }
 
-    /** Whether this client surely has the lock. */
+    /** Whether the application has a grant of the lock that is still valid. */
     boolean isHeld() {
         return heldValidity().filter(validity -> validity.leftMillis() > 0).isPresent();
     }
 
-    /** Whether a thread may be working under the lock, even if the validity has ended. That thread releases the lock. */
+    /**
+     * Whether an application thread may still be working under the lock, even if the grant is no longer valid. If so, the client leaves the
+     * release to that thread.
+     */
     boolean isInUse() {
         Thread worker = state == State.HELD && grant != null ? grant.options().worker() : null;
         return worker != null && worker.isAlive() && !locks.isClosedBy(worker);
@@ -148,7 +155,7 @@ final class LockTurns {
 
     // Turns
 
-    /** The calls that wait here, in their order. */
+    /** This client's calls that are waiting for their turn to acquire the lock, in queue order. */
     Set<AcquireCall> waiting() {
         return waiting;
     }
@@ -178,7 +185,7 @@ final class LockTurns {
         userArrival = call.place().arrival();
     }
 
-    /** The call does not want its turn any more. */
+    /** Removes a call that is waiting for the lock or acquiring it, so that the next call can proceed. */
     void leave(AcquireCall call) {
         if (waiting.remove(call)) {
             advance();
@@ -216,7 +223,7 @@ final class LockTurns {
         return locks.isLongEnough(validity);
     }
 
-    /** The call gets its grant, which may be lost already. */
+    /** Returns the grant that the acquiring call passes to the application. The grant may already have been lost. */
     Grant handOut() {
         Grant granted = Objects.requireNonNull(grant);
         state = State.HELD;
@@ -230,7 +237,7 @@ final class LockTurns {
         return granted;
     }
 
-    /** Takes an event of the session about this lock. */
+    /** Handles a session event about this lock, such as {@code LOCK_LOST}. */
     void onEvent(Frame event) {
         switch (event.text("type")) {
             case "LOCK_LOST" ->
@@ -257,7 +264,10 @@ final class LockTurns {
         var unused = refineEnd();
     }
 
-    /** Queries the shard if the grant's end is only roughly known. Completes when the answer has been applied, or else at once. */
+    /**
+     * Asks the shard for the remaining time if the grant's end is only roughly known. Completes when the answer has been applied, or at
+     * once if no query is needed.
+     */
     CompletableFuture<?> refineEnd() {
         LatestEnd end = validity().map(Validity::latestEnd).orElse(null);
         return end != null && end.isRough() && (state == State.GRANTED || isHeld())
@@ -289,7 +299,10 @@ final class LockTurns {
         }
     }
 
-    /** A new session begins without locks and waits. Runs before requests are sent again. */
+    /**
+     * Called when the service has started a new session instead of resuming the old one, whose grant or wait is therefore gone. Runs before
+     * the unanswered requests are sent again.
+     */
     void onNewSession() {
         if (grant != null) {
             lose(grant.token(), Validity.Loss.SESSION_LOST);
@@ -298,14 +311,14 @@ final class LockTurns {
         }
     }
 
-    // Calls of the owner
+    // Operations on a held lock
 
-    /** Releases the lock if this is still its grant. Completes when the service has replied. */
+    /** Releases the lock if the given grant is still the current one. Completes when the service has replied. */
     CompletableFuture<Void> release(Grant released) {
         return has(released) ? release(released, released.fields()) : CompletableFuture.completedFuture(null);
     }
 
-    /** Releases the lock, whichever grant it has. */
+    /** Releases the current grant, if there is one. */
     void release() {
         if (grant != null) {
             var unused = release(grant);
@@ -342,7 +355,7 @@ final class LockTurns {
         return freed;
     }
 
-    /** Completes when the service has replied, also with a refusal. */
+    /** Sends {@code releaseLock}. Completes normally even if the service refuses the request. */
     CompletableFuture<?> sendRelease(Map<String, Object> fields) {
         return requests.startWithoutTimeout(Requests.Purpose.FREES_LOCK, "releaseLock", withAcquireId(fields))
                 .handle((reply, failure) -> true);
@@ -365,7 +378,10 @@ final class LockTurns {
         return requests.start(Requests.Purpose.FREES_LOCK, "releaseLock", withAcquireId(fields));
     }
 
-    /** The user is about to send a commit with {@link LocksClient#request}, and keeps the lock if that is refused. */
+    /**
+     * Called before the application sends a {@code commitLock} through {@link LocksClient#request}. The grant counts as invalid until the
+     * reply arrives. It becomes valid again if the commit is refused, and ends otherwise.
+     */
     void onCommitting(CompletableFuture<Frame> commit) {
         Optional<Grant> committed = Optional.ofNullable(grant);
         committed.ifPresent(Grant::suspend);
@@ -388,7 +404,7 @@ final class LockTurns {
 
     // Renewal
 
-    /** Asks the service for new terms of the grant. Completes with whether they are in force. */
+    /** Asks the service to renew the grant with these options. Completes with true if they have taken effect. */
     CompletableFuture<Boolean> renew(Grant renewed, AcquireOptions terms) {
         if (!has(renewed) || !isHeld()) {
             return CompletableFuture.completedFuture(false);

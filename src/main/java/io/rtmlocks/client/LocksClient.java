@@ -324,8 +324,8 @@ public final class LocksClient implements AutoCloseable {
      * operations are described in {@code src/docs/protocol/README.md}.
      *
      * <p>A field that is null counts as absent, and an unknown field is logged as a warning. Both are refused with -10014 where ignoring
-     * them would remove all keys of a storage, or drop a condition such as the {@code lockName} of a write. So is the removal of an empty
-     * list of keys.
+     * them would remove all keys of a storage, or drop a condition such as the {@code lockName} of a write. A request to remove an empty
+     * list of keys is refused too.
      *
      * @param fields the fields of the request, without {@code id} and {@code op}
      * @return a future that completes with the reply, or fails with a {@link LocksException}
@@ -349,8 +349,8 @@ public final class LocksClient implements AutoCloseable {
      * waits for at most 10 seconds, after which the client finishes in the background. To wait without a limit, call
      * {@code closeAsync().join()}.
      *
-     * <p>The wait is limited so that a shutdown cannot hang. The locks are kept without a limit, so that none passes on while work runs
-     * under it. If the JVM exits first, the ttl frees them.
+     * <p>The wait is limited so that a shutdown cannot hang. A lock that is in use stays held after those 10 seconds, so that nobody else
+     * gets it while the work is running. If the JVM exits first, the lock expires after its ttl.
      */
     @Override
     public void close() {

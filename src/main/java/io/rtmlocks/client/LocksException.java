@@ -30,7 +30,7 @@ public final class LocksException extends RuntimeException {
     private boolean isUnknownOperation;
     private long retryAfterMillis;
 
-    /** A failure that this client has found. */
+    /** Creates a failure that the client has detected itself, such as a timeout. */
     LocksException(String operation, int code, String reason, String detail) {
         this(operation, code, reason, detail, code != FAILED && code != NOT_OWNER);
     }
@@ -125,7 +125,7 @@ public final class LocksException extends RuntimeException {
         return code != OUTCOME_UNKNOWN && code != STORAGE_OUTCOME_UNKNOWN;
     }
 
-    /** Whether no shard has decided yet: the same request, with the same id, may still succeed. */
+    /** Whether the failure is temporary rather than a shard's final answer, so that resending the request with the same id may succeed. */
     boolean isUndecided() {
         return isRetryable && code != NOT_ACQUIRED;
     }

@@ -9,21 +9,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login token of a client: a fixed one, or the latest of a supplier. A supplier may throw, block, or return something that the service
- * refuses, such as an error page: the client then calls it again with backoff. Confined to the event loop.
+ * The login token of a client: either a fixed token, or the latest one from the application's supplier. A supplier may throw, block, or
+ * return something that the service refuses, such as an error page. The client then calls the supplier again with backoff. Confined to the
+ * event loop.
  */
 final class LoginToken {
-    /** What follows when the service refuses a token. */
+    /** What the client does after the service has refused a token. */
     enum Refusal {
-        /** There is no other token. */
+        /** Give up, because there is no supplier that could provide another token. */
         IS_FINAL,
-        /** The next login has another token. */
+        /** Log in again immediately, with a new token from the supplier. */
         TRY_AT_ONCE,
         /** The refused token came fresh from the supplier, so calling the supplier again at once would not help. */
         TRY_LATER
     }
 
-    /** A supplier that blocks for longer is called again. */
+    /** If a call of the supplier has been blocking for longer than this, the next attempt makes a new call instead of waiting for it. */
     private static final long SUPPLIER_MILLIS_MAX = 30_000;
 
     private final Scheduler scheduler;
@@ -31,7 +32,7 @@ final class LoginToken {
     private @Nullable String current;
     private boolean isOutdated;
 
-    /** The service has not accepted the current token yet. */
+    /** Whether the current token is new from the supplier, and the service has not accepted it yet. */
     private boolean isFresh;
 
     private @Nullable CompletableFuture<Optional<String>> supplierCall;
@@ -84,7 +85,10 @@ final class LoginToken {
         return supplier == null ? Refusal.IS_FINAL : isFresh ? Refusal.TRY_LATER : Refusal.TRY_AT_ONCE;
     }
 
-    /** Sends new tokens of the supplier until the service accepts one, or the client logs in again. */
+    /**
+     * Gets a new token from the supplier and sends it with {@code renewToken}. Retries until a token is accepted, or the client logs in
+     * again.
+     */
     void renew(Requests requests) {
         renew(requests, ++generation, 1);
     }

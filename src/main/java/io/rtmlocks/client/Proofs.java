@@ -8,14 +8,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Asks the shards whether this client still has its locks, and extends the validities that they confirm (protocol/sessions.md#heartbeats).
- * Heartbeats normally provide that confirmation, so these queries are only a fallback. Confined to the event loop.
+ * Asks the shards whether this client still has its locks, and extends the {@link Validity} of each confirmed grant
+ * (protocol/sessions.md#heartbeats). Heartbeats normally provide that confirmation, so these queries are only a fallback. Confined to the
+ * event loop.
  */
 final class Proofs {
     /** A pending {@code getLock} request. {@code done} completes when its reply has been applied to the validities. */
     private record Query(Requests.Request request, CompletableFuture<?> done) {}
 
-    /** A client with more locks in a channel asks for all locks of the channel at once, to stay within the rate limit. */
+    /**
+     * If the client has more grants than this in a channel, it queries the whole channel with one request, to stay within the rate limit.
+     */
     private static final int SINGLE_QUERIES_MAX = 8;
 
     private final SessionLocks locks;

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * again. If the lock was lost meanwhile, the grant ends, and any new grant that results is released. Confined to the event loop.
  */
 record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions terms) {
-    /** Completes with whether the terms are in force. */
+    /** Starts the renewal. Completes with true if the new options have taken effect. */
     CompletableFuture<Boolean> start() {
         return extendTtl().thenCompose(nothing -> acquireAgain());
     }
@@ -26,7 +26,9 @@ record Renewal(SessionLocks locks, LockTurns turns, Grant grant, AcquireOptions 
                 .thenAccept(reply -> validity.extendTtl(reply.number("ttl")));
     }
 
-    /** The times of a grant start anew when its owner acquires the lock again, unless others wait for it. */
+    /**
+     * Acquires the lock again as its owner. That restarts the grant's time limits, unless others are waiting or the lock is not renewable.
+     */
     private CompletableFuture<Boolean> acquireAgain() {
         if (!turns.has(grant)) {
             // The grant is lost or being released. An acquire sent now would take the lock again, and nothing would

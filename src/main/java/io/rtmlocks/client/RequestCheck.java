@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 /**
  * Checks the values of a request by the rules of the service, and refuses them with its error codes. A call does this before it changes
  * anything, because a refusal by the service comes too late: the call may have queued for a lock or shortened a grant by then, and the
- * service ends a client that keeps sending malformed frames. Limits that depend on the settings of the service are left to it.
+ * service disconnects a client that keeps sending malformed frames. Limits that depend on the service's settings are not checked here.
  */
 final class RequestCheck {
     /** @param expected describes the valid values; follows the words "must be" in the error message */

@@ -9,8 +9,9 @@ import java.util.function.Predicate;
  * requests are queued here and sent one at a time. Each refusal lengthens the pause between them, and each other reply shortens it a
  * little.
  *
- * <p>A request that keeps or frees a lock does not wait behind that backlog. If the service refuses one all the same, such requests get
- * every other turn, so that a program that renews without a pause neither floods the service nor starves its other calls.
+ * <p>A request that keeps or frees a lock does not wait behind that backlog. If the service refuses even one of those urgent requests, it
+ * goes into a second queue, as do further requests that keep a lock. The two queues alternate, so that a program that renews in a tight
+ * loop neither floods the service nor starves its other calls.
  *
  * <p>A lasting backlog is logged as a warning, because the program would otherwise slow down without any explanation. Confined to the event
  * loop.

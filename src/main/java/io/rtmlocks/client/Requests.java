@@ -17,26 +17,29 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state   | input                                      | next state
  * --------+--------------------------------------------+-----------------------------------
- * PENDING | a connection                               | SENT
+ * PENDING | the client is connected                    | SENT
  * SENT    | the connection ends                        | PENDING
- * SENT    | a reply that no shard has decided          | PENDING after a delay, if retried
+ * SENT    | a temporary refusal, such as a rate limit  | PENDING after a delay, if retried
  * SENT    | any other reply                            | done
- * any     | the deadline                               | failed
- * any     | a new session, and it may have had effects | failed
+ * any     | its timeout passes                         | failed
+ * any     | new session, and a resend would be unsafe  | failed
  * --------+--------------------------------------------+-----------------------------------
  * </pre>
  *
  * Confined to the event loop.
  */
 final class Requests {
-    /** The service exempts a request that keeps or frees a lock from its rate limits (protocol/README.md). */
+    /**
+     * What a request is for, which decides whether it waits in the client's queue when the rate limit is reached. The service exempts a
+     * request that keeps or frees a lock from its rate limits (protocol/README.md).
+     */
     enum Purpose {
         WORK,
         KEEPS_LOCK,
         FREES_LOCK
     }
 
-    /** A request, as the future of its reply. It completes on the event loop. */
+    /** A request, which is also the future for its own reply. The future completes on the event loop. */
     static final class Request extends CompletableFuture<Frame> {
         private final long id;
         private final String operation;
@@ -71,7 +74,7 @@ final class Requests {
             return purpose;
         }
 
-        /** When the request was first sent; the service received it later. */
+        /** When the request was first sent. The service cannot have executed it before this time. */
         long sentMillis() {
             return sentMillis;
         }
@@ -260,7 +263,10 @@ final class Requests {
         }
     }
 
-    /** Whether to fail instead of retrying until an upgrade is over. A {@code changeWait} can be replaced by a new acquire. */
+    /**
+     * Whether to fail a request that was refused because of a rolling upgrade, instead of retrying until the upgrade is over. That applies
+     * to {@code changeWait}, whose caller can cancel the wait and send a new acquire instead.
+     */
     private static boolean hasFallback(Request request, LocksException refusal) {
         return refusal.isUpgrading() && request.operation.equals("changeWait");
     }
@@ -269,10 +275,12 @@ final class Requests {
         request.isInFlight = false;
         request.undecided = refusal;
         retryListener.accept(refusal);
-        // The request had no effect, so this attempt does not count.
+        // An attempt that certainly had no effect does not count as sent, because wasSent() is used to decide whether
+        // the request may have taken effect.
         request.sends -= refusal.isWithoutEffect() ? 1 : 0;
-        // The per-user work limit never refuses releases or confirmations of a lock. A refusal by that limit is
-        // therefore retried separately, so that it does not slow down the queue that those requests use.
+        // A rate-limited request normally goes into its pacing queue, which then slows down. The exception is a request
+        // of otherPace that the per-user work limit has refused. That one gets its own retry timer below, because
+        // otherPace also serves releases and confirmations, which the work limit never refuses.
         if (pace != null && refusal.isRateLimited() && !(pace == otherPace && refusal.isOverAllowance())) {
             pace.onRefused(request);
             return;
@@ -346,7 +354,7 @@ final class Requests {
                 .ifPresent(request -> fail(request, reason));
     }
 
-    /** There will be no connection any more: fails all requests, also later ones. */
+    /** Fails all pending and future requests. Called when the client will never connect again. */
     void end(LocksException reason) {
         endReason = reason;
         for (Request request : all()) {
@@ -355,7 +363,7 @@ final class Requests {
         }
     }
 
-    /** The caller does not wait for the reply any more. */
+    /** Stops resending the request, and ignores its reply. The request's future is not completed. */
     void forget(Request request) {
         pending.remove(request.id);
     }

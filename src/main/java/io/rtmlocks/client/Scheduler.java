@@ -10,11 +10,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time, randomness and threads of one client. The user's calls run on the event loop. Results and listeners are delivered on other
- * threads, because the user's code may block.
+ * The time, randomness and threads of one client. The application's calls to the client run on the event loop. Results and listeners are
+ * delivered on other threads, because the application's code may block.
  *
- * <p>The client runs all of the user's code through this class: listeners, the token supplier, and the stages that depend on a result. That
- * code may throw anything or call the client, because it never runs in the middle of a task of the event loop. Thread-safe.
+ * <p>The client runs all of the application's code through this class: listeners, the token supplier, and the stages that depend on a
+ * result. That code may throw anything or call the client, because it never runs in the middle of a task of the event loop. Thread-safe.
  */
 final class Scheduler {
     /** The longest timer delay. With a longer one, a scheduled executor of Java 17 or 21 can fail to run due tasks (JDK-8338765). */
@@ -46,7 +46,9 @@ final class Scheduler {
         var unused = future.whenComplete((value, failure) -> cancelTimer.run());
     }
 
-    /** Runs a call of the user on the event loop. The result completes on a thread for the user's code. */
+    /**
+     * Runs one of the application's calls on the event loop. The result completes on a callback thread, so that dependent stages may block.
+     */
     <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         loop.execute(() -> {
@@ -82,18 +84,18 @@ final class Scheduler {
         }
     }
 
-    /** Calls a supplier of the user. The result completes on the event loop. */
+    /** Calls the application's supplier on a callback thread, where it may block. The result completes on the event loop. */
     <T> CompletableFuture<T> callSupplier(Supplier<T> supplier) {
         return CompletableFuture.supplyAsync(supplier, loop.users())
                 .whenCompleteAsync((value, failure) -> {}, loop::execute);
     }
 
-    /** Calls a listener of the user when the earlier calls have returned. */
+    /** Calls one of the application's listeners, after all earlier listener calls have returned. */
     synchronized void callListener(Runnable listener) {
         lastListenerCall = logged(lastListenerCall.thenRunAsync(listener, loop.users()));
     }
 
-    /** Calls a listener of the user, even while another one blocks. */
+    /** Calls one of the application's listeners without waiting for earlier listener calls, which may be blocked. */
     void callListenerAtOnce(Runnable listener) {
         var unused = logged(CompletableFuture.runAsync(listener, loop.users()));
     }

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * The stages of {@link LocksClient#withLockAsync}. The user gets a future of its own, so nothing that the user does with it can skip the
- * stage that releases the lock.
+ * Implements {@link LocksClient#withLockAsync}: acquire, run the work, release. The application gets a future that is separate from this
+ * chain of stages, so cancelling or completing that future cannot skip the release.
  */
 final class ScopedCall {
     private ScopedCall() {}

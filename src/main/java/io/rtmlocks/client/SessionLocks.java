@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class SessionLocks {
     private static final long NEVER = Long.MIN_VALUE / 2;
 
-    /** Timers stand still while a program is suspended. Frequent checks report the loss soon after it wakes. */
+    /**
+     * The longest interval between checks for expired grants. Timers stand still while the machine is suspended, so a single long timer
+     * would report an expiry long after the machine has woken.
+     */
     private static final long CHECK_MILLIS = 500;
 
     /**
@@ -47,10 +50,13 @@ final class SessionLocks {
 
     private long heartbeatMillis;
 
-    /** When this client sent the latest heartbeat reply that the service has acknowledged; before the first one, the login. */
+    /** When this client sent the latest heartbeat reply that the service has acknowledged. Until there is one, when the login began. */
     private long acknowledgedMillis = NEVER;
 
-    /** As {@link #acknowledgedMillis}, but only while the shards counted the session as online. */
+    /**
+     * The latest time at which the shards certainly counted the session as online. It follows {@link #acknowledgedMillis}, but only for
+     * heartbeats that report a quorum, and logins that resume the session.
+     */
     private long provenMillis = NEVER;
 
     private Runnable cancelCheck = () -> {};
@@ -79,7 +85,7 @@ final class SessionLocks {
         return turnOrder;
     }
 
-    /** Checks a request of the user, and sends it. */
+    /** Validates a request from the application, and sends it. May be called from any thread. */
     CompletableFuture<Frame> request(String operation, Map<String, ?> given) {
         return Scheduler.checked(() -> {
             Map<String, Object> fields = RawRequest.fieldsOf(operation, given);
@@ -112,7 +118,7 @@ final class SessionLocks {
         return locks.computeIfAbsent(lock, key -> new LockTurns(key, this));
     }
 
-    /** No call uses the lock any more. */
+    /** Forgets a lock that no call holds or waits for any more. */
     private void onUnused(LockTurns lock) {
         if (locks.remove(lock.lock(), lock)) {
             unusedListener.accept(lock.lock());
@@ -135,7 +141,7 @@ final class SessionLocks {
         return locks.values().stream().anyMatch(LockTurns::needsConnection);
     }
 
-    /** Changes the wait of the call that has its turn for the lock now. */
+    /** Turns the call that is waiting for the lock at the service into a take-over, or back into an ordinary wait. */
     CompletableFuture<Void> changeWait(LockRef lock, AcquireOptions terms) {
         return Optional.ofNullable(locks.get(lock))
                 .flatMap(LockTurns::call)
@@ -261,7 +267,10 @@ final class SessionLocks {
         validities().forEach(validity -> validity.end(new Validity.Loss(cause, null)));
     }
 
-    /** The client ends. Completes when no other thread uses a lock, so that the logout may follow. */
+    /**
+     * Reports all grants as lost and releases their locks, because the client is closing. A lock that another thread still uses stays held.
+     * Completes when no such lock is left, so that the client can log out.
+     */
     CompletableFuture<Void> close(Thread closingThread) {
         closer = closingThread;
         endAll("CLOSED");
@@ -362,7 +371,7 @@ final class SessionLocks {
         }
     }
 
-    /** See {@link Proofs#confirm}. */
+    /** Asks the shard whether this client still owns the lock, and updates the grant's validity from the reply ({@link Proofs#confirm}). */
     CompletableFuture<?> confirm(LockRef lock, long sendNumber) {
         return proofs.confirm(lock, sendNumber);
     }

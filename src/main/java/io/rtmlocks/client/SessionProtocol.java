@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client, over as many connections as it takes: login, heartbeats, events and logout. It ties together the connection, the
+ * The session of a client, which can span several connections: login, heartbeats, events and logout. It ties together the connection, the
  * requests, the locks and the subscriptions.
  *
  * <p>After each login, in this order: expired grants end, subscriptions are renewed, requests without a reply are sent again. When
@@ -23,7 +23,7 @@ final class SessionProtocol {
     private static final System.Logger LOG = System.getLogger(LocksClient.class.getName());
     private static final long LOGOUT_MILLIS = 5_000;
 
-    /** The highest {@code attempt} of a login. */
+    /** The highest value that the service accepts in a login's {@code attempt} field. */
     private static final int ATTEMPT_MAX = 1_000;
 
     private final ClientBuilder.Settings settings;
@@ -145,7 +145,7 @@ final class SessionProtocol {
 
     // Messages
 
-    /** Takes replies to requests, and events. */
+    /** Dispatches a reply or an event from the service. */
     void onFrame(Frame frame) {
         locks.checkValidities();
         switch (frame.text("event")) {

@@ -15,8 +15,9 @@ import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens WebSockets with two threads each: one reads, one writes. The JDK's WebSockets finish their handshake on the common pool, so a
- * program that keeps the pool busy would lose its locks before the client is back. The proxy comes from the JDK's settings.
+ * Opens WebSockets with two threads each: one reads, one writes. The JDK's own WebSocket client is not used, because it finishes its
+ * handshake on the common pool. A program that keeps that pool busy could not reconnect, and would lose its locks. The proxy comes from the
+ * JDK's settings.
  *
  * @param tls null for the JDK's default
  */
@@ -70,7 +71,7 @@ record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Trans
         return dialer.connect(found.isEmpty() ? Proxy.NO_PROXY : found.get(0), hostOf(url), port, STEP_MILLIS_MAX);
     }
 
-    /** Without the brackets of an IPv6 address. */
+    /** The URL's host, without the brackets around an IPv6 address. */
     private static String hostOf(URI url) {
         return url.getHost().replaceAll("[\\[\\]]", "");
     }

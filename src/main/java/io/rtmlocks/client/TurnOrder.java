@@ -11,13 +11,15 @@ import java.util.stream.LongStream;
 
 /**
  * Decides the order in which the acquire calls of one client are sent to the service. A call waits in a local queue for each of its locks.
- * It has its turn when no other call uses any of them and it is first in each queue, as at the service (protocol/locks.md, "Several locks
- * at once").
+ * A call has its turn when it is first in all those queues and no other call uses any of its locks, as at the service (protocol/locks.md,
+ * "Several locks at once").
  *
  * <p>A call for several locks is a <i>list</i>. If a task holds A and then wants B, while a list waits for A and B, strict order would
  * deadlock. The client cannot tell which task makes a call, so a list that waits for an earlier call is <i>open</i>: any call may overtake
- * it. Once only overtakers block the list, it is <i>closed</i> to further ones, so that it cannot starve. An overtaker may need another of
- * the list's locks, though. After a delay that doubles each time, the list therefore reopens until the current owners are done.
+ * it. When the earlier calls are done, the list is <i>closed</i>: no further call may overtake it, so that it cannot starve.
+ *
+ * <p>A task that has already overtaken the list may need another of its locks, which would deadlock again. If a closed list stays blocked,
+ * it therefore reopens until the current owners of its locks are done. The delay before it reopens doubles each time.
  *
  * <p>{@code locks/lock-turns.js} has the same rule. Confined to the event loop.
  */
@@ -26,7 +28,10 @@ final class TurnOrder {
     static final class Place {
         private long arrival;
 
-        /** The arrival numbers of the calls that blocked this list when it last reopened. It stays open until they are done. */
+        /**
+         * For a call that wants several locks: the arrival numbers of the calls that were blocking it when its timer last fired. Other
+         * calls may overtake it until those calls are done.
+         */
         private List<Long> awaited = List.of();
 
         private long closedMillis = FIRST_CLOSED_MILLIS;
@@ -63,8 +68,8 @@ final class TurnOrder {
     }
 
     /**
-     * Checks whether a call that must not wait for other calls is next in line. If so, moves it to the front of its queues. Otherwise a
-     * list that it has overtaken could close, and block it, before the locks are free.
+     * Checks whether a call that must not wait for other calls is next in line. If so, moves it to the front of its queues. Without that
+     * move, an earlier call for several locks could stop letting others overtake it, and so block this call after all.
      *
      * @return whether the call gets its turn as soon as the service has answered the pending requests for its locks
      */

@@ -16,7 +16,7 @@ final class Validity {
     /**
      * How a validity ended.
      *
-     * @param cause see {@link Grant#onLost}
+     * @param cause {@code RELEASED}, or one of the causes that {@link Grant#onLost} reports
      * @param revocation null unless the lock was revoked
      */
     record Loss(String cause, @Nullable Revocation revocation) {
@@ -37,10 +37,10 @@ final class Validity {
     private long ttlSeconds;
     private long confirmedMillis;
 
-    /** The service has promised to wait for this client until then, even if the ttl is shorter. */
+    /** Until when the service keeps the lock for this client after a node has announced its shutdown, even if the ttl is shorter. */
     private long returnUntilMillis = Long.MIN_VALUE;
 
-    /** See {@link Grant#keptFor}. */
+    /** Until when the lock stays unavailable to others even without this client, because of the option {@code keep} or {@code minHold}. */
     private long keptUntilMillis;
 
     /** Whether the shard has yet to confirm the lock after a reconnect. Until it does, an acknowledged heartbeat is not enough. */
@@ -62,7 +62,9 @@ final class Validity {
         this.confirmedMillis = requestedMillis;
     }
 
-    /** Shortens a duration from the service by the margin for clock drift, so that it ends here no later than there. */
+    /**
+     * Shortens a duration from the service by the margin for clock drift, so that it never ends later on the client than at the service.
+     */
     static long surely(long millis) {
         return millis * VALID_MILLIS_PER_SECOND / MILLIS_PER_SECOND;
     }
@@ -132,7 +134,7 @@ final class Validity {
         return ttlEndMillis() - validMillis() / 2;
     }
 
-    /** The time until the latest end, if there is one. */
+    /** The time until a maximum hold time or a take-over ends the grant; empty if neither applies. */
     Optional<Duration> endsIn() {
         long endMillis = latestEnd.millis();
         return endMillis == LatestEnd.NONE ? Optional.empty() : Optional.of(Duration.ofMillis(leftUntil(endMillis)));

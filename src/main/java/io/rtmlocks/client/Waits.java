@@ -11,11 +11,14 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** The ways in which a thread of the user waits for a result. They differ in what an interrupt does. */
+/** The ways in which an application thread waits for a result. They differ in what an interrupt does. */
 final class Waits {
     private Waits() {}
 
-    /** An interrupt cancels the call. If the result is there by then, it is returned, and the thread stays interrupted. */
+    /**
+     * Waits for the result. An interrupt cancels the call, unless it has already completed: then its result is returned, and the thread's
+     * interrupt flag stays set.
+     */
     static <T> T interruptibly(CompletableFuture<T> result) throws InterruptedException {
         try {
             new Blocker(result, Scheduler.WAIT_NANOS_MAX).await();
@@ -83,14 +86,16 @@ final class Waits {
         void await() throws InterruptedException {
             ForkJoinPool pool = ForkJoinTask.getPool();
             if (pool != null && pool.isTerminating()) {
-                // On Java 25, such a pool would throw an InterruptedException at every attempt to block.
+                // Bypass managedBlock: on Java 25, a terminating pool would throw an InterruptedException at every
+                // attempt.
                 block();
                 return;
             }
             try {
                 ForkJoinPool.managedBlock(this);
             } catch (RejectedExecutionException | OutOfMemoryError e) {
-                // The pool cannot add a thread. The call continues, so its caller must still receive the result.
+                // The pool cannot add a replacement thread. Block anyway instead of throwing, because the request is
+                // still in progress and its caller must receive the result.
                 block();
             }
         }

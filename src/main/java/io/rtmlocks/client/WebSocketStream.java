@@ -34,13 +34,13 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
     static final String USER_AGENT = "rtm-locks-java/"
             + Objects.requireNonNullElse(WebSocketStream.class.getPackage().getImplementationVersion(), "0");
 
-    /** Far above the largest snapshot of a channel. */
+    /** The size limit for an incoming message. It is far above the largest snapshot of a channel. */
     private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
     /** How long the node has to close the connection after this client's close frame. */
     private static final int CLOSE_MILLIS_MAX = 2_000;
 
-    /** A constant of the RFC. */
+    /** The fixed string that RFC 6455 appends to the client's key to compute {@code Sec-WebSocket-Accept}. */
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
     private static final int KEY_BYTES = 16;
@@ -73,7 +73,7 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
             Executors.newSingleThreadExecutor(task -> ClientThread.daemon("rtm-locks-writer", task));
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    /** Nothing may follow a close frame. */
+    /** Whether a close frame has been queued. Later frames are dropped, because none may follow a close frame. */
     private boolean isCloseSent;
 
     /** @param socket {@code tcp}, or TLS over it */
@@ -142,7 +142,9 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
         return head.toString();
     }
 
-    /** Gives the listener each text, until the close frame. Control frames may come between the fragments of a text. */
+    /**
+     * Passes each text message to the listener, until a close frame arrives. Control frames may come between the fragments of a message.
+     */
     void read(Transport.Listener listener) throws IOException {
         while (true) {
             int first = in.readUnsignedByte();
@@ -238,14 +240,14 @@ final class WebSocketStream implements Transport.Socket, AutoCloseable {
         try {
             writer.execute(() -> writeFrame(opcode, payload));
         } catch (RejectedExecutionException e) {
-            // The reader has reported the end of the connection.
+            // The connection has ended and the writer is shut down. Drop the frame; the reader thread reports the end.
         } catch (OutOfMemoryError e) {
             // The system refuses a thread for the writer. The reader will report the end of the connection.
             disconnect();
         }
     }
 
-    /** Masks the frame, as a client must. */
+    /** Writes one frame, with the random mask that RFC 6455 requires of clients. */
     private void writeFrame(int opcode, byte[] payload) {
         ByteBuffer frame = ByteBuffer.allocate(HEAD_BYTES_MAX + payload.length);
         frame.put((byte) (FINAL | opcode));

@@ -4,8 +4,8 @@
  * JDK.
  *
  * <p>To read its source, start with {@code AcquireCall} and {@code LockTurns}, which follow an acquire and the lock that it gets.
- * {@code LatestEnd} calculates a grant's <i>validity</i>, the time for which the client can be sure of it. {@code Failover} decides when to
- * change nodes, and {@code Scheduler} calls the application's code.
+ * {@code Validity} calculates for how long the client can be sure that it owns a lock. {@code Failover} decides when to change nodes, and
+ * {@code Scheduler} calls the application's code.
  */
 @NullMarked
 package io.rtmlocks.client;

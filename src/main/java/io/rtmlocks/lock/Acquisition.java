@@ -25,18 +25,21 @@ import org.jspecify.annotations.Nullable;
  * the session owns all                  | unchanged              | reply with the same tokens
  * the session owns some                 | unchanged              | rejected: partly owned
  * one is busy, or somebody waits for it | unchanged              | rejected: busy
- *   and the request has retry           | one more waiter in all | SET of new locks, queues changed
- *   and the request takes it over       | see TakeOver           |
- *   and a lease takes it from its user  | see LeaseConversion    |
+ *   and the request has retry           | waits in every queue   | SET of new locks, queues changed
+ *   and the request takes it over       | waits at the head      |
+ *   and a lease takes it from its user  | passed to the lease    |
  * </pre>
  *
- * A request for a list waits in the queues of all its locks. It is granted when it is the first online waiter in every queue and every lock
- * has room. Until then, a free lock of the list is reserved for it. A request joins all its queues in one step, so any two requests have
- * the same order in every queue and cannot deadlock each other.
+ * A lock "has room" if it is free, or if the request can share it with its owners. {@link TakeOver} and {@link LeaseConversion} have the
+ * details of the last two rows.
  *
- * Only a session that owns one of the listed locks may overtake such a request. The request cannot be granted until that session releases
- * its lock, and the session may need another lock before it can do so. {@link WaitGraph} extends this rule to requests that wait for the
- * session indirectly, through other sessions.
+ * <p>A request for a list waits in the queues of all its locks. It is granted when it is the first online waiter in every queue and every
+ * lock has room. Until then, a free lock of the list is reserved for it. A request joins all its queues in one step, so any two requests
+ * have the same order in every queue and cannot deadlock each other.
+ *
+ * <p>Only a session that owns one of the listed locks may overtake a waiting request for a list. The request cannot be granted until that
+ * session releases its lock, and the session may need another lock before it can do so. {@link WaitGraph} extends this rule to requests
+ * that wait for the session indirectly, through other sessions.
  */
 final class Acquisition {
 
@@ -137,8 +140,8 @@ final class Acquisition {
     }
 
     /**
-     * Adds the new locks to the channel. A request without {@code create} also makes its locks permanent if its sender has the right to do
-     * so, except for locks that the caller already holds.
+     * Adds the new locks to the channel. A request without {@code create} also turns the temporary locks that it names into permanent ones,
+     * if the sender has the right to do so. Locks that the sender already holds stay temporary.
      *
      * <p>For a single lock, both steps happen even if the lock is busy. For a list, they happen only when the request is granted or queued.
      *

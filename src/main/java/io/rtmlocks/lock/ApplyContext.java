@@ -43,7 +43,10 @@ final class ApplyContext {
     final CallRecords callRecords;
     final UserBlocks blocks;
 
-    /** Whether grants are paused, see {@link LockTable#pauseGrantsUntil}. */
+    /**
+     * Whether no lock may be granted yet, because clients may still trust grants from before a restart
+     * ({@link LockTable#pauseGrantsUntil}).
+     */
     final boolean grantsPaused;
 
     /** Set while the command revokes a lock, so that the resulting losses and events can say who revoked it and why. */

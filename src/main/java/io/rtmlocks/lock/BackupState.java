@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 final class BackupState {
 
     /**
-     * What a restore adds to the highest event number or revision if that number is already ahead of the clock, see
-     * {@link #firstNumber(Snapshot, long)}. No channel has this many changes between a backup and its restore.
+     * Used only if the backup's highest event number or revision exceeds the current time in microseconds, at which numbering normally
+     * resumes. Numbering then skips ahead by this amount, which is more changes than any channel can have had since the backup.
      */
     private static final long NUMBERS_SINCE_BACKUP_MAX = 1L << 40;
 
@@ -176,7 +176,10 @@ final class BackupState {
                 grant.leaseEnd());
     }
 
-    /** The session of a lease keeps its id and its cached reply, so that a retry of its request is still recognized. */
+    /**
+     * Restores a session as offline. The session of a lease keeps its id and its cached reply, so that a retry of its request is still
+     * recognized.
+     */
     private SessionState restore(SessionState session, List<LockRef> locks) {
         boolean isOfLease = leaseSessions.contains(session.id());
         return new SessionState(

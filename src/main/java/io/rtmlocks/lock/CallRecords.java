@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * -------------------------------+---------------------------------------------------------------------------
  * a record has expired           | that record
  * the records exceed the budget  | the oldest record of the user whose records take the most memory
- * they still exceed the budget   | new refusals are not recorded: a request that had no effect may run again
+ * they still exceed the budget   | refused calls get no record; they had no effect, so a retry may run them
  * </pre>
  *
  * <p>A user who floods the service therefore shortens only the lifetime of their own idempotency keys.
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Evicting a record does less harm than refusing a request: clients rarely retry a call minutes later, whereas a refused commit is
  * always a failure for the application.
  *
- * <p>The budget is three quarters of the state budget's unused part, but at least a sixteenth of the whole state budget. No record is
- * evicted in its first ten seconds, in which a gateway may still resend the request.
+ * <p>The records may take three quarters of the unused memory for state ({@code limits.stateBytes}), and always at least a sixteenth of
+ * that limit. No record is evicted in its first ten seconds, in which a gateway may still resend the request.
  */
 public final class CallRecords {
 

@@ -19,26 +19,26 @@ import org.jspecify.annotations.Nullable;
  * locks. Afterwards, the table keeps only its outcome, as a {@link CallRecord}.
  *
  * <pre>
- * the call  | input                           | next      | effects
- * ----------+---------------------------------+-----------+--------------------------------------------------
- * any       | a read                          | the same  | reply
- * unknown   | no room, or a blocked user      | unknown   | rejected
- * unknown   | an acquire that is granted      | LEASED    | reply
- * unknown   | an acquire that has to wait     | WAITING   |
- * unknown   | any other request               | RECORDED  | reply, and the effects of the request
- * WAITING   | another attempt                 | WAITING   | the attempt shares the wait with the others
- * WAITING   | its last attempt goes offline   | AWAY      | the wait keeps its place for the ttl, but is skipped
- * AWAY      | another attempt                 | WAITING   |
- * WAITING   | it is granted                   | LEASED    | reply to all attempts
- * WAITING,  | its wait ends otherwise         | RECORDED  | the same
- *   AWAY    |                                 |           |
- * LEASED    | another attempt                 | LEASED    | the lease as it is now
- * LEASED    | it loses its last lock          | RECORDED  |
- * RECORDED  | another attempt                 | RECORDED  | the same reply; for a lease, its current state
- * RECORDED  | its record is dropped           | unknown   |
- * known     | another request                 | the same  | rejected: id reused
- * WAITING,  | logout of its latest attempt    | RECORDED  | its wait or its lease ends
- *   LEASED  |                                 |           |
+ * call state | input                           | next      | effects
+ * -----------+---------------------------------+-----------+--------------------------------------------------
+ * any        | a read                          | the same  | reply
+ * unknown    | table full, or user signed out  | unknown   | rejected
+ * unknown    | an acquire that is granted      | LEASED    | reply
+ * unknown    | an acquire that has to wait     | WAITING   |
+ * unknown    | any other request               | RECORDED  | reply, and the effects of the request
+ * WAITING    | another attempt                 | WAITING   | the attempt shares the wait with the others
+ * WAITING    | its last attempt goes offline   | AWAY      | the wait keeps its place for the ttl, but is skipped
+ * AWAY       | another attempt                 | WAITING   |
+ * WAITING    | it is granted                   | LEASED    | reply to all attempts
+ * WAITING,   | its wait ends without a grant   | RECORDED  | reply to all attempts
+ *   AWAY     |                                 |           |
+ * LEASED     | another attempt                 | LEASED    | reply with the current state of the lease
+ * LEASED     | it loses its last lock          | RECORDED  |
+ * RECORDED   | another attempt                 | RECORDED  | the same reply; for a lease, its current state
+ * RECORDED   | its record is dropped           | unknown   |
+ * known      | same key, but different content | the same  | rejected: id reused
+ * WAITING,   | logout of its latest attempt    | RECORDED  | its wait or its lease ends
+ *   LEASED   |                                 |           |
  * </pre>
  *
  * <p>{@link CallEnds} makes the records, {@link CallRecords} drops them, and {@link Sessions} keeps track of the attempts.
@@ -136,7 +136,8 @@ final class Calls {
         if (context.blocks.refuses(call, utcMillis)) {
             return Rejection.signedOut(call.userId());
         }
-        // The sender may be banned although the call's gateway has not heard of the ban yet.
+        // The check above covers the user for whom a lease is taken. The user who sent the request may be somebody
+        // else, and may have a ban that the gateway has not heard of yet.
         if (context.blocks.bans(senderOf(request, visitor), utcMillis)) {
             return Rejection.of(Rejection.Kind.FORBIDDEN, "the user who takes this lease has been banned");
         }

@@ -42,13 +42,13 @@ final class Channel {
     long lastToken;
 
     /**
-     * An upper bound for the fencing tokens of all locks that were removed from the channel. It is 0 if no bound is known, as after the
-     * channel was evicted, or restored from a backup.
+     * An upper bound for the fencing tokens of all locks that were removed from the channel. A new lock starts from this bound, because it
+     * may have the name of a removed one. The value is 0 if no bound is known, as after the channel was evicted, or restored from a backup.
      */
     long removedToken;
 
-    // What recount() last entered in the ledger: the user who is charged for the channel itself, and the storage items.
-    // Locks are charged separately.
+    // What recount() last entered in the memory ledger, so that it can subtract those amounts next time: the user who
+    // was charged for the channel's own overhead, and the storage items. Locks are charged separately.
     private @Nullable String countedUser;
     private Map<String, Metadata.Item> countedItems = Map.of();
 
@@ -136,7 +136,10 @@ final class Channel {
         return grant.terms.isShared() && !guard.isShared() ? "you own " + lock + " in 'shared' mode" : null;
     }
 
-    /** Checks that the grant for which a ticket was issued still exists. Returns the reason for rejecting the write, or null. */
+    /**
+     * Checks that the grant for which a ticket was issued still exists. A ticket is a signed proof of ownership, with which a backend
+     * writes on the owner's behalf. Returns the reason for rejecting the write, or null.
+     */
     private static @Nullable String problemOfTicket(List<Grant> grants, Request.LockGuard guard, ApplyContext context) {
         boolean isOwned = grants.stream()
                 .limit(context.knows(FormatVersion.SHARED_GUARDS) ? grants.size() : 1)

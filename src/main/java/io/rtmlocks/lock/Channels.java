@@ -95,7 +95,7 @@ final class Channels {
                 : channel;
     }
 
-    /** Call this after a lock or storage was added to the channel or removed from it. */
+    /** Recounts the channel's memory, and files it as empty or non-empty. Call this after adding or removing a lock or storage. */
     void update(Channel channel, TableLimits limits) {
         channel.recount();
         if (channel.isEmpty()) {
@@ -121,7 +121,7 @@ final class Channels {
         totals.ledger.add(StateLedger.NOBODY, change);
     }
 
-    /** Call this after the limits or the quota changed. */
+    /** Forgets the oldest empty channels until the rest are within the limits. Call this after the limits or the quota have changed. */
     void evictExcessEmpty(TableLimits limits) {
         StateQuota quota = totals.ledger.quota();
         long bytesMax = quota == null ? Long.MAX_VALUE : quota.emptyChannelBytesMax();

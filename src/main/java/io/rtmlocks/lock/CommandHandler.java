@@ -16,7 +16,10 @@ import io.rtmlocks.lock.version.FormatVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Executes each kind of command. A client's request is executed at most once, and only in the current epoch of its session. */
+/**
+ * Executes each kind of command. A client's request is executed at most once. It is refused if it comes from an earlier connection of its
+ * session, which the table recognizes by an outdated epoch.
+ */
 final class CommandHandler implements Command.Visitor {
 
     private final LockTable table;
@@ -94,8 +97,8 @@ final class CommandHandler implements Command.Visitor {
     }
 
     /**
-     * Whether the marker that replaces evicted replies (see {@link ReplyCache#forgetOlderHalf}) still applies. The marker expires when
-     * those replies would have expired.
+     * Whether a marker in the reply cache still applies. A marker records that replies up to its request id were evicted to save memory
+     * (see {@link ReplyCache#forgetOlderHalf}), and expires when the last of them would have expired.
      */
     private boolean isInForce(Snapshot.CachedReply marker) {
         return context.moment.monotonicMillis() - marker.repliedAtMillis() <= context.limits.replyRetentionMillis();
@@ -105,7 +108,8 @@ final class CommandHandler implements Command.Visitor {
      * Finds an answer for a request whose original reply may have been evicted from the cache. An acquire gets the reply that is stored
      * with its grant, if there is one. Other requests are told that their outcome is unknown.
      *
-     * @return null for a release that cannot have been executed yet, and is therefore safe to execute now
+     * @return null if the request is a release that is safe to execute now: the grant that it names still exists, and has recorded no
+     *     answered release with this id or a higher one, so the request is not a repetition
      */
     private @Nullable StampedReply substituteFor(Command.ClientRequest command, Session session) {
         Request request = command.request();
@@ -208,8 +212,9 @@ final class CommandHandler implements Command.Visitor {
     }
 
     /**
-     * A new leader writes this command before it knows the settings of the other nodes, or has applied the whole log. The leader's journal
-     * settings are therefore merged with the table's current ones, so that no journal entry or webhook is removed.
+     * Switches to the new leader's limits and clock. The leader writes this command before it knows the settings of the other nodes, and
+     * possibly before it has applied the whole log. Its own journal settings might remove entries or webhooks that are still wanted, so
+     * they are merged with the table's current settings instead of replacing them.
      */
     @Override
     public void leaderChanged(Command.LeaderChanged command) {

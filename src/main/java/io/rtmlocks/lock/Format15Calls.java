@@ -56,8 +56,8 @@ final class Format15Calls {
     }
 
     /**
-     * Whether the session has neither a waiting request nor a cached reply. This happens after a logout, because the table drops the cached
-     * reply earlier than the session itself.
+     * Whether the session has neither a waiting request nor a cached reply. This happens after a logout, when the table has dropped the
+     * cached reply but still remembers the session.
      */
     private static boolean isUnused(Session session) {
         return session.waiters.isEmpty() && session.replyCache.highestCachedRequestId() == 0;
@@ -97,7 +97,7 @@ final class Format15Calls {
 
     /**
      * Executes a request although the table has no room for its session. The session and its reply are stored only if the request has freed
-     * something. That limits the number of sessions in a full table.
+     * something. There is only so much to free, so the number of sessions in a full table stays bounded.
      */
     private void runWithoutRoom(Session visitor) {
         new RequestExecution(visitor, context).execute(command.request());

@@ -41,16 +41,17 @@ final class Grant {
     StampedReply acquireReply;
 
     /**
-     * All answered requests of the session to release this lock have this id or a lower one. A release with a higher id is therefore new,
-     * and is safe to execute even if the reply cache has evicted entries. Always 0 in formats before {@link FormatVersion#RELEASES_ONCE}.
+     * An upper bound on the ids of the session's release requests for this lock that have been answered. A release with a higher id is
+     * therefore not a retry, and is safe to execute even if the reply cache has evicted entries. Always 0 in formats before
+     * {@link FormatVersion#RELEASES_ONCE}.
      */
     long answeredUpToId;
 
     /**
      * An upper bound on the tokens of all earlier grants of the lock; 0 if unknown.
      *
-     * <p>Replies report this token instead of saying whether the lock had another owner in between, because only the client knows which
-     * grant its data is based on. That grant may have belonged to an earlier page or session.
+     * <p>A client compares this value with the token under which it loaded its data, to find out whether somebody else may have had the
+     * lock since. The table cannot decide that, because the data may have been loaded by an earlier page or session.
      */
     long previousToken;
 
@@ -127,7 +128,7 @@ final class Grant {
         }
     }
 
-    /** Whether the release request refers to this grant, and cannot have been executed before. */
+    /** Whether the release request refers to this grant, and is certainly not a retry because its id is above {@link #answeredUpToId}. */
     boolean isNewRelease(Request.ReleaseLock release, long requestId) {
         boolean isNamed = release.fencingToken() == fencingToken || release.acquireId() >= Math.max(1, acquireId);
         return isNamed && requestId > answeredUpToId;
@@ -210,7 +211,10 @@ final class Grant {
         return tenure == Tenure.LEASED || (hasClient() && !leftChannel);
     }
 
-    /** Whether waiters depend on the owner to release the lock. A kept or leased grant, or that of an offline owner, expires by itself. */
+    /**
+     * Whether waiters depend on the owner to release the lock, so that the grant can be part of a deadlock. That is false for a kept or
+     * leased grant, and while the owner is offline, because those grants expire by themselves.
+     */
     boolean isBlocking() {
         return session.online && !isKept();
     }
@@ -232,7 +236,10 @@ final class Grant {
         lock.ownersChanged(context);
     }
 
-    /** Postpones the expiry after the session has been given more time to reconnect, unless it has unsubscribed from the channel. */
+    /**
+     * Postpones the expiry after the session has been given more time to reconnect. A session that has unsubscribed from the channel gets
+     * no extra time for this lock.
+     */
     void extendAbsence(ApplyContext context) {
         if (!leftChannel) {
             expiry = context.extend(expiry, session.absenceMillis(0, context));

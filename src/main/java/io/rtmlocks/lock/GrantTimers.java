@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  * state   | input                                  | next      | effects
  * --------+----------------------------------------+-----------+----------------------------------------------------
  * (new)   | granted with a limit                   | RUNNING * | runs for the limit, or what the user has left of it
- * (new)   | continues an earlier grant of its user | as that   | ends at the same time
+ * (new)   | continues an earlier grant of its user | inherited | ends when the earlier grant would have
  * RUNNING | only the warning period is left        | ENDING    | LOCK_ENDING
  * ENDING  | the warning period has passed          |           | the grant expires
- * any     | renewed, see mayRestart                | RUNNING * | starts again
+ * any     | renewed while mayRestart() is true     | RUNNING * | starts again
  * any     | the lock gets another limit            | RUNNING * | starts again; the owner is told the new end
  *
  * * UNLIMITED if there is no limit, and ENDING if less than the warning period is left
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * input                       | lease timer                   | hold timer
  * ----------------------------+-------------------------------+-------------------------------------------------
  * granted                     | the lease's seconds           | the limit, or what the user has left of it
- * extended                    | at least the seconds from now | starts again, see mayRestart
+ * extended                    | at least the requested time   | starts again if mayRestart() is true
  * the lock gets another limit |                               | starts again, but does not end the grant earlier
  * ended, kept for the user    | removed                       | continues as in the first table
  * </pre>
@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * lease from before {@link FormatVersion#LEASE_CONVERSION} uses the hold timer for both purposes. It gets a separate lease timer when it is
  * next extended, or when the lock's limit changes.
  *
- * <p>The order in which the timers are scheduled is replicated state, see {@link Deadline}.
+ * <p>Do not change the order in which the timers are scheduled. It determines the serial number of each {@link Deadline}, on which all
+ * replicas must agree.
  */
 final class GrantTimers {
 

@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
  * What is left of a maximum hold time after the grant has ended early. If the next grant goes to the same user, that grant lasts only for
  * the remaining time. A grant to another user discards the remainder.
  *
- * <p>A lock that is not renewable always records the remainder, so that a user cannot gain time by releasing the lock or by opening a new
- * session. A renewable lock records it only when the owner releases the lock {@code to} their own user, who could otherwise overtake the
- * other waiters forever. A renewable lock without a maximum hold time of its own records nothing: the user may hold it forever anyway, so
- * each grant gets the time that it asks for.
+ * <p>Whether a remainder is recorded depends on whether the lock is renewable, that is, whether an owner may restart the hold time by
+ * acquiring it again. A lock that is not renewable always records the remainder, so that a user cannot gain time by releasing the lock or
+ * by opening a new session. A renewable lock records the remainder only when the owner hands the lock over to another session of the same
+ * user. Two sessions could otherwise pass the lock back and forth, ahead of the other waiters, forever. A renewable lock without a maximum
+ * hold time of its own records nothing: the user may hold it forever anyway, so each grant gets the time that it asks for.
  */
 final class HoldRemainder {
 

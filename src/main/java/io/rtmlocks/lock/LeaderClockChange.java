@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The clocks of the two leaders are never compared. Instead, the table behaves as if no time had passed since the former leader's last
  * command. The time that a session has been offline, the length of a wait or the age of a reply may therefore be underestimated, but never
- * overestimated. {@link LockTable#nextTickMillis} keeps the error small.
+ * overestimated. {@link LockTable#nextTickMillis} keeps the error small, by having the leader log ticks while a countdown runs.
  *
  * <p>The gateways need time to tell the new leader which sessions have come back. So nothing that belongs to an offline session expires in
  * the first {@link #ANNOUNCEMENT_MILLIS} after the change, or within its ttl if that is shorter. Only the deadlines that are due within

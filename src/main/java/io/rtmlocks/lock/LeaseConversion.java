@@ -14,10 +14,10 @@ import io.rtmlocks.lock.version.FormatVersion;
  * {@link Hold} continues.
  *
  * <pre>
- * the lock is                                | a lease with takeOver.own        | the end of its lease, with keepSeconds
+ * the lock is                                | a new lease with takeOver.own    | the end of its lease, with keepSeconds
  * -------------------------------------------+----------------------------------+---------------------------------------
  * owned by a session of the user             | LOCK_LOST, RELEASED, ACQUIRED    |
- * leased for the user                        | the same, if taken by another    | RELEASED (LOGOUT); kept for that time
+ * leased for the user                        | as above if asked by another     | RELEASED (LOGOUT); kept for that time
  *                                            |   user; else rejected: busy      |
  * kept for the user, or available            | ACQUIRED                         |
  * shared, or another user is taking it over  | rejected: busy                   | RELEASED
@@ -26,8 +26,8 @@ import io.rtmlocks.lock.version.FormatVersion;
  *
  * <p>RELEASED names the user as the owner while the lock is kept. The lease gets all locks of its list at once, or none, and never waits.
  *
- * <p>If a lease with {@code takeOver.own} could wait, the user's page might get the lock first, and would lose it to the lease in the same
- * step.
+ * <p>The lease does not wait because one of the user's pages might be ahead of it in the queue. That page would get the lock, and lose it
+ * to the lease in the same step.
  */
 final class LeaseConversion {
 

@@ -19,14 +19,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the requests for an existing {@link Lease}. A lease begins in {@link Acquisition}, like any other grant, and can lose a lock in
- * the same ways: through its deadline, a revocation, a take-over or a removal. It then keeps its other locks, because the backend may still
- * be working on them.
+ * the same ways: through its deadline, a revocation, a take-over or a removal. A lease that loses one lock keeps its other locks, because
+ * the backend may still be working on them.
  *
  * <pre>
- * the lease has      | get      | extend             | commit             | end
- * -------------------+----------+--------------------+--------------------+-----------------
- * all its locks      | the view | a later deadline   | see {@link Commit} | all are released
- * only some of them  | the view | rejected: ended    | rejected: ended    | these are released
+ * the lease has      | get       | extend             | commit             | end
+ * -------------------+-----------+--------------------+--------------------+-----------------
+ * all its locks      | its state | a later deadline   | write, then end    | all are released
+ * only some of them  | its state | rejected: ended    | rejected: ended    | the remaining ones are released
  * none               | rejected: ended
  * </pre>
  *

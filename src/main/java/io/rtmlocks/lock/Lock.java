@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * OWNED     | acquire without retry        | OWNED                  | rejected: busy
  * OWNED     | acquire with retry           | OWNED, one more waiter | queue changed
  * OWNED     | shared acquire that has room | OWNED, one more owner  | reply, ACQUIRED
- * OWNED     | one of several owners leaves | OWNED                  | as when the only one leaves
+ * OWNED     | one of several owners leaves | OWNED                  | the same as when a sole owner leaves
  * OWNED     | release by the owner         | FREE                   | reply, RELEASED, grant next
  * OWNED     | release to a waiting user    | OWNED                  | reply, RELEASED, grant to that waiter
  * OWNED     | revoke                       | FREE                   | LOCK_LOST, reply, RELEASED, grant next
@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * EXPIRING  | the ttl has passed           | FREE                   | LOCK_LOST, EXPIRED, grant next
  * OWNED     | maximum hold time ends soon  | OWNED                  | LOCK_ENDING
  * OWNED     | maximum hold time ends       | FREE                   | LOCK_LOST, EXPIRED (MAX_HOLD), grant next
- * OWNED     | the same, not renewable      | FREE                   | the same (DEADLINE); the user's waits end
- * any       | update                       | the same               | reply, SET
+ * OWNED     | as above, lock not renewable | FREE                   | as above, with DEADLINE; the user's waits end
+ * any       | setLock changes its settings | the same               | reply, SET
  * FREE      | waiter comes back online     |                        | grant next
  * FREE,     | retention time has passed    | removed                | REMOVED
  * temporary |   without a waiter           |                        |
@@ -65,8 +65,8 @@ import org.jspecify.annotations.Nullable;
  * {@link LeaseConversion} passes it between the sessions and the leases of its user.
  * </pre>
  *
- * A free lock never has an online waiter, unless that waiter also needs other locks (protocol/locks.md#rules, rule 3), because the next
- * grant is the {@linkplain Settlement final step} of the command that frees the lock. While the table
+ * The command that frees a lock also grants it to the next waiter, as its {@linkplain Settlement final step}. A free lock therefore never
+ * has an online waiter, unless that waiter also needs other locks (protocol/locks.md#rules, rule 3). While the table
  * {@linkplain LockTable#pauseGrantsUntil pauses grants}, a free lock behaves like an owned one.
  */
 final class Lock implements Deadline.Subject {
@@ -162,7 +162,10 @@ final class Lock implements Deadline.Subject {
         return grant != null && grant.terms.isShared();
     }
 
-    /** @return the grants of online owners that wait for another lock of the channel, in an order that differs between replicas */
+    /**
+     * @return the grants of online owners that wait for another lock of the channel. Their order differs between replicas, so no result may
+     *     depend on it
+     */
     List<Grant> waitingGrants() {
         Set<Session> waiting = channel.waitCounts.keySet();
         List<Grant> found = grants.size() <= waiting.size()
@@ -211,7 +214,11 @@ final class Lock implements Deadline.Subject {
         return grants.hasRoomBeside(grants.size(), isShared, limits);
     }
 
-    /** @param reply sends the reply; it runs after the owners have been told of their loss */
+    /**
+     * Removes the lock. Its owners lose it, and its waiters are rejected.
+     *
+     * @param reply sends the reply to the request; called after the owners have been told of their loss
+     */
     void remove(Session session, Runnable reply, ApplyContext context) {
         Grant first = firstGrant();
         leaveChannel(context);

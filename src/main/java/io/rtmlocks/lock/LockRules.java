@@ -33,7 +33,7 @@ class LockRules {
     /**
      * Whether the session can have the lock now. The lock must have room, which means that it is free or can be shared, and no online
      * waiter may be ahead of the session. There are two exceptions. The session may overtake a waiter for several locks if that waiter is
-     * blocked by a lock that the session owns. And it may reclaim a lock that is {@linkplain Keep kept} for its user.
+     * blocked by a lock that the session owns. The session may also reclaim a lock that is {@linkplain Keep kept} for its user.
      */
     boolean isAvailable(Lock lock, Session session, boolean isShared) {
         if (!lock.hasRoom(isShared)) {

@@ -197,12 +197,12 @@ public final class LockTable {
         return blocks;
     }
 
-    /** Do not keep the result, because {@link #reset} replaces the journal. */
+    /** The journal of holds. Do not keep the result, because {@link #reset} replaces the journal. */
     public Journal journal() {
         return journal;
     }
 
-    /** Do not keep the result, because {@link #reset} replaces the records. */
+    /** The outcomes of finished HTTP API calls. Do not keep the result, because {@link #reset} replaces the records. */
     public CallRecords callRecords() {
         return callRecords;
     }

@@ -19,7 +19,7 @@ import java.util.Set;
  * ---------------------------------------------+---------------------------------------------------------
  * a request                                    | its session and its channel
  * another command about a session              | the session, and the channels in which it owns or waits
- * the block of a user                          | the same for each session and each lease of the user
+ * the sign-out of a user                       | as above, for each session and each lease of the user
  * a deadline that runs, or moves to a new time | its session, or the channel of its lock
  * {@link Settlement}                           | each channel in which it may grant, or look for cycles
  * </pre>

@@ -184,7 +184,7 @@ public final class OperatorView {
         });
     }
 
-    /** See {@link AttentionSearch}. */
+    /** Finds the locks that an operator should see first: those in a deadlock, with the longest queues, and with the longest holds. */
     public Search attention(int countMax) {
         return new AttentionSearch(table, countMax);
     }

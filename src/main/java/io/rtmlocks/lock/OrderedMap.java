@@ -26,7 +26,10 @@ final class OrderedMap<K, V> implements Iterable<V> {
     private @Nullable Node last;
     private long lastRank;
 
-    /** A removed node keeps the link to its successor, so that an iterator which is positioned on it can continue. */
+    /**
+     * An entry in the linked list of values. A removed node keeps the link to its successor, so that an iterator which is positioned on the
+     * removed node can continue.
+     */
     private final class Node {
         private final V value;
         private final long rank = ++lastRank;

@@ -12,8 +12,9 @@ import java.util.List;
 /**
  * The checks and replies of the requests that end grants. {@link Lock} has the transitions.
  *
- * <p>{@code acquireId} means "this acquire or an earlier one", so that a client can release a lock by name without knowing which of its
- * requests led to the grant. A client that sends {@code acquireId} must therefore use increasing request ids.
+ * <p>A release may carry an {@code acquireId}, so that it cannot end a newer grant if it is delayed. The release then applies only to a
+ * grant from the acquire with that request id or a lower one. Lower ids count too, because a client may not know which of its requests led
+ * to the grant. A client that sends {@code acquireId} must therefore use increasing request ids.
  */
 final class Releases {
 

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Counts the cached replies of all sessions, and keeps them within the {@link StateQuota}. Refusing requests cannot limit the replies,
- * because a refusal is a reply too. Cached replies are therefore evicted instead.
+ * Counts the cached replies of all sessions, and keeps them within the {@link StateQuota}. It does so by evicting replies. Refusing
+ * requests would not save memory, because a refusal is cached too.
  *
- * <p>The first {@value #RESERVED_BYTES} bytes of a session's cache are charged to its user. The rest is called <em>spare</em>. When a user
- * has more spare bytes than the quota allows, that user's largest cache {@linkplain ReplyCache#forgetOlderHalf drops its older half}. If a
- * dropped reply is the one that granted a lock which the session still owns, the reply moves to the {@link Grant}, because the client must
- * always be able to learn that it owns a lock.
+ * <p>The first {@value #RESERVED_BYTES} bytes of a session's cache count towards its user's share of the memory for state. Any further
+ * bytes are called <em>spare</em>, and have a separate limit. When a user has more spare bytes than the quota allows, that user's largest
+ * cache {@linkplain ReplyCache#forgetOlderHalf drops its older half}. If a dropped reply is the one that granted a lock which the session
+ * still owns, the reply moves to the {@link Grant}, because the client must always be able to learn that it owns a lock.
  */
 final class ReplyBudget {
 
@@ -62,7 +62,7 @@ final class ReplyBudget {
         return count;
     }
 
-    /** Call this after the quota has changed. */
+    /** Evicts cached replies until every user is within the quota. Call this after the quota has changed. */
     void trimAll(ApplyContext context) {
         List.copyOf(spareByUser.keySet()).forEach(userId -> trim(userId, context));
     }

@@ -76,7 +76,10 @@ final class ReplyCache {
     private long highestRequestId = Long.MIN_VALUE;
     private @Nullable Map<Long, Integer> rowsById;
 
-    /** Whether a snapshot shares the arrays. If so, the next write copies them first, so a snapshot copies nothing for an idle session. */
+    /**
+     * Whether a snapshot refers to the same arrays. If so, the next write copies them first (copy-on-write). The arrays of an idle session
+     * are thus never copied.
+     */
     private boolean isShared;
 
     /**
@@ -100,7 +103,10 @@ final class ReplyCache {
         }
     }
 
-    /** @return the reply to this id; the {@linkplain #forgetOlderHalf marker} if the reply may have been dropped early; otherwise null */
+    /**
+     * @return the cached reply to this request. If that reply may have been evicted to save memory, returns the placeholder that
+     *     {@link #forgetOlderHalf} has left. Otherwise null
+     */
     Snapshot.@Nullable CachedReply get(long requestId) {
         if (requestId > highestRequestId) {
             return null;

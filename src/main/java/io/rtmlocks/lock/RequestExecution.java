@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes a request of an online session: finds the channel or the lock that it names, and starts the transition
+ * Executes a request of an online session: finds the channel or the lock that it names, and makes the requested change or read
  * (protocol/locks.md#rules).
  */
 final class RequestExecution {
@@ -261,8 +261,9 @@ final class RequestExecution {
         Channel channel = channels.getOrNew(request.channel());
         subscriptionChanged(channel.key, true);
         context.reply(session, new Reply.Subscribed(channel.key, channel.seq));
-        // The request id is 0 if an existing subscriber has missed events. That subscriber may not know that a queue
-        // has become empty, so it gets all queues. A new subscriber needs only the queues that have waiters.
+        // A gateway resubscribes with the request id 0 when an existing subscriber has missed events. That subscriber
+        // may not know that a queue has become empty, so it gets all queues. A new subscriber needs only the queues
+        // that have waiters.
         context.effects.add(channel.snapshot(request, session, context.requestId(), context.requestId() == 0, context));
     }
 

@@ -7,8 +7,8 @@ import io.rtmlocks.lock.model.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grants and the lease of a request's sender, according to the table. Waits are left out, because a shard never refuses a request that
- * ends a wait.
+ * Tells {@link Demand} which grants and leases a request's sender has in the table, so that requests which keep or free them can be exempt
+ * from limits. Waits are left out, because a shard never refuses a request that ends a wait.
  *
  * @param session null if the table does not know the session
  */

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * ONLINE  | online, same epoch, other       | ONLINE     | kept                    | kept
  *         |   gateway: rejected             |            |                         |
  * ONLINE  | offline                         | OFFLINE    | ttl runs                | keep their place, are skipped
- * ONLINE  | offline with returnMillis       | OFFLINE    | the longer of both runs | the same, as long as the locks
- * ONLINE  | offline soon after that         | OFFLINE    | ttl, or what is left of | the same, as long as the locks
+ * ONLINE  | offline with returnMillis       | OFFLINE    | max(ttl, returnMillis)  | skipped; last as long as the locks
+ * ONLINE  | offline during returnMillis     | OFFLINE    | ttl, or what is left of | skipped; last as long as the locks
  *         |                                 |            | returnMillis            |
  * ONLINE  | logout                          | OFFLINE    | released                | end
  * OFFLINE | online, later epoch             | ONLINE     | ttl stops               | can be granted again
@@ -45,12 +45,13 @@ import org.jspecify.annotations.Nullable;
  *         |   user is blocked               |            |                         |
  * any     | online, from a gateway that has | the same   | kept                    | kept
  *         |   missed a block: rejected      |            |                         |
- * any     | anything of an earlier epoch    | the same   | kept                    | kept
- * any     | offline of an earlier epoch,    | the same   | last for at least       | the same
+ * any     | any input from an earlier epoch | the same   | kept                    | kept
+ * any     | offline from an earlier epoch,  | the same   | last for at least       | last as long as the locks
  *         |   with returnMillis             |            | returnMillis from now   |
  * </pre>
  *
- * <p>{@link Calls} has the transitions of the session of an HTTP API call, which has no login.
+ * <p>A session's <em>epoch</em> is a counter that increases whenever the session logs in or comes back online. It lets the table recognize
+ * late commands about an earlier connection. {@link Calls} has the transitions of the session of an HTTP API call, which has no login.
  *
  * <p>A node that stops promises its clients {@code returnMillis} to reconnect. A client that relies on this promise may come online at
  * another node and go offline again at once. That can happen before the new node has confirmed the client's locks, and even before the
@@ -58,9 +59,9 @@ import org.jspecify.annotations.Nullable;
  * whenever an online session moves to another gateway.
  *
  * <p>A gateway <em>announces</em> a session with {@link Command.SessionOnline}. If the table rejects an announcement, its answer names the
- * epoch that the table knows. If the table accepts it, the table sends the session's recent losses again, because the gateway that first
- * got them may have died before it delivered them. The table also resets the age of the session's cached replies, because the gateway and
- * the client keep resending unanswered requests, however long the shard was unreachable.
+ * epoch that the table knows. If the announcement is accepted, the table sends the session's recent {@code LOCK_LOST} notices again,
+ * because the gateway that first got them may have died before it delivered them. The table also resets the age of the session's cached
+ * replies, because the gateway and the client keep resending unanswered requests, however long the shard was unreachable.
  */
 final class Sessions {
 
@@ -179,8 +180,8 @@ final class Sessions {
     }
 
     /**
-     * Moves the session to this epoch. For an HTTP API call, the epoch only identifies an attempt and has no order, so it must match
-     * exactly.
+     * Sets the session's epoch to the given one, unless the session already has a later epoch. The epochs of an HTTP API call only identify
+     * its attempts and have no order, so for a call the given epoch must equal the current one.
      *
      * @return the session; null if it is unknown, or the epoch is outdated
      */
@@ -307,7 +308,10 @@ final class Sessions {
         }
     }
 
-    /** Whether the announcement is outdated: its epoch has ended, or the session has moved from the announcing gateway to another one. */
+    /**
+     * Whether a gateway's report that the session is online is outdated. That is so if the table knows a later epoch, or if in the same
+     * epoch the session has gone offline or belongs to another gateway.
+     */
     private static boolean isStale(Command.SessionOnline command, Session session) {
         boolean isEndedOrMoved = !session.online || !command.gateway().equals(session.gateway);
         return command.epoch() < session.epoch || (command.epoch() == session.epoch && isEndedOrMoved);
@@ -414,8 +418,8 @@ final class Sessions {
     }
 
     /**
-     * Drops a session's cached replies some time after its logout. A client that has logged out, or closed its connection for good, resends
-     * a request either soon or never.
+     * Drops a session's cached replies some time after its logout. They need not stay for as long as the session is remembered, because a
+     * client that has left resends a request either soon or never.
      */
     Deadline.Action replyEndAction(Session session) {
         return new Deadline.Action(session, context -> {

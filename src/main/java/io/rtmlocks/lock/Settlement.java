@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The final step of a command, and the only place where waiters are granted locks. Until then, the command only records which locks it has
- * touched. That way, no step of the command can come across an owner that an earlier step has already replaced.
+ * touched. That way, a lock never gets a new owner from its queue while the command is still working on it. Below, a "cycle" is a group of
+ * sessions that wait for each other (see {@link WaitGraph}).
  *
  * <pre>
  * 1. take-overs whose notice period has ended take the locks from their owners
@@ -55,7 +56,10 @@ sealed class Settlement permits LegacySettlement {
         grantLater(lock);
     }
 
-    /** Like {@link #touch}, except that even {@link LegacySettlement} defers the grants until the end of the command. */
+    /**
+     * Schedules the lock to be offered to its waiters at the end of the command. {@link #touch} normally does the same, but
+     * {@link LegacySettlement} overrides that method to grant at once.
+     */
     final void grantLater(Lock lock) {
         if (locksToGrant.peekLast() != lock) {
             context.openScans.beforeChange(lock);
@@ -137,7 +141,10 @@ sealed class Settlement permits LegacySettlement {
         }
     }
 
-    /** Resolves the cycles that only the order of a queue causes, by letting waiters overtake. Returns whether any waiter got its locks. */
+    /**
+     * Resolves the cycles of waiting sessions that exist only because of the order of a queue, by letting a waiter overtake those ahead of
+     * it. Returns whether any waiter got its locks.
+     */
     private boolean resolveCycles(WaitGraph graph) {
         boolean hasGranted = false;
         if (!context.grantsPaused) {

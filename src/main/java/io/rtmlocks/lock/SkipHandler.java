@@ -15,8 +15,8 @@ import io.rtmlocks.lock.version.FormatVersion;
  * ------------------------------+----------------------------------------------------------------------------------
  * request                       | the reply INTERNAL_ERROR, which a retry gets as well
  * retry of a request            | the original reply; a waiting request keeps waiting
- * report about a session        | nothing: its gateway repeats it in the next stream
- * UserBlocked                   | only the block: the gateways end the user's sessions one by one
+ * a session's change of status  | nothing: the gateway repeats it when it next resynchronizes with the leader
+ * UserBlocked                   | the block is only recorded; the gateways end the user's sessions one by one
  * Tick                          | the deadline that throws is suspended until the next leader; the others run
  * LimitsChanged, QuotaChanged   | nothing: the leader repeats it
  * WebhookDelivered              | nothing: the leader repeats it
@@ -25,8 +25,8 @@ import io.rtmlocks.lock.version.FormatVersion;
  * VersionRaised, SkipsConfirmed | the command itself, because a table cannot continue without it
  * </pre>
  *
- * <p>Below version {@value SkippedCommands#SINCE} the format cannot store any of this. The reply then has no cause and is not cached,
- * and a skipped tick changes nothing.
+ * <p>Formats before {@value SkippedCommands#SINCE} cannot record that a command was skipped. In those formats, the error reply has no cause
+ * and is not cached, and a skipped tick changes nothing.
  */
 final class SkipHandler implements Command.Visitor {
 

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * version {@value #SINCE}. {@link SkipHandler} says what happens instead of such a command.
  *
  * <p>Each replica skips a command as soon as it throws there. The leader then confirms its own skips in the log. A table is <i>settled</i>
- * when it has skipped exactly the confirmed commands. Two settled tables are equal at the same index, even if a command throws on only one
- * of the replicas.
+ * when it has skipped exactly the confirmed commands. A command may throw on only some replicas, so tables that are not settled can differ.
+ * Two settled tables are always equal at the same log index.
  *
  * <p>Each command that throws makes the replica rebuild its table, which is expensive. So if a user's requests for one operation keep
  * throwing, further such requests are refused without being tried, until the failures are {@value #RECENT_MILLIS} ms old. The same applies
@@ -65,7 +65,10 @@ public final class SkippedCommands {
 
         private static final State NONE = new State(List.of(), 0, false, List.of(), 0, List.of());
 
-        /** See {@link SkippedCommands#firstUnsettledIndex()}. */
+        /**
+         * The log index of the first command that the table in this snapshot may have treated differently from the leader.
+         * {@link SkippedCommands#firstUnsettledIndex()} lists the special values.
+         */
         public long firstUnsettledIndex() {
             return firstUnsettled(isOutOfStep, unconfirmed);
         }
@@ -95,7 +98,8 @@ public final class SkippedCommands {
     /**
      * The index of the first command that this table may have treated differently from the leader.
      *
-     * @return 0 if the table is out of step, {@code Long.MAX_VALUE} if it is settled
+     * @return 0 if the two are known to have skipped different commands; {@code Long.MAX_VALUE} if this table has skipped exactly the
+     *     commands that the leader has confirmed
      */
     public long firstUnsettledIndex() {
         return firstUnsettled(isOutOfStep, unconfirmed);

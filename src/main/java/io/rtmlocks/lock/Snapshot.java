@@ -45,7 +45,7 @@ public record Snapshot(
      *
      * @param lastIndex the index of the last command that was applied
      * @param limits the current limits
-     * @param version see {@link LockTable#version}
+     * @param version the format version that the table uses
      * @param skipped null if the table has never skipped a command
      * @param journal null if the table keeps no journal
      */
@@ -123,7 +123,7 @@ public record Snapshot(
             @Since(16) long answeredUpToId,
             @Since(16) @Nullable DeadlineState leaseEnd) {}
 
-    /** How the lock outlives its session, see {@link Keep}. */
+    /** The stored form of a {@link Keep}: the period for which a lock stays taken after its session has left it. */
     public record KeepState(
             boolean isForUser, boolean isLeft, @Nullable DeadlineState end) {}
 
@@ -216,7 +216,9 @@ public record Snapshot(
     public record CachedReply(
             long requestId, Operation operation, String lockName, long repliedAtMillis, StampedReply stampedReply) {
 
-        /** Whether this is the marker for replies that were dropped early, see {@link ReplyCache#forgetOlderHalf}. */
+        /**
+         * Whether this entry is only a placeholder for replies that were evicted to save memory, see {@link ReplyCache#forgetOlderHalf}.
+         */
         boolean isForgotten() {
             Rejection rejection = stampedReply.reply().rejection();
             return rejection != null && rejection.kind() == Rejection.Kind.OUTCOME_UNKNOWN;

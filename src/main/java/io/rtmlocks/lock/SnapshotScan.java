@@ -11,7 +11,8 @@ import java.util.function.Function;
 
 /**
  * A {@link Snapshot} that is read one channel or session at a time, while the table keeps applying commands. The scan shows the state at
- * the moment when it began. Beginning a scan takes the same time however large the table is; {@link OpenScans} explains how.
+ * the moment when it began. Beginning a scan takes the same time however large the table is; nothing is copied up front, because
+ * {@link OpenScans} saves each part just before it changes.
  *
  * <p>Confined to the thread of the table. A scan must be closed, whether or not it was read.
  */

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A lock counts for the user who created it, and an item of storage for its last author, until it is removed. A burst of requests can
- * overshoot a user's share by up to an eighth of the budget. A node that has more data than its budget allows still opens all of it, and
- * refuses additions until enough has been removed. Loading a shard briefly takes up to twice its estimate.
+ * overshoot a user's share by up to an eighth of the budget. A node that starts with more stored data than its budget allows still loads
+ * all the data, and refuses additions until enough has been removed. Loading a shard briefly takes up to twice its estimate.
  */
 public final class StateBytes {
 

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * what                                                | is charged to
  * ----------------------------------------------------+--------------------------------------------------------
- * a session, its grants, waits, losses and replies    | its user
+ * a session, its grants, waits, notices and replies   | its user
  * a lock                                              | the user who created it
  * an item of storage                                  | its last author
- * a channel                                           | the creator of its first lock, else its first author
- * deadlines, empty channels, spare replies            | nobody
+ * a channel                                           | the creator of its first lock, else the author of its first item
+ * deadlines, empty channels, replies beyond 4 KiB     | nobody (the 4 KiB are per session, see ReplyBudget)
  * the journal                                         | nobody
  * </pre>
  */

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  *   or is released to somebody else    |               |   new owner        |
  * the caller's wait ends               | cancelled     | LOCK_KEPT          |
  * the caller demotes its wait          | cancelled     | LOCK_KEPT          | returns to its former place
- * the caller promotes its wait again   | ends no later | LOCK_ENDING again  |
+ * the caller promotes its wait again   | never delayed | LOCK_ENDING again  |
  * another take-over begins             | replaced      | LOCK_ENDING again  | waits behind the new caller
  * an owner acquires the lock again     | continues     | reply, same token  |
  * </pre>
  *
  * A <em>move</em> is a take-over from another session of the same user. It needs no special right, so it must not disadvantage other users.
- * The caller therefore inherits the remaining times of the grant, and returns to its former place in the queue as soon as it is clear that
- * the grant will not pass directly to it.
+ * The caller therefore inherits what is left of the grant's time limits, instead of starting them again. If the grant ends without passing
+ * directly to the caller, the caller returns to its former place in the queue.
  *
  * <p>The notice applies to the lock, not to the owner that was notified. Otherwise that owner could hand the lock over to somebody else,
  * and the caller would have to start over.
@@ -86,8 +86,8 @@ final class TakeOver {
     }
 
     /**
-     * Whether the owner's grant, which is ending for this cause, passes to the caller with its remaining times. This is possible only for a
-     * move between two sessions of the same user.
+     * Whether the session that is taking the lock over inherits the remaining time limits of the grant that is ending for this cause. That
+     * is possible only if both sessions belong to the same user.
      */
     boolean movesGrant(@Nullable Waiter heir, LockEvent.Cause cause, String publisher) {
         boolean isGivenUp = cause == LockEvent.Cause.REVOKED

@@ -32,7 +32,7 @@ final class UserSearch implements Search {
         byWaiters = new Ranking<>(countMax);
     }
 
-    /** A user can have several sessions, and is ranked only when the search reaches the first of them. */
+    /** Ranks the users of the next batch of sessions. To count each user only once, it ranks a user only at that user's first session. */
     @Override
     public boolean searchSlice() {
         for (int visited = 0; visited < ENTRIES_PER_SLICE && sessions.hasNext(); visited++) {

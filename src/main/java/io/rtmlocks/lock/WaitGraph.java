@@ -21,9 +21,9 @@ import java.util.stream.Stream;
  * session.
  *
  * <pre>
- * node   | needs
+ * node   | cannot proceed until these nodes do
  * -------+---------------------------------------------------------------------------------------------
- * Wait   | the Room of each of its locks that has no room for it, and the first online Wait in each queue
+ * Wait   | the Room of each requested lock that is occupied, and the first online Wait in each of its queues
  * Room   | the Waits of every owner; for a place in a shared lock, only of enough owners to free one place
  * Waits  | each Wait of its session in the channel: a session is assumed to release nothing while it waits
  * </pre>
@@ -59,8 +59,8 @@ final class WaitGraph {
     private final Collection<Node> starts;
 
     /**
-     * False when replaying commands of earlier releases, which considered only exclusive owners, and reported only cycles through
-     * {@link #starts}.
+     * Whether the graph includes shared owners and the order of queues. False when replaying commands of earlier releases, which considered
+     * only exclusive owners, and reported only cycles through {@link #starts}.
      */
     private final boolean isComplete;
 

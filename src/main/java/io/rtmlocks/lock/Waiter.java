@@ -184,7 +184,7 @@ final class Waiter {
         return each.grants.keptFor(session, terms.isShared()) != null;
     }
 
-    /** Whether the given session owns one of the listed locks, so that this request cannot be granted until that session releases it. */
+    /** Whether this request is for a list of locks, and cannot be granted until the given session releases one of those locks. */
     boolean isBlockedBy(Session owner) {
         if (hasList && !owner.ownedLocks.isEmpty()) {
             for (Lock each : locks) {

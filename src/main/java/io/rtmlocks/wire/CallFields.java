@@ -76,8 +76,8 @@ public final class CallFields {
     /**
      * Finds an unknown member of a nested object. Ignoring a misspelt member could make a take-over or a write unconditional.
      *
-     * <p>Storage items may have unknown members, because programs send back the items that they have read. Such a member is reported only
-     * if the item has no {@code revision}, and the member's name looks like a misspelling of that word.
+     * <p>Storage items may have unknown members, because programs send back the items that they have read. An unknown member of an item is
+     * therefore reported only if the item has no {@code revision}, and the member's name looks like a misspelling of that word.
      */
     private static Optional<String> unknownMember(Field field, @Nullable Object value) {
         Stream<String> names = Stream.empty();
@@ -118,7 +118,10 @@ public final class CallFields {
         }
     }
 
-    /** The canonical form that nodes of format 15 use. It cannot tell ["a", "b"] from ["a, b"]. */
+    /**
+     * The canonical form that nodes of format 15 used. It cannot tell ["a", "b"] from ["a, b"], but is still hashed into the request id of
+     * a call, so that retries are recognized across an upgrade.
+     */
     public String format15Content() {
         return new TreeMap<>(fields.values()).toString();
     }

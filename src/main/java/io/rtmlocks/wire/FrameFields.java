@@ -57,8 +57,8 @@ record FrameFields(
     }
 
     /**
-     * Checks one storage item. If its key or value has the wrong type, that error is reported before a missing member. No other member of
-     * an item can be required.
+     * Checks one storage item. The types of its key and value are checked first, so that a wrong type is reported before a missing member.
+     * Only those two members can be required, so the loop just checks that they are present.
      */
     private void checkItem(Field list, Object value) throws BadFrameException {
         if (!FieldType.isObject(value)) {
@@ -118,7 +118,7 @@ record FrameFields(
     }
 
     /**
-     * Reads a setting in the form that a {@code Request} uses, where 0 means that the setting is not given.
+     * Reads a numeric setting of a lock. A {@code Request} uses 0 for "not given", so an explicit 0 from the client needs another value.
      *
      * @return the number, but -1 if the client sent 0, and 0 if the field is absent
      */

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A value becomes a {@code String}, a {@code Boolean}, a {@code List}, or a {@code Map} for an object. A whole number becomes a
  * {@code Long} or {@code BigInteger}, however it is written. A field whose value is {@code null} is left out.
  *
- * <p>A value that no request accepts becomes {@link Unusable} instead of causing an error. Whether it is an error depends on the operation,
- * which may come later in the frame.
+ * <p>A value that no request accepts, such as a fraction, becomes {@link Unusable} instead of causing an error. The operation may ignore
+ * that field, and {@code op} may not have been read yet.
  */
 final class FrameReader {
 
@@ -106,7 +106,8 @@ final class FrameReader {
      *
      * <p>The first is {@code data}: Go encodes an empty list as null, but a removal without {@code data} removes every key. The second is
      * {@code ticket}, without which a guarded write would become an unguarded one. A null ticket is removed only if the frame also has
-     * {@code lockName}, which suggests a serializer that writes every field.
+     * {@code lockName}, because the write is then guarded by that lock, and the null probably comes from a serializer that writes every
+     * field.
      */
     private static void dropNulls(Map<String, Object> fields) {
         Set<String> kept = fields.containsKey("lockName") ? Set.of("data") : Set.of("data", "ticket");

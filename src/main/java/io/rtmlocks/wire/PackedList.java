@@ -44,7 +44,9 @@ final class PackedList {
         return json + (groups.size() > 1 ? order.toString() : "") + "}";
     }
 
-    /** Objects that have the same fields, and the same empty ones among them (see {@link Row}). They are written as one set of columns. */
+    /**
+     * Objects that have the same fields, and agree on which of them are empty (see {@link Row}). They are written as one set of columns.
+     */
     private static final class Group {
         private final int number;
         private final List<String> names;

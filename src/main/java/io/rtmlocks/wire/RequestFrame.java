@@ -301,7 +301,7 @@ public final class RequestFrame {
                 fields.name(THEN).equals("remove"));
     }
 
-    /** Only a removal may omit {@code data}, in which case it removes all keys. */
+    /** Builds a write to the storage. Only a removal may omit {@code data}, in which case all keys are removed. */
     private Request write(ChannelKey channel) {
         return new Request.WriteMetadata(
                 channel,

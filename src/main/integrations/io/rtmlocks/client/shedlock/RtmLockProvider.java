@@ -38,7 +38,9 @@ import net.javacrumbs.shedlock.support.LockException;
 public final class RtmLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = System.getLogger(RtmLockProvider.class.getName());
 
-    /** The longest minimum hold time that the service accepts. For a longer {@code lockAtLeastFor}, this process holds the lock. */
+    /**
+     * The longest minimum hold time that the service accepts. For a longer {@code lockAtLeastFor}, this process delays the release itself.
+     */
     private static final Duration MIN_HOLD_MAX = Duration.ofDays(1);
 
     /** The tasks that run in a thread, the innermost one last. */

@@ -9,8 +9,9 @@ import org.springframework.integration.util.CheckedCallable;
 import org.springframework.integration.util.CheckedRunnable;
 
 /**
- * The {@code executeLocked} methods of {@link LockRegistry} with their type parameters. {@link RtmLockRegistry} implements the raw
- * interface, whose methods return {@code Object} and throw {@code Throwable}, and Java allows the generic ones only in a superclass.
+ * Declares the {@code executeLocked} methods of {@link LockRegistry} with their type parameters. {@link RtmLockRegistry} implements the raw
+ * interface, so its callers would otherwise get methods that return {@code Object} and throw {@code Throwable}. Java lets that class
+ * inherit the generic methods from a superclass, but not declare them itself.
  */
 abstract class LockedExecution {
     /** Returns the lock for the key. */
@@ -30,14 +31,14 @@ abstract class LockedExecution {
         return registry.executeLocked(lockKey, task);
     }
 
-    /** Runs the task while holding the lock, if that becomes free within the given time. */
+    /** Waits up to the given time for the lock, and runs the task while holding it. */
     public <E extends Throwable> void executeLocked(Object lockKey, Duration wait, CheckedRunnable<E> task)
             throws E, InterruptedException, TimeoutException {
         LockRegistry<Lock> registry = this::obtain;
         registry.executeLocked(lockKey, wait, task);
     }
 
-    /** Runs the task while holding the lock, if that becomes free within the given time, and returns its result. */
+    /** Waits up to the given time for the lock, runs the task while holding it, and returns the task's result. */
     public <T, E extends Throwable> T executeLocked(Object lockKey, Duration wait, CheckedCallable<T, E> task)
             throws E, InterruptedException, TimeoutException {
         LockRegistry<Lock> registry = this::obtain;

@@ -45,14 +45,14 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
     /** Beyond this number, the registry forgets the unused locks that were obtained longest ago. */
     private static final int LOCKS_MAX = 10_000;
 
-    /** Spring Integration has this interface since 7.0. */
+    /** Whether Spring Integration has the interface {@code DistributedLock}, which it added in version 7.0. */
     private static final boolean HAS_DISTRIBUTED_LOCKS =
             LockRegistry.class.getResource("DistributedLock.class") != null;
 
     private final LocksClient client;
     private final String channel;
 
-    /** By name, in the order in which they were last obtained. */
+    /** The locks by name, in the order in which they were last obtained. */
     private final Map<String, Obtained> locks = new LinkedHashMap<>();
 
     private record Obtained(RtmLock lock, long nanos) {}
@@ -88,7 +88,10 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
         return HAS_DISTRIBUTED_LOCKS ? SpringLock.create(client, channel, name) : new RtmLock(client, channel, name);
     }
 
-    /** Forgets the unused locks that were last obtained at least {@code age} milliseconds ago. The registry also does this by itself. */
+    /**
+     * Forgets the unused locks that were last obtained at least {@code age} milliseconds ago. Calling this is optional, because the
+     * registry also forgets unused locks when it has too many.
+     */
     @Override
     public synchronized void expireUnusedOlderThan(long age) {
         long nowNanos = System.nanoTime();
@@ -112,7 +115,8 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
     }
 
     /**
-     * Checks that the current thread still holds the lock, and raises the lock's ttl to the given value if it is shorter.
+     * Checks that the current thread still holds the lock. If the given ttl is longer than the lock's current ttl, it replaces the current
+     * one.
      *
      * @param ttl how long this process keeps the lock if it goes offline; rounded up to whole seconds
      */

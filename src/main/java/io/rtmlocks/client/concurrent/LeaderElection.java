@@ -139,7 +139,8 @@ public final class LeaderElection implements AutoCloseable {
         } catch (InterruptedException e) {
             throw e;
         } catch (Throwable e) {
-            // Kotlin and Lombok let checked exceptions through.
+            // Catch Throwable, because code in Kotlin or with Lombok can throw checked exceptions without declaring
+            // them.
             LOG.log(System.Logger.Level.ERROR, "the leader of " + this + " failed", e);
             hasFailed = true;
         } finally {

@@ -17,8 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fair, reentrant {@link Lock} backed by the lock service. At most one thread across all processes holds it. A timeout limits the wait
- * for other owners, and the service has another second to reply.
+ * A fair, reentrant {@link Lock} backed by the lock service. At most one thread across all processes holds it. The timeout of
+ * {@code tryLock} limits the wait for other owners. The call can take about a second longer while it awaits the service's final answer.
  *
  * <p>The lock can be revoked, and it can expire while the client is offline. After such a loss:
  *
@@ -44,13 +44,16 @@ public class RtmLock implements Lock {
     private final String name;
     private final AcquireOptions options;
 
-    /** The threads of this process take turns here. */
+    /**
+     * A thread takes this lock before it asks the service, so the threads that share this object queue locally. It also counts reentrant
+     * holds.
+     */
     private final ReentrantLock local = new ReentrantLock(true);
 
-    /** How many holds a thread has lost and not yet unlocked. */
+    /** For each thread, how many {@code unlock} calls are still outstanding for a lock that was lost. Each of those calls throws. */
     private final ThreadLocal<Integer> lostHolds = new ThreadLocal<>();
 
-    /** Belongs to the thread that has the local lock. */
+    /** The current grant, or null. Only the thread that holds {@link #local} may access this field. */
     private @Nullable Grant grant;
 
     /** Uses the named lock, which is created in the service if it does not exist. */
@@ -173,7 +176,8 @@ public class RtmLock implements Lock {
     }
 
     /**
-     * Asks the service whether the current thread still holds the lock, and raises the lock's ttl to the given value if it is shorter.
+     * Asks the service whether the current thread still holds the lock. If the given ttl is longer than the lock's current ttl, it replaces
+     * the current one.
      *
      * @param ttl how long this process keeps the lock if it goes offline; rounded up to whole seconds
      * @return false if the thread does not hold the lock or has lost it
@@ -191,7 +195,9 @@ public class RtmLock implements Lock {
         return base.ttl(Duration.ofSeconds(Duration.ofMillis(millis - 1).toSeconds() + 1));
     }
 
-    /** Acquires the lock of the service after the local one. Gives the local one back if that fails. */
+    /**
+     * Gets a grant from the service, unless the thread already has one. The caller has locked {@link #local}, which is unlocked on failure.
+     */
     private <E extends Exception> boolean acquire(Attempt<E> attempt) throws E {
         try {
             if (grant == null) {
@@ -214,7 +220,7 @@ public class RtmLock implements Lock {
         return isValid;
     }
 
-    /** Ends all holds of this thread if the lock was lost. Returns whether it was. */
+    /** If this thread's grant has been lost, undoes all the thread's reentrant holds and returns true. */
     private boolean dropIfLost() {
         Grant lost = local.isHeldByCurrentThread() ? grant : null;
         if (lost == null || !lost.validFor().isZero()) {

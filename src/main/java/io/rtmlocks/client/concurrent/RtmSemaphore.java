@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A client holds at most one permit, because the service ties each permit to a session. Threads that share a client therefore take
  * turns. Create a separate client for each thread that needs its own permit.
  *
- * <p>Each instance sets the number of permits when it is first used. Lowering the number does not revoke permits that are already
- * held. The service removes the lock a few minutes after its last use, and the next instance that acquires it creates it with its own
- * number. This class is thread-safe.
+ * <p>Each instance sets the number of permits when it is first used. Lowering the number does not revoke permits that are already held. The
+ * service removes the lock a few minutes after its last use, and the next instance to acquire a permit recreates the lock with that
+ * instance's number of permits. This class is thread-safe.
  */
 public final class RtmSemaphore {
     private final LocksClient client;
@@ -68,7 +68,8 @@ public final class RtmSemaphore {
      * Acquires a permit if one becomes available within the given time. The first use of this instance begins by setting the number of
      * permits. If the service does not reply to that, the call fails after the client's request timeout.
      *
-     * @param time the maximum time to wait, or zero or null to not wait at all. The service has another second to reply
+     * @param time the maximum time to wait, or zero or null to not wait at all. The call can take about a second longer while it awaits the
+     *     service's final answer
      * @return the permit, or empty if others hold all the permits
      * @throws LocksException if the service refuses the request or does not reply
      */
@@ -88,8 +89,9 @@ public final class RtmSemaphore {
         Map<String, Object> fields = Map.of(
                 "channel", channel, "lockName", name, "ifExists", "update", "maxHolders", permits, "temporary", true);
         CompletableFuture<?> reply = client.request("setLock", fields);
-        // On a thread of a ForkJoinPool, get() alone would run other tasks, although the caller may hold a lock.
-        // Unlike a latch, a blocking queue lets the pool replace the waiting thread.
+        // Wait on a queue before calling get(). On a thread of a ForkJoinPool, get() would run other tasks while it
+        // waits, and they could enter a reentrant lock that the caller holds. Unlike a latch, a blocking queue lets the
+        // pool replace the waiting thread.
         BlockingQueue<Boolean> replied = new ArrayBlockingQueue<>(1);
         var unused = reply.whenComplete((frame, failure) -> replied.add(true));
         replied.take();

@@ -17,19 +17,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the start and the end of each {@link Hold} in the channels that the operator has configured, and which of these entries each
- * webhook has received. It is part of the replicated state of a table.
+ * webhook has received. The journal is part of the replicated state of a lock table. A webhook's <em>backlog</em> is its undelivered
+ * entries, and a <em>gap</em> is a period in which it may have missed events.
  *
  * <pre>
- * input                                | the entries                  | each webhook that wants them
- * -------------------------------------+------------------------------+-------------------------------------------
- * a hold starts or ends                | one is added                 | gets it in its backlog
- * any command, while too large or old  | the oldest are dropped       | has a gap, if they were in its backlog
- * WebhookDelivered                     |                              | loses them from its backlog, and its gap
- * WebhookSkipped                       |                              | skips that entry, and has a gap
- * settings with a new pattern          | are complete from now on     |
- * settings with a new webhook          |                              | has a gap until now
- * the first settings after a restore   | are complete from now on     | has a gap until now
- * no settings                          | are gone                     | is gone
+ * input                                  | the entries                  | each webhook that wants them
+ * ---------------------------------------+------------------------------+-------------------------------------------
+ * a hold starts or ends                  | one is added                 | gets it in its backlog
+ * any command, if over size or age limit | the oldest are dropped       | has a gap, if they were in its backlog
+ * WebhookDelivered                       |                              | drops the delivered entries and gap notice
+ * WebhookSkipped                         |                              | skips that entry, and has a gap
+ * settings with a new channel pattern    | are complete from now on     |
+ * settings with a new webhook            |                              | has a gap until now
+ * the first settings after a restore     | are complete from now on     | has a gap until now
+ * the journal is switched off            | are gone                     | is gone
  * </pre>
  *
  * <p>No timer removes old entries, so an idle shard writes nothing. {@link JournalReader} hides them until the next command drops them.

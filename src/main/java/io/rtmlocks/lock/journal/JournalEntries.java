@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The entries of a {@link Journal}, the oldest first, with an index for each channel and each lock.
  *
- * <p>Entries are immutable, and a link to the next one never changes once it is set. An {@link #iterator} therefore needs no copy, and
- * returns the entries that existed when it was created, whatever is added or removed later. {@code SnapshotScan} relies on this.
+ * <p>Entries are immutable, and the link from one entry to the next never changes once it is set. An {@link #iterator} therefore needs no
+ * copy, and returns the entries that existed when it was created, whatever is added or removed later. {@code SnapshotScan} relies on this.
  */
 public final class JournalEntries implements Iterable<JournalEntry> {
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The replicated journal of holds, and what each webhook has yet to get from it. Only the lock table changes it.
+ * The replicated journal of holds, and the entries that have yet to be delivered to each webhook. A hold is the period during which one
+ * user has a lock. Only the lock table changes the journal.
  *
  * <p>At the end of each command, the table reports the holds that have started and ended. Every end becomes an effect, from which a replica
  * keeps the history for operators and the histogram of hold times. In the channels that the settings name, starts and ends also go into the

@@ -30,9 +30,9 @@ public record Call(String userId, String gateway, long retentionMillis, long blo
     private static final long UPPER_HALF = -1L << Integer.SIZE;
 
     /**
-     * Computes the request id of a call. In format 15, request ids are odd, and different requests can get the same id. Later formats keep
-     * the upper 32 bits of that id, so that a retry is recognized across an upgrade. They fill the lower 32 bits with an even hash of the
-     * exact content.
+     * Computes the request id of a call, which is a hash of its content. The upper 32 bits come from the hash that format 15 used, so that
+     * a retry is recognized across an upgrade. That hash can be equal for different requests, so the lower 32 bits are a hash of the exact
+     * content. The result is always even, which distinguishes it from the ids of format 15, which are odd.
      */
     public static long requestIdOf(long format15Id, int contentHash) {
         return (format15Id & UPPER_HALF) | Integer.toUnsignedLong(contentHash << 1);

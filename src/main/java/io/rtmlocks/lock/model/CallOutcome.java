@@ -57,7 +57,7 @@ public sealed interface CallOutcome {
     /**
      * The call took a lease, which has since ended.
      *
-     * @param lease see {@link #digestOf}
+     * @param lease a hash of the lease's channel and id, from {@link #digestOf}
      * @param lostLockName the first lock that the lease lost without releasing it; empty for none
      * @param lossCause null for none
      */

@@ -109,8 +109,8 @@ public sealed interface Command {
      *
      * @param verdicts the waits that the session's current rights forbid. The leader adds them, so that the table ends those waits before
      *     it could grant them
-     * @param blockStampMillis the timestamp of the {@link UserBlock} against which the gateway has checked the login, 0 for none. The table
-     *     rejects the command if it has a later block
+     * @param blockStampMillis the timestamp of the {@link UserBlock} against which the gateway has checked the login, 0 for none. If the
+     *     table knows of a later sign-out of the user, it rejects the command
      */
     record SessionOnline(
             String sessionId,
@@ -185,8 +185,8 @@ public sealed interface Command {
     }
 
     /**
-     * Asks which of these sessions the shard knows. A gateway asks this if a session's former gateway cannot tell it which
-     * shards the session has used.
+     * Asks which of these sessions the shard knows. When a client resumes its session at a new gateway, that gateway must learn which
+     * shards the session has used. It sends this query if the former gateway cannot provide the list.
      *
      * @param search the gateway's number for this query, which is echoed in the answer
      */
@@ -232,7 +232,8 @@ public sealed interface Command {
      * Reports that a session no longer has the rights for an acquire that may still be waiting. The shard's leader creates this command.
      * The table ends the wait, or repeats its outcome if it has already ended. The command is ignored if the session is in another epoch.
      *
-     * @param isPromotionOnly whether the acquire itself is allowed, but not its promotion to a take-over by {@code changeWait}
+     * @param isPromotionOnly whether the session may keep waiting, and has only lost the right to the take-over that it asked for with
+     *     {@code changeWait}. The table then just cancels the take-over
      */
     @Since(14)
     record WaitForbidden(Caller caller, ChannelKey channel, String lockName, boolean isPromotionOnly)

@@ -8,7 +8,7 @@ import java.util.List;
  * Writes to the storage and ends some exclusive grants, in one atomic step (protocol/channels.md#storage).
  *
  * @param items the items to write; may be empty
- * @param majorRevision as in {@link Request.WriteMetadata}
+ * @param majorRevision the revision that the storage as a whole must have, as in {@link Request.WriteMetadata}
  * @param removes true to remove the locks, false to release them
  */
 @Since(15)

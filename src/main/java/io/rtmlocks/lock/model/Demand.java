@@ -6,18 +6,21 @@ package io.rtmlocks.lock.model;
  * limits.
  *
  * <pre>
- * demand | rates and allowance | overloaded shard | full disk | full state
- * -------+---------------------+------------------+-----------+--------------------------------------
- * FREES  | passes              | passes           | passes    | passes, unless it adds storage
- * KEEPS  | passes              | passes           | passes    | passes, unless its note grows
- * OTHER  | can be refused      | refused if read  | passes    | passes, unless it adds text
- * GROWTH | can be refused      | refused          | refused   | refused, unless it only replaces data
+ * demand | rate and work limits | overloaded shard | full disk | memory for state is full
+ * -------+----------------------+------------------+-----------+--------------------------------------
+ * FREES  | passes               | passes           | passes    | passes, unless it adds storage
+ * KEEPS  | passes               | passes           | passes    | passes, unless its note grows
+ * OTHER  | can be refused       | reads refused    | passes    | passes, unless it adds text
+ * GROWTH | can be refused       | refused          | refused   | refused, unless it only replaces data
  * </pre>
  */
 public enum Demand {
     /** Ends a grant or a wait of the sender. Such a request can succeed only once. */
     FREES,
-    /** Renews, extends or confirms a grant of the sender, or must not be refused for another reason. It can succeed many times. */
+    /**
+     * Renews, extends or confirms a grant of the sender. An unsubscribe is in this class too, because it must not be refused. Unlike a
+     * request that frees something, these requests can succeed again and again.
+     */
     KEEPS,
     /** Any other request: a read, a removal, or a request such as a release for a lock that the sender does not have. */
     OTHER,
@@ -61,10 +64,11 @@ public enum Demand {
             // A client reads its own lock to confirm that it is still the owner.
             case GET_LOCK ->
                 request instanceof Request.GetLock read && sender.owns(channel, read.only()) ? KEEPS : OTHER;
-            // Always exempt, because the retry of a refused unsubscribe could undo a later subscribe. Even without a
-            // subscription, executing the request costs no more than refusing it.
+            // Always exempt from limits. A client would retry a refused unsubscribe, and the retry could undo a later
+            // subscribe. The exemption is harmless, because executing the request costs no more than refusing it.
             case UNSUBSCRIBE -> KEEPS;
-            // After an unsubscribe, the sender's locks in the channel expire unless it subscribes again in time.
+            // An owner's subscribe can keep its locks: after an unsubscribe, they expire unless it subscribes again in
+            // time.
             case SUBSCRIBE -> sender.ownsAnyIn(channel) ? KEEPS : OTHER;
             default -> request.operation().needsSpace() ? GROWTH : OTHER;
         };

@@ -112,8 +112,8 @@ public sealed interface Effect {
             implements Effect {}
 
     /**
-     * The answer to {@link Command.ReadChannel}. If it is partial, its snapshot omits the locks that are unchanged in the gateway's copy,
-     * see {@code LockListSync}.
+     * The answer to {@link Command.ReadChannel}: a snapshot of the channel. If {@code isPartial} is set, the snapshot has only the locks
+     * that differ from the gateway's copy of the list, see {@code LockListSync}.
      */
     @Since(15)
     record ChannelRead(
@@ -157,7 +157,7 @@ public sealed interface Effect {
      * The command had no effect, because the session is not online in this shard in the caller's epoch. The gateway may announce the
      * session again and retry.
      *
-     * @param caller the sender of the command. Its request id is 0 if the command was an announcement that came too late
+     * @param caller the sender of the command. Its request id is 0 if the command was an outdated {@link Command.SessionOnline}
      * @param knownEpoch the epoch of the session in the table, 0 for an unknown session
      * @param knownGateway the gateway of the session in the table, empty for an unknown session
      */

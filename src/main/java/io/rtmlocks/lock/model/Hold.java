@@ -5,7 +5,8 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The period during which one user has a lock. If the lock is kept or moved, the hold continues with the grant of the user's next session.
+ * The period during which one user has a lock. A hold spans several grants if the lock passes from one session of the user to another, by
+ * being kept for the user or moved.
  *
  * <p>The journal records holds instead of grants. Suppose that a shop reserves a seat with a lock that outlives its session. When the user
  * reloads the page, the lock gets a new grant. If the shop were told that the old grant had ended, it would restock the seat and sell it

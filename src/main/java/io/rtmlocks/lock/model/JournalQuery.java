@@ -34,7 +34,8 @@ public record JournalQuery(
     /**
      * Where a page ended.
      *
-     * @param origin identifies the channel, and the {@code Journal.Coverage} under which the page was read
+     * @param origin a hash of the channel and of when its recording began. It reveals a cursor from another channel, or from before the
+     *     journal started over
      * @param seq the next page starts after the entry with this number
      * @param holdId the next page lists only those ongoing holds that have a higher id
      */

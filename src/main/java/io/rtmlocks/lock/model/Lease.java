@@ -8,7 +8,7 @@ import java.util.List;
  * Marks the grants of a {@link Call} as a lease. Such grants last for the time in their {@link GrantTerms}, whether or not their session is
  * online. {@code Leases} has the rules.
  *
- * @param id see {@link #idOf}
+ * @param id the id by which the backend refers to the lease, from {@link #idOf}
  * @param takenBy the backend's user, who may have taken the lease on behalf of another user
  * @param ref a text by which the backend recognizes the lease, or an empty text
  * @param lockCount how many locks the lease had at its start
@@ -62,7 +62,7 @@ public record Lease(String id, String takenBy, String ref, int lockCount) {
         }
     }
 
-    /** Commits a lease. This fails if the lease has lost any of its locks. */
+    /** Writes to the storage and ends the lease, in one step. This fails if the lease has lost any of its locks. */
     @Since(15)
     public record Finish(ChannelKey channel, String leaseId, Commit commit) implements Request.OfLease {
         @Override

@@ -2,7 +2,8 @@
 package io.rtmlocks.lock.model;
 
 /**
- * The identity of a lock. It is comparable and has its own {@code equals} and {@code hashCode}, for the same reasons as {@link ChannelKey}.
+ * The identity of a lock. Like {@link ChannelKey}, it is comparable so that hash maps stay fast if clients choose colliding names, and its
+ * {@code equals} and {@code hashCode} are written by hand for speed.
  *
  * @param lockName empty where the key stands for the channel as a whole
  */

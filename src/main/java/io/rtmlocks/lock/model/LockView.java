@@ -125,7 +125,8 @@ public record LockView(
     /**
      * A waiter as other clients see it.
      *
-     * @param isDeadlocked whether the wait cannot end, see {@code WaitGraph}; only {@code getLock} computes this
+     * @param isDeadlocked whether the waiter is part of a deadlock or blocked by one, see {@code WaitGraph}; only {@code getLock} computes
+     *     this
      * @param message the message of the waiter to the owner, or an empty text
      */
     public record WaiterView(

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /** The items of a channel's storage, the changes that requests make to them, and the limits of both (protocol/channels.md#storage). */
 public final class Metadata {
 
-    /** Writes without a check of the revision. */
+    /** As the expected revision of a write, means that the revision is not checked. */
     public static final long ANY_REVISION = -1;
 
-    /** Writes only if the key does not exist yet. */
+    /** As the expected revision of a write, means that the key must not exist yet. */
     public static final long CREATE_ONLY = 0;
 
     private static final int KEY_LENGTH_MAX = 32;

@@ -171,8 +171,8 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     // Limits
 
     /**
-     * Unlike the rejection for a full disk, this one is not retryable. The reply is cached, and the shortage lasts until somebody removes
-     * something, so automatic retries would only hide the problem.
+     * The rejection for a table that has used up its memory budget. Unlike the rejection for a full disk, it is not retryable: a resent
+     * request would only get the cached reply, and the shortage lasts until somebody removes locks or storage.
      */
     public static Rejection stateFull() {
         String reason =

@@ -50,7 +50,7 @@ public sealed interface Reply extends Described {
      * @param mode null if the table's format is older than 14. Such a table does not report {@code endsInMillis} either
      * @param endsInMillis the latest end of the grant, set by a maximum hold time or a take-over; 0 for none
      * @param previousToken an upper bound for the tokens of all earlier grants of the lock; 0 if none is known
-     * @param isFixed see {@link LockLimits#isFixed}
+     * @param isFixed whether the maximum hold time is a deadline that the owner cannot restart by renewing
      */
     record Granted(
             ChannelKey channel,

@@ -197,7 +197,7 @@ public sealed interface Request {
      * What an acquire does if its lock does not exist.
      *
      * @param create whether to create it as a temporary lock
-     * @param ttlSeconds as for {@link SetLock}
+     * @param ttlSeconds the ttl of the new lock, 0 for the default
      * @param maxHolders how many sessions may share the new lock, 0 for no limit
      * @param keepsTemporary whether an existing temporary lock stays temporary. A request without {@code create} normally makes the lock
      *     permanent, but not if its sender lacks the right to do so
@@ -237,9 +237,9 @@ public sealed interface Request {
     }
 
     /**
-     * Promotes a wait to a take-over, or demotes it.
+     * Turns the session's waiting request into a take-over (promotes it), or back into an ordinary wait (demotes it).
      *
-     * @param acquireId see {@link #isLater}
+     * @param acquireId only a wait from the acquire with this request id, or a lower one, is changed; 0 for any wait
      * @param takeOver null to demote the wait
      */
     @Since(14)
@@ -255,7 +255,7 @@ public sealed interface Request {
         }
     }
 
-    /** @param acquireId see {@link #isLater} */
+    /** @param acquireId only a wait from the acquire with this request id, or a lower one, is cancelled; 0 for any wait */
     record CancelAcquire(
             ChannelKey channel, String lockName, @Since(14) long acquireId) implements Request {
 
@@ -270,7 +270,7 @@ public sealed interface Request {
      * @param lockNames the locks that are released in one step, or an empty list for {@code lockName} alone
      * @param to the waiting user who gets the lock, or an empty text for the first in the queue
      * @param keep whether a lock that was acquired with {@code keepSeconds} is kept for the user's next session
-     * @param acquireId see {@link #isLater}
+     * @param acquireId the release fails if the session's grant comes from an acquire with a higher request id; 0 for no such check
      */
     record ReleaseLock(
             ChannelKey channel,
@@ -322,7 +322,7 @@ public sealed interface Request {
     }
 
     /**
-     * Reads the locks of the channel, or the one lock for which the caller wants a ticket.
+     * Reads the locks of the channel, or the one lock for which the caller wants a ticket (a signed proof of ownership).
      *
      * @param lockName the lock for the ticket, which the caller must own; empty for {@code getLock}
      * @param fencingToken the token that the caller's grant must have, 0 for any

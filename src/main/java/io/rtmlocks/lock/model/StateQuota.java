@@ -16,7 +16,8 @@ import java.util.List;
  * @param shardShareBytes the node's budget divided evenly among its shards. It does not vary with the load, and limits what the table
  *     retains without a client asking for it, such as empty channels
  * @param journalBytesMax the table's share of the budget for journals; 0 if the quota was written in an earlier format
- * @param callRecordBytesMax the same for {@code CallRecords}
+ * @param callRecordBytesMax the table's share of the budget for the outcomes of HTTP API calls ({@code CallRecords}); 0 in an earlier
+ *     format
  */
 public record StateQuota(
         long bytesMax,

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The latest {@link UserBlock} of each user. Every table and every gateway has a copy. The copies converge by merging each other's blocks.
  *
- * <p>If each copy removed expired blocks by its own clock, the copies would not converge. Instead, a block is removed once the copy has
- * merged any block that was created after the first one expired.
+ * <p>If each copy removed expired blocks by its own clock, the copies would not converge. Instead, the timestamp of the newest block serves
+ * as the clock: a copy removes the blocks that had expired by that time.
  *
  * <p>Blocks are copied everywhere because a login must not wait for a shard. Also, if each block lived in only one shard, a node that
  * started while that shard was down would let the blocked user in. Because there are so many copies, only a small number of blocks is

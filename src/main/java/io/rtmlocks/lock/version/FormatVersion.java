@@ -19,8 +19,9 @@ public final class FormatVersion {
     public static final int CURRENT = 19;
 
     /**
-     * The format before {@link #CURRENT}, and the oldest that another node of the same cluster may have. A leader raises an older table to
-     * this format before it serves requests, so only the table and its log need to support earlier formats.
+     * The format before {@link #CURRENT}, and the oldest that another node of the same cluster may have. Stored data may be older still. A
+     * shard's leader upgrades its lock table to at least this format before serving requests, so only the code that replays stored data
+     * needs to support earlier formats.
      */
     public static final int PREVIOUS = 18;
 
@@ -68,8 +69,8 @@ public final class FormatVersion {
     public static final int TEMPORARY_RENEWAL = 17;
 
     /**
-     * From this version on, a request that is skipped because it threw is never executed. Earlier versions may execute it if its id lies in
-     * the range of replies that the cache has evicted.
+     * From this version on, a request that is skipped because it threw is never executed. In earlier versions, the table may execute the
+     * request despite the skip, if the reply cache has evicted replies with ids at least as high as the request's.
      */
     public static final int STRICT_SKIPS = 18;
 

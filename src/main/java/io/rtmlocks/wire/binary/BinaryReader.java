@@ -69,7 +69,7 @@ public final class BinaryReader {
         throw new BadMessageException("unterminated number");
     }
 
-    /** Called by {@link ComponentCodec} through reflection. */
+    /** Reads a number that must fit an {@code int}. {@link ComponentCodec} calls this method through reflection. */
     public int integer() throws BadMessageException {
         return number(Integer.MIN_VALUE, Integer.MAX_VALUE);
     }

@@ -163,7 +163,7 @@ public final class BinaryWriter {
         return this;
     }
 
-    /** Leaves out the values whose type the reader does not know. */
+    /** Writes the number of values, and then each value. Values whose type is newer than the reader's format version are left out. */
     public <T> BinaryWriter list(Collection<? extends T> values, Encoder<? super T> encoder) {
         Collection<? extends T> known = version < FormatVersion.CURRENT ? known(values, encoder) : values;
         number(known.size());

@@ -46,7 +46,10 @@ final class ComponentCodec<T> implements BinaryCodec<T> {
 
     private final MethodHandle writer;
 
-    /** Indexed by the number of components that were written. Readers for older, shorter records are built on demand. */
+    /**
+     * The method handles that read a record, indexed by how many components the encoded record has. The handles for records of older
+     * formats, which have fewer components, are built on demand.
+     */
     private final @Nullable MethodHandle[] readers;
 
     /** @param codecs finds the codec of a component that needs one */

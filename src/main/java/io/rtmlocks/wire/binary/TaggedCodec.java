@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TaggedCodec<T> implements BinaryCodec<T> {
 
-    /** Filled on demand, because a value's class can be a subclass of the class that was registered. */
+    /** A cache of the variant for each class. It is filled on demand, because a value's class can be a subclass of the registered one. */
     private final Map<Class<?>, Variant<T>> byClass = new ConcurrentHashMap<>();
 
     private final Map<Integer, Variant<T>> byTag = new HashMap<>();
