@@ -10,7 +10,7 @@ import java.util.List;
  * A shard's leader tells a gateway which users are blocked. If this message is lost, the gateway notices that the digest in the next
  * {@link LeaderAnnouncement} differs from its own, and asks for the whole list.
  *
- * @param isWhole whether these are all blocks of the shard
+ * @param isWhole whether this is the shard's complete list of blocked users
  */
 @Since(UserBlock.SINCE)
 public record BlockList(int shard, List<UserBlock> blocks, boolean isWhole) implements GatewayMessage {

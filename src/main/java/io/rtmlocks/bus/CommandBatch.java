@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A gateway and a leader exchange numbered batches in a <em>stream</em>. The first batch of a stream contains everything that the leader
  * needs to know about the gateway. If a batch is lost, the stream ends and the gateway starts a new one.
  *
- * @param stream grows with each stream of this gateway and shard
- * @param sequenceNumber counts the batches of the gateway in the stream, from 0
+ * @param stream the number of the stream, which increases each time the gateway starts a new stream to this shard
+ * @param sequenceNumber the position of this batch among those that the gateway has sent in the stream, starting at 0
  * @param grantedRights the rights of sessions for this batch and the following ones
  * @param limits the limits in the settings of the gateway's node; null except in the first batch of a stream
  * @param freeStateBytes the unused state budget of the gateway's node, see {@link StateBudget#freeBytes}

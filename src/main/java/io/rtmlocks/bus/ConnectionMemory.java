@@ -32,7 +32,7 @@ public final class ConnectionMemory {
     /** The memory for each gateway after the first: its streams, its timers and the buffers of its thread. */
     public static final int GATEWAY_BYTES = 512 << 10;
 
-    /** The sizes above include a name of this length. */
+    /** The sizes above already allow for a channel name or user name of this length. {@link #ofName} adds the rest of a longer one. */
     private static final int ORDINARY_NAME_LENGTH = 24;
 
     private static final int HEADROOM_DIVISOR = 16;
@@ -47,12 +47,12 @@ public final class ConnectionMemory {
         ORDINARY,
         /** A session that resumes, or renews its token. */
         RESUME,
-        /** An owner's subscription to the channel of its lock. */
+        /** A lock owner's subscription to the channel of its lock, which the owner may need in order to keep the lock. */
         KEEP,
         /** The login of an owner or a waiter, and a connection that has not logged in yet, because it may be an owner's. */
         OWNER;
 
-        /** The part of a limit's headroom that this priority may use. */
+        /** How much of the headroom this priority may use. The headroom is a reserve above a limit, which new sessions cannot use. */
         public long partOf(long headroom) {
             return switch (this) {
                 case EXTRA, ORDINARY -> 0;
@@ -117,7 +117,8 @@ public final class ConnectionMemory {
     }
 
     /**
-     * Counts memory that is not refused here, because another limit bounds it. It leaves less room for everybody but owners.
+     * Counts memory even if the share is full. This is for memory that another limit already bounds. The bytes leave less room for later
+     * reservations, but do not use up the reserve for lock owners.
      *
      * @param bytes negative when the memory is free again
      */

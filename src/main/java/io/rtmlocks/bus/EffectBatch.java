@@ -9,8 +9,8 @@ import java.util.List;
 /**
  * Effects that a shard's leader sends to a gateway, in order.
  *
- * @param stream the stream to which it belongs, see {@link CommandBatch}
- * @param sequenceNumber counts the batches of the leader in the stream, from 0
+ * @param stream the number of the stream to which this batch belongs, see {@link CommandBatch}
+ * @param sequenceNumber the position of this batch among those that the leader has sent in the stream, starting at 0
  * @param committedNanos when the first effect was committed, on the clock of this process; {@link #UNKNOWN_COMMIT_TIME} from another node
  */
 public record EffectBatch(int shard, long stream, long sequenceNumber, List<Effect> effects, long committedNanos)

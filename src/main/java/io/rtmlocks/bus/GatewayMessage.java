@@ -37,7 +37,7 @@ public sealed interface GatewayMessage extends NodeMessage
 
         void onTransferConfirmed(SessionTransfer.Confirmed confirmed);
 
-        /** The node with this address is {@linkplain NodePulses#isGone gone}. */
+        /** The node with this address has refused a connection, so it has probably stopped; see {@link NodePulses#isGone}. */
         void onNodeGone(String node);
 
         void onForwardedRequest(ForwardedRequest request);

@@ -7,13 +7,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks this node's network links to the other nodes, and chooses a relay for a broken one. A link <i>works</i> if each end hears the
- * other. Both ends of a broken link also send their pulses through third nodes, which forward only over links that work. A relayed pulse
- * therefore proves that there is a route back.
+ * Tracks this node's network links to the other nodes. If a link is broken, it chooses a third node, the <i>relay</i>, to forward the
+ * messages.
  *
- * <p>Pulses are small and have a connection of their own, so they can arrive while messages do not, as with a wrong MTU. A node is
- * therefore heard only if its {@link Probe}s arrive too, which queue behind its messages. A busy node sends no probes, so a probe counts
- * as missing only after a pulse has announced it.
+ * <p>Nodes send each other two kinds of heartbeat. A {@link Pulse} is small and has a connection of its own, so it can arrive while
+ * messages do not, as with a wrong MTU. A {@link Probe} queues behind the ordinary messages. This node <i>hears</i> another if both kinds
+ * arrive from there, and a link <i>works</i> if each end hears the other. A busy node sends no probes, so a probe counts as missing only
+ * after a pulse has reported that the probe was sent.
+ *
+ * <p>Both ends of a broken link also send their pulses through third nodes, which forward only over links that work. A relayed pulse
+ * therefore proves that there is a route back through the same relay.
  *
  * <pre>
  * route   | input                                              | next route
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * relayed | the link has worked for RECOVERY_MILLIS            | direct
  * </pre>
  *
- * <p>Times are on the listening clock of {@link NodePulses}. Thread-safe.
+ * <p>Times are on the listening clock of {@link NodePulses}, which stands still while this node is too busy to read. Thread-safe.
  */
 final class Links {
 

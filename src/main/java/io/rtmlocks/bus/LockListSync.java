@@ -29,7 +29,8 @@ public final class LockListSync {
         private long readMillis;
 
         /**
-         * A copy older than this revision needs the whole list, because it still has locks that were removed, or came from another source.
+         * A gateway whose copy is older than this revision must get the whole list. Its copy may still contain locks that have been removed
+         * since, or may have been filled by an earlier {@code Source}.
          */
         private long oldestRevision = Long.MAX_VALUE;
 

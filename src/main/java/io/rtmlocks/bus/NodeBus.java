@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends messages to nodes by their addresses, and delivers the messages for this node to the endpoints that are registered for them.
  *
- * <p>Messages from one sender to one receiver arrive in the order in which they were sent, or are lost. Only those that were under
- * way when a link broke or recovered can arrive after later ones. Any context can send.
+ * <p>Messages can be lost. Those from one sender to one receiver arrive in the order in which they were sent, with one exception: a message
+ * that is under way when a link breaks or recovers can be overtaken by later ones. Any context can send.
  *
  * <p>The first gateway of a node uses the node's address. Each further gateway has its own address and its own {@link #ofGateway bus}.
  * These buses share the state of the node.
@@ -54,7 +54,10 @@ public final class NodeBus {
         this(vertx, vertx.getOrCreateContext(), id);
     }
 
-    /** @param busContext encodes and decodes the messages; in a cluster, it is on the event loop that has the connections */
+    /**
+     * @param busContext encodes and decodes the messages; in a cluster, this context is on the event loop that handles the connections to
+     *     other nodes
+     */
     public NodeBus(Vertx vertx, Context busContext, String id) {
         this(vertx, busContext, addressOf(id), null);
         vertx.eventBus().serializableChecker(type -> false).clusterSerializableChecker(type -> false);
@@ -78,9 +81,9 @@ public final class NodeBus {
     }
 
     /**
-     * The bus of one more gateway of this node.
+     * Creates the bus for an additional gateway of this node.
      *
-     * @param number from 1
+     * @param number numbers the additional gateways, starting at 1
      */
     public NodeBus ofGateway(int number) {
         return new NodeBus(vertx, busContext, number + "." + address, this);
@@ -137,12 +140,12 @@ public final class NodeBus {
         return pulses;
     }
 
-    /** Registers the receiver of this gateway's messages. It is called on the given context. */
+    /** Registers the receiver of this gateway's messages. The bus calls the endpoint on the given context. */
     public void registerGateway(Context context, GatewayEndpoint endpoint) {
         gateway = new Registration<>(context, endpoint);
     }
 
-    /** Registers this node's replica of a shard. It is called on the given context. */
+    /** Registers this node's replica of a shard. The bus calls the endpoint on the given context. */
     public void registerShard(int shard, Context context, ShardEndpoint endpoint) {
         node.shards.put(shard, new Registration<>(context, endpoint));
     }
@@ -152,7 +155,7 @@ public final class NodeBus {
         node.shards.remove(shard);
     }
 
-    /** Registers the receiver of each {@link MemberMessage}. It is called on the given context. */
+    /** Registers the receiver of each {@link MemberMessage}. The bus calls the endpoint on the given context. */
     public void registerMember(Context context, Consumer<byte[]> endpoint) {
         node.member = new Registration<>(context, endpoint);
     }
@@ -167,7 +170,10 @@ public final class NodeBus {
         }
     }
 
-    /** A message whose receiver fails counts as lost. That affects neither its sender nor the other messages of its bundle. */
+    /**
+     * Delivers a message. If its receiver throws, the message counts as lost. The exception does not reach the sender, and the other
+     * messages that arrived in the same batch are still delivered.
+     */
     private static void deliver(NodeMessage message, NodeBus receiver) {
         FailureScope.STREAM.run(() -> message.deliver(receiver));
     }
@@ -249,7 +255,7 @@ public final class NodeBus {
         return NodeMessageCodec.droppedCount();
     }
 
-    /** @param context the only one on which the endpoint is called */
+    /** A registered receiver of messages, and the Vert.x context on which that receiver must be called. */
     private record Registration<T>(Context context, T endpoint) {
 
         void run(Consumer<T> call) {

@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encodes and decodes the messages between nodes. A {@link BinaryCodec} writes their record components, so a new one needs no code here.
+ * Encodes and decodes the messages between nodes. A {@link BinaryCodec} writes their record components, so adding a component to a message
+ * needs no code here.
  */
 final class NodeMessageCodec {
 
@@ -69,7 +70,8 @@ final class NodeMessageCodec {
     /**
      * Decodes a bundle of messages. A malformed bundle is dropped and counted.
      *
-     * @param message with a body of any type, which may be an object that must not be deserialized
+     * @param message a message from the event bus. Its body is dropped unless it is a byte array, because objects from the network must not
+     *     be deserialized
      */
     static List<NodeMessage> decodeOrDrop(Message<Object> message) {
         try {
@@ -77,7 +79,8 @@ final class NodeMessageCodec {
                 return decode(bytes);
             }
         } catch (BadMessageException | RuntimeException e) {
-            // Expected: any bytes can arrive, and decoding them has no effect.
+            // This is not a fault of this node: anything can arrive over the network. A failed decoding changes no
+            // state, so it is safe to continue.
             LogEvent.MESSAGE_UNREADABLE.on(LOG).setCause(e).log();
         }
         DROPPED_COUNT.increment();

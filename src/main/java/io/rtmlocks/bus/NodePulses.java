@@ -38,10 +38,16 @@ public final class NodePulses {
     /** A node that has been silent for this long no longer counts as {@linkplain #isPresent present}. */
     public static final long ABSENT_MILLIS = 5_000;
 
-    /** The most that the clock advances between two calls of {@link #onListening}. */
+    /**
+     * The most that the listening clock advances between two calls of {@link #onListening}. A longer gap means that this node was too busy
+     * to read, which must not count as silence of the other nodes.
+     */
     private static final long STEP_MILLIS_MAX = LISTENING_PERIOD_MILLIS + 25;
 
-    /** How long refused connections are ignored after a false alarm, so that they cause at most one election in this time. */
+    /**
+     * How long a node's refused connections are ignored after the node was wrongly considered gone. Such false alarms therefore cause at
+     * most one leader election in this time.
+     */
     static final long DISTRUST_MILLIS = 30_000;
 
     /** An extra probe is sent to a node after this many bytes of messages. */
@@ -58,7 +64,10 @@ public final class NodePulses {
     private final Map<String, Integer> bytesSinceProbeByNode = new ConcurrentHashMap<>();
     private volatile Step lastStep = new Step(() -> 0, 0, 0);
 
-    /** The latest probe that the event loop has had time to write. Pulses announce only this one. */
+    /**
+     * The number of the latest probe that the event loop has had time to write to the network. Pulses report this number instead of
+     * {@code sentProbe}, so that other nodes do not expect a probe that has not left yet.
+     */
     private volatile long writtenProbe;
 
     private long sentProbe;
@@ -214,7 +223,10 @@ public final class NodePulses {
         return bus.isLocal(node) || silentMillis(node) < SILENT_MILLIS;
     }
 
-    /** Whether the node stays a member even if the cluster manager has dropped it. */
+    /**
+     * Whether a pulse of the node has arrived within {@link #ABSENT_MILLIS}. If so, the node stays a member of the cluster even if
+     * Hazelcast has dropped it.
+     */
     public boolean isPresent(String node) {
         return silentMillis(node) < ABSENT_MILLIS;
     }

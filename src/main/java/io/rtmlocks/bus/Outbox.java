@@ -60,10 +60,10 @@ final class Outbox {
 
     /**
      * @param context the context that sends
-     * @param versions the version in which a receiver gets its messages
-     * @param relays the node through which a receiver gets them, or null
+     * @param versions returns the format version in which to encode the messages for a receiver
+     * @param relays returns the node that forwards the messages to a receiver, or null if they go directly
      * @param onRefused is given a receiver whose node has refused the connection
-     * @param onSent is given the receiver or the relay of each bundle, and its bytes
+     * @param onSent called for each bundle with the address to which it was sent (the receiver or the relay), and its size in bytes
      */
     Outbox(
             EventBus bus,

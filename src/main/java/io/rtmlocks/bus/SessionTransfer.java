@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client resumed its session at another gateway. Sent to the gateway that had the session.
+ * Asks the gateway that had a session to hand it over, because the client is resuming the session at another gateway.
  *
  * @param loginCount the number of logins of the session, the one at the new gateway included
  * @param gateway the new gateway
@@ -30,7 +30,8 @@ public record SessionTransfer(
     /**
      * The answer of a gateway that does not hand the session over.
      *
-     * @param laterGateway see {@link Confirmed}
+     * @param laterGateway the address of the refusing gateway if it keeps the session because it has had a later attempt of the same login;
+     *     otherwise empty
      */
     public Confirmed refused(String laterGateway) {
         return new Confirmed(sessionId, loginCount, false, List.of(), List.of(), null, laterGateway);
@@ -39,7 +40,7 @@ public record SessionTransfer(
     /**
      * The shards that have state of a session.
      *
-     * @param epoch its last epoch at the former gateway
+     * @param epoch the session's last epoch at the former gateway
      * @param shards the shards that the session uses
      * @param uncertainShards the shards that it may use, as far as the former gateway knows
      */
@@ -54,10 +55,10 @@ public record SessionTransfer(
     /**
      * The former gateway's answer to a transfer. If that gateway hands the session over, it has closed the session by now.
      *
-     * @param wasKnown whether it had the session
+     * @param wasKnown whether the former gateway had the session and has handed it over
      * @param acknowledgedLosses the lost locks of which the client is known to have been notified
      * @param queuedFrames the frames that arrived for the client before the shards learned that its connection had ended
-     * @param location null unless it had the session in its latest state
+     * @param location the shards that the session uses; null if the former gateway has no up-to-date knowledge of them
      * @param laterGateway the gateway that keeps the session because it has had a later attempt of the same login; else empty
      */
     public record Confirmed(

@@ -30,7 +30,7 @@ public sealed interface ShardMessage extends NodeMessage
 
         void onReplicaMessage(byte[] message);
 
-        /** Another node is {@linkplain NodePulses#isGone gone}. */
+        /** Another node has refused a connection, so it has probably stopped; see {@link NodePulses#isGone}. */
         void onNodeGone();
     }
 }

@@ -12,9 +12,11 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The budget of a node for replicated state, and how much of it the node's replicas use, in total and for each user who has a lot of state.
- * Every replica reports its table here. Leaders derive the quota of their shard from it, and gateways tell the leaders on other nodes what
- * is left. Thread-safe.
+ * A node's memory budget for replicated state, which is the lock tables of its shards. Each replica on the node reports the size of its
+ * table here. This class sums the sizes up, in total and for each user who has a lot of state.
+ *
+ * <p>A shard's leader derives the shard's quota from this budget. The gateways tell the leaders on other nodes how much of the budget is
+ * left. Thread-safe.
  */
 public final class StateBudget {
 
@@ -23,10 +25,10 @@ public final class StateBudget {
     /** The last eighth of the budget is reserved for users who have little state. */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** The budget counts as full when at most this fraction of it is left. */
+    /** The budget counts as full when the unused bytes are at most the budget divided by this. */
     private static final int ROOM_MIN_DIVISOR = 256;
 
-    /** A table is reported again as soon as it has changed by this part of the budget. */
+    /** A table's size is reported again as soon as it has changed by more than the budget divided by this. */
     private static final int REPORT_STEP_DIVISOR = 1024;
 
     private static final int HISTORY_DIVISOR = 16;
@@ -85,7 +87,7 @@ public final class StateBudget {
         return bytesMax > 0 && Math.abs(ledger.bytes() - reportedBytes) > bytesMax / REPORT_STEP_DIVISOR;
     }
 
-    /** How many reports there have been. */
+    /** A counter that increases whenever a table's size is reported or a replica is removed. */
     public long reports() {
         return reports.get();
     }

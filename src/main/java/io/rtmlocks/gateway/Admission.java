@@ -23,7 +23,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a gateway admits a user's request, on any transport (reference/limits.md, "Allowance").
+ * Decides whether a gateway admits a user's request, on any transport. Each user has an <em>allowance</em>: a token bucket for the work
+ * that the node guarantees to that user (reference/limits.md, "Allowance").
  *
  * <pre>
  * the user's allowance | limits.workPerSecond | the gateway                | a request, or a new login
@@ -38,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests that keep or free a lock are exempt from the allowance and from the limits of the session, see {@link Exemptions}. An
  * admitted request is never delayed. Confined to the gateway's context.
  *
- * <p>A request carries a limit for the size of its reply, because only the shard knows that size. An estimate at the gateway would have to
- * assume the largest channel, and would refuse a page that lists a hundred small ones.
+ * <p>The gateway does not know how large the reply to a read will be. It therefore sends a size limit with the request, and the shard
+ * enforces that limit. An estimate at the gateway would have to assume the largest channel, and would refuse a page that lists a hundred
+ * small ones.
  */
 final class Admission {
 
@@ -63,8 +65,9 @@ final class Admission {
     private static final int REQUESTS_UNDER_WAY_MIN = 20_000;
 
     /**
-     * Up to this many users at once get the full size limit for lists of locks. With more users, each one's limit shrinks in proportion.
-     * The estimated sizes of the replies allow for this overlap.
+     * Up to this many users can read lists of locks at the same time, and each get the full limit on the size of replies. With more users,
+     * each one's limit shrinks in proportion. The limits add up to more than the buffer budget, which the shard's estimates of reply sizes
+     * allow for.
      */
     private static final int LIST_SHARES = 4;
 
@@ -171,7 +174,8 @@ final class Admission {
                 case LOGIN -> Demand.OTHER;
                 default -> {
                     Request request = frame.toRequest();
-                    // If the previous acquire was for the same lock, the lock does not need a renewal yet.
+                    // Acquiring one's own lock again renews it, and is normally exempt. But if the session's previous
+                    // acquire was for the same lock, no renewal is needed yet, so the rate limit applies.
                     boolean isRenewed = limit == Limit.ACQUIRE_PER_SECOND
                             && session.requests().repeatsLatestAcquire(request);
                     yield isRenewed ? Demand.OTHER : exemptions.demandOf(session, request);
@@ -278,7 +282,10 @@ final class Admission {
         load.charge(user.allowance(), cost);
     }
 
-    /** A leader has refused a request of the user. If the leader is overloaded, that counts as backlog until the next tick. */
+    /**
+     * Records that a shard's leader has refused a request of the user. If the leader is overloaded, an extra cost is added to the backlog
+     * until the next tick, so that this gateway soon refuses such requests itself.
+     */
     void onNotAccepted(String userId, Shortage shortage) {
         reports.requestRefused(shortage.limit, userId);
         if (shortage == Shortage.OVERLOADED) {
@@ -319,7 +326,7 @@ final class Admission {
         return load.begin(session.account().allowance(), cost, settings.deliveryTimeoutMs());
     }
 
-    /** @param lateMillis see {@link GatewayLoad#onTick} */
+    /** @param lateMillis how late the periodic timer has fired, which shows how busy the gateway's thread is */
     void onTick(long lateMillis) {
         load.onTick(lateMillis);
     }

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One connection of a client, and the session that it has logged in to. Handles the frames that concern the connection or the session, and
- * passes requests for channels to the {@link RequestHandler}. Closes when the login takes too long, or its token expires.
+ * passes requests for channels to the {@link RequestHandler}. Closes the connection if the client does not log in within the time limit, or
+ * when the login token expires.
  */
 final class ClientConnection implements ClientSocket.Listener {
 
@@ -121,7 +122,7 @@ final class ClientConnection implements ClientSocket.Listener {
         }
     }
 
-    /** Closes the connection, and returns false, unless the node has room for it. See {@link ClientPlace#take}. */
+    /** Reserves a connection slot and memory for this client. If the node has no room, closes the connection and returns false. */
     boolean takePlace(@Nullable Access access, Priority priority) {
         Limit exceeded = place.take(access, priority);
         if (exceeded != null) {
@@ -253,8 +254,10 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     /**
-     * If the new token is refused, the current one stays in force until it expires. The connection is still read while a token waits for
-     * its key to be fetched, so a later renewal may be accepted first, and then takes precedence.
+     * Replaces the session's login token. If the new token is refused, the current one stays in force until it expires.
+     *
+     * <p>Renewals can finish out of order, because the client can send another one while the node fetches the key to verify the first. They
+     * are therefore numbered, and an earlier renewal never replaces a later one.
      */
     private void renewToken(ClientSession session, RequestFrame frame) throws BadFrameException {
         long renewal = ++renewals;
@@ -331,7 +334,7 @@ final class ClientConnection implements ClientSocket.Listener {
         fail(frame.id(), frame.operation(), code, reason, null);
     }
 
-    /** See {@link FrameWriter#failure}. */
+    /** Sends an error reply, and counts it in the metrics. If the frame was unreadable, the id may be 0 and the operation null. */
     void fail(long id, @Nullable Operation operation, ErrorCode code, String reason, @Nullable ErrorCause cause) {
         gateway.meters().countReply(operation, operation == null ? code : code.forOperation(operation));
         socket.send(FrameWriter.failure(id, gateway.timers().utcMillis(), operation, code, reason, cause));
@@ -376,8 +379,9 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     /**
-     * Closes the connection because the node is stopping. A client that is online is told how long its locks are kept for it. An offline
-     * client gets no close code, because that code would promise more than the ttl.
+     * Closes the connection because the node is stopping. A client that is online is told how long its locks are kept for it. A session
+     * that is already offline is disconnected without a close code: its locks expire after their ttl, and the code would tell the client
+     * that they are kept for longer.
      *
      * @param returnMs the minimum time for which the locks are kept, or 0 if only the ttl applies
      */

@@ -17,18 +17,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exempts requests that keep or free a lock from a limit. The exemption is itself limited: each grant, wait or lease of the sender allows
- * {@value #USES_MAX} requests per operation and second. Only requests that a limit would refuse are counted here.
+ * Lets a request that keeps or frees a lock through although it exceeds a limit, so that a limit does not make a client lose a lock.
+ * Exemptions are limited too: each grant, wait or lease of the sender allows {@value #USES_MAX} exempt requests per operation and second. A
+ * session gets the same number for each of {@code ping}, {@code renewToken} and {@code login}.
  *
- * <p>A session gets the same number of exemptions for each of {@code ping}, {@code renewToken} and {@code login}. Exempt requests still
- * count towards the rate limits. An owner that keeps acquiring its own lock again, faster than {@code limits.acquirePerSecond}, is refused.
+ * <p>Only a request that a limit would refuse uses up an exemption. Exempt requests still count towards the rate limits. An owner that
+ * keeps acquiring its own lock again, faster than {@code limits.acquirePerSecond}, gets no exemption.
  *
- * <p>Only a shard knows whether a lease exists, or what a session owns after a {@code partial} login. The node counts each user's requests
- * for which it assumed an exemption that proved wrong or could not be checked. After 2,000 of them, it makes the assumption for only 100
- * requests per second.
+ * <p>Usually the gateway can check that the sender has the grant or wait, because it tracks those of its sessions. In two cases only the
+ * shard knows: for a lease, and for a grant in a shard that was down when the session logged in (a {@code partial} login). The gateway then
+ * believes the client as long as the user has {@link Credit} left. Each claim that proves wrong or cannot be checked uses up credit. After
+ * 2,000 such claims, the node believes only 100 per second.
  *
- * <p>The gateway looks up a grant or a wait among those that it knows of. Where that is impossible, it believes the client for as long as
- * the user has {@link Credit} left. Confined to the gateway's context.
+ * <p>Confined to the gateway's context.
  */
 final class Exemptions {
 
@@ -65,7 +66,10 @@ final class Exemptions {
         this.uses = uses;
     }
 
-    /** Uses an exemption, if the session has one for this request. */
+    /**
+     * Classifies a session's request. It counts as keeping or freeing a lock only if the session has a matching grant or wait with an
+     * exemption left, and it then uses up that exemption.
+     */
     Demand demandOf(ClientSession session, Request request) {
         return Demand.of(request, new SessionHoldings(session, request.operation()));
     }

@@ -71,7 +71,7 @@ public final class GatewayUsers {
         return onContext(() -> signOuts.lift(userId));
     }
 
-    /** The blocks in force, ordered by user. Fails until a shard has told this gateway about them. */
+    /** Lists the users who are currently blocked, ordered by user id. Fails if this gateway has not received the list from a shard yet. */
     public Future<List<UserBlock>> blocks() {
         return onContext(() -> signOuts.inForce());
     }

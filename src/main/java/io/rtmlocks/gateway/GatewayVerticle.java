@@ -69,7 +69,7 @@ public final class GatewayVerticle extends VerticleBase {
      * @param trackedRequests requests whose timeout runs
      * @param queuedLogins logins that wait for their turn
      * @param overloaded the number of overloaded gateways
-     * @param leftoverBytes see {@link Leftovers}
+     * @param leftoverBytes the memory of closed sessions, and of the lost locks that connected sessions remember; see {@link Leftovers}
      */
     public record Counts(
             int connections,
@@ -207,9 +207,9 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     /**
-     * One more gateway of the same node. Create all of them before the first one starts.
+     * Creates an additional gateway of the same node. Create all gateways before any of them starts.
      *
-     * @param number from 1
+     * @param number numbers the additional gateways, starting at 1
      */
     public GatewayVerticle another(int number) {
         shared.limits.memory().add(ConnectionMemory.GATEWAY_BYTES);
@@ -375,7 +375,7 @@ public final class GatewayVerticle extends VerticleBase {
     /**
      * Starts to accept clients, unless the node drains. Fails when the port is taken.
      *
-     * @param port see {@link ClientServer#listen}
+     * @param port the port to listen on, which the gateways of a node share; see {@link ClientServer#listen} for special values
      * @param service supplies the state that the health endpoints report; called on the context of this verticle
      */
     public Future<Void> listen(int port, Supplier<ServiceState> service) {

@@ -18,10 +18,13 @@ import java.util.function.IntSupplier;
 /**
  * Decides when a session gets a heartbeat, and what it says (protocol/sessions.md#heartbeats).
  *
- * <p>Every connection gets a heartbeat every {@code heartbeatMs}. An owner gets two to four more in between, so that heartbeats alone keep
- * a grant with the default ttl valid and the client does not have to ask its shard. A subscriber with many events gets extra ones too,
- * whose answers show whether it keeps up. Extra heartbeats are sent only while they can confirm a quorum, because clients of earlier
- * releases change nodes after two heartbeats without one. Confined to the gateway's context.
+ * <p>Every connection gets a heartbeat every {@code heartbeatMs}. A client trusts its grants only for a limited time after each heartbeat.
+ * A lock owner therefore gets two to four extra heartbeats in between, so that it does not have to ask the shard to confirm a grant with
+ * the default ttl. A subscriber with many events gets extra heartbeats too, and its answers show whether it keeps up.
+ *
+ * <p>A heartbeat's {@code quorum} flag says whether all the session's shards count it as online. Extra heartbeats are sent only while that
+ * is true, because clients of earlier releases move to another node after two heartbeats in which the flag is false. Confined to the
+ * gateway's context.
  */
 final class Heartbeats {
 
@@ -93,7 +96,10 @@ final class Heartbeats {
         }
     }
 
-    /** Sends a heartbeat as soon as the quorum is back, because the session's grants may be about to expire. Called periodically. */
+    /**
+     * Sends a heartbeat to each unconfirmed session whose shards count it as online again. This does not wait for the next regular
+     * heartbeat, because the client's grants may be about to expire. Called periodically.
+     */
     void sweep() {
         unconfirmed.removeIf(session -> !session.isConnected());
         List.copyOf(unconfirmed).forEach(this::sendIfConfirmed);
@@ -125,7 +131,7 @@ final class Heartbeats {
         session.delivery().sendHeartbeat(standing);
     }
 
-    /** See {@link FrameDelivery#sendLastHeartbeat}. */
+    /** Sends the last heartbeat before the node stops, which tells the client that its locks are kept for at least {@code returnMs}. */
     void sendLast(ClientSession session, int returnMs) {
         if (!session.shards().isAwaiting()) {
             session.delivery().sendLastHeartbeat(standingOf(session), returnMs);
@@ -143,7 +149,8 @@ final class Heartbeats {
     /**
      * The window over which idle clients should reconnect if a node with this many clients is lost, so that owners and waiters go first.
      *
-     * <p>The {@code LoginQueue} cannot do that alone: it comes after the handshakes, which take most of the time when a node is lost.
+     * <p>The {@code LoginQueue} also puts owners and waiters first, but that is not enough. A client reaches that queue only after its
+     * handshakes, and those take most of the time when a node is lost.
      */
     static int spreadMillis(int clients) {
         return 1_000 * Math.min(SPREAD_SECONDS_MAX, Math.round((float) clients / RECONNECTS_PER_SECOND));

@@ -44,8 +44,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A login, from its frame to its reply. It gets the session of its resume token, from this gateway or another one, or else a new session.
- * The gateway does not read from the connection meanwhile.
+ * Handles one login, from the client's request to the reply. A login with a valid resume token resumes that token's session, which may have
+ * to be fetched from another gateway. Any other login starts a new session. The gateway does not read from the connection meanwhile.
  *
  * <p>A session is resumed when all shards that know it have reported what it holds and waits for. Shards that are down are left out,
  * because waiting for them could make the session lose its locks in the other shards.
@@ -171,7 +171,7 @@ final class Login implements PendingLogin {
         try {
             connection.socket().runOrClose(this::findSession);
         } finally {
-            // A pending login keeps its place until onEnded is called.
+            // A login that still waits for shards keeps its slot in the LoginQueue until onEnded is called.
             if (resumedSession == null || resumedSession.pendingLogin() != this) {
                 gateway.logins().onFinished(this);
             }
@@ -213,7 +213,7 @@ final class Login implements PendingLogin {
     /**
      * A login with a resume token has skipped the check of the user's allowance. Makes up for that check, and refuses a login that fails.
      *
-     * @param sessionId see {@link Admission#refusalOfResume}
+     * @param sessionId the session that the login resumes; null if it starts a new one
      */
     private boolean isAdmitted(@Nullable String sessionId) {
         Admission.Refusal refusal =
@@ -225,8 +225,10 @@ final class Login implements PendingLogin {
     }
 
     /**
-     * Whether this gateway has the session, and reaches the leaders of all its shards. If not, a node that is cut off refuses the login at
-     * once: a load balancer may have sent a client back here that is trying to leave, and that has no time to wait for lost shards.
+     * Whether this gateway has the session, and reaches the leaders of all the session's shards.
+     *
+     * <p>A node that is cut off from the cluster refuses every other login at once. The client may be trying to leave this node, and have
+     * been sent back by a load balancer. Waiting here for unreachable shards would use up the time that it has to resume elsewhere.
      */
     private boolean canResumeHere() {
         ClientSession session = gateway.sessions().byResumeToken(resumeToken, userId);
@@ -267,7 +269,7 @@ final class Login implements PendingLogin {
         resume(session, claims);
     }
 
-    /** @param origin null for a session of this gateway */
+    /** @param origin names the gateway from which the session must be fetched; null if the session is already at this gateway */
     private void resume(ClientSession session, @Nullable Claims origin) {
         resumedSession = session;
         session.renewAccess(access);

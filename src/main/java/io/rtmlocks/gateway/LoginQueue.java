@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Admits the logins that resume a session, a limited number at a time. When all clients of a lost node arrive at once, each admitted login
  * therefore finishes well within its timeout, and a queued login causes the shards no work.
  *
- * <p>Urgent logins go first, and users take turns. A login whose connection has ended is dropped, and one that has waited too long is
- * refused. Confined to the gateway's context.
+ * <p>Urgent logins, which are those of lock owners and waiters, go first, and users take turns. A login whose connection has ended is
+ * dropped, and one that has waited too long is refused. Confined to the gateway's context.
  *
  * <p>The client says whether its login is urgent, because the gateway could find that out only by asking the shards, which is the work
  * being queued. A false claim gains little, because one user never has more than half of the places.
@@ -42,7 +42,7 @@ final class LoginQueue {
     private final Set<Login> underWay = new LinkedHashSet<>();
     private final Map<String, Integer> underWayByUser = new HashMap<>();
 
-    // By user, in the order of their turns
+    // The waiting logins of each user. The order of the keys is the order in which the users take turns.
     private final Map<String, Queue<Waiting>> urgent = new LinkedHashMap<>();
     private final Map<String, Queue<Waiting>> others = new LinkedHashMap<>();
 
@@ -136,7 +136,10 @@ final class LoginQueue {
         return next;
     }
 
-    /** Refuses the logins that have waited too long, and completes those that lack only shards that are down. Called periodically. */
+    /**
+     * Refuses the logins that have waited too long, and completes the running logins that are only waiting for shards that are down. Called
+     * periodically.
+     */
     void sweep() {
         List.copyOf(underWay).forEach(Login::finishIfComplete);
         long oldestMillis = timers.millis() - WAIT_MILLIS_MAX;

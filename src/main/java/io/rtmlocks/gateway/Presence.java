@@ -16,22 +16,26 @@ import io.rtmlocks.wire.CloseCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether sessions are online, and what the gateway reports to the shards (protocol/sessions.md).
+ * Tracks whether each session is online, and reports the changes to the shards (protocol/sessions.md).
+ *
+ * <p>In the table, the <em>grace period</em> is the time that a page gets to reconnect after a reload. The <em>epoch</em> is a counter that
+ * increases whenever the session comes online. A client that has logged in with the option {@code announcesLeave} leaves only by a logout
+ * or with close code 4001.
  *
  * <pre>
  * session   | input                                | next state | report to the shards
  * ----------+--------------------------------------+------------+---------------------------------
  * ONLINE    | client inactive for offlineAfterMs   | OFFLINE    | offline
- * ONLINE    | connection ends, code 1000           | OFFLINE    | offline, logout
- * ONLINE    | client closes, code 1001 or 4001     | OFFLINE    | offline, after the grace logout
- * ONLINE    | code 1000 or 1001, and the client    | OFFLINE    | offline for the ttl or the grace
- *           |   announces when it leaves           |            |
- * ONLINE    | the node closes, to stop             | OFFLINE    | offline for RETURN_MILLIS
+ * ONLINE    | connection ends, code 1000           | OFFLINE    | offline, then logout
+ * ONLINE    | client closes, code 1001 or 4001     | OFFLINE    | offline, then logout after the grace period
+ * ONLINE    | code 1000 or 1001, but the client    | OFFLINE    | offline; locks are kept for at least the grace period
+ *           |   has set announcesLeave             |            |
+ * ONLINE    | the node is stopping                 | OFFLINE    | offline; locks are kept for at least RETURN_MILLIS
  * ONLINE    | connection ends otherwise            | OFFLINE    | offline
  * ONLINE    | another connection resumes it        | ONLINE     | online, next epoch
  * ONLINE    | logout                               | forgotten  | logout
  * any       | an operator or a sign-out ends it    | forgotten  | logout, which revokes its locks
- * any       | another node resumes it              | forgotten  | offline, after that node has had time
+ * any       | another node resumes it              | forgotten  | offline, delayed so that the other node reports first
  * OFFLINE   | a frame on its connection            | ONLINE     | online, next epoch
  * OFFLINE   | a connection resumes it              | ONLINE     | online, next epoch
  * OFFLINE   | rememberedMs without a connection    | forgotten  | offline
@@ -123,8 +127,8 @@ final class Presence {
         if (eviction == null) {
             subscriptions.removeAll(session);
         } else {
-            // Drop the held-back requests. Sending one now would announce the session to a shard as if it had passed the check against the
-            // user's block.
+            // Drop the held-back requests. Sending one now would announce the session to a shard as if it had passed
+            // the check against the user's block.
             subscriptions.abandonAll(session);
         }
         session.goOffline();
@@ -150,7 +154,10 @@ final class Presence {
         shardSender.announceRights(session);
     }
 
-    /** A shard does not count the session as online in its epoch, so the session is announced in a later one. */
+    /**
+     * Handles a shard's report that it does not count the session as online. If the session is online at this gateway, announces it again
+     * with an epoch higher than the shard's, and resends the pending requests.
+     */
     void onSessionNotOnline(ClientSession session, int shard, long shardEpoch) {
         if (session.isOnline()) {
             session.goOnline(shardEpoch);
@@ -169,8 +176,9 @@ final class Presence {
     }
 
     /**
-     * Registers a shard that turns out to know a session that came from another gateway. If the client has left during that login, the
-     * shard still has to confirm the connection, or {@link #applyLastClosure} would never run.
+     * Registers a session that came from another gateway with a shard that turns out to know it. If the client has already left during the
+     * login, the shard is still told about that connection. {@link #applyLastClosure} runs only after all shards have confirmed the
+     * connection, so the session would otherwise not be logged out.
      */
     void register(ClientSession session, int shard) {
         session.shards().register(shard);
@@ -205,7 +213,8 @@ final class Presence {
 
     /**
      * Another gateway has resumed the session, and announces it to the shards. In case that gateway dies first, this one reports the
-     * session as offline. It delays the report, or the session would lose its turn in a queue although it was never away.
+     * session as offline. The report is delayed so that the other gateway's announcement arrives first. Otherwise the session would lose
+     * its turn in a queue although it was never away.
      *
      * @param nextGateway empty if it is not known
      */
@@ -254,7 +263,8 @@ final class Presence {
 
     /** The session's present connection is over. */
     void onConnectionClosed(ClientSession session, Closure closure) {
-        // Even if this throws, the shards must learn that the connection has ended, or the session's locks would never expire.
+        // Even if this throws, the shards must learn that the connection has ended, or the session's locks would never
+        // expire.
         FailureScope.CONNECTION.run(() -> subscriptions.removeAll(session));
         if (session.isOnline()) {
             shardSender.announceOffline(session, returnMillis(session, closure));
@@ -262,7 +272,8 @@ final class Presence {
         session.disconnect(closure);
         sessions.countLeftovers(session);
         if (session.requests().size() > 0) {
-            // Most pending requests are about to be answered, and should not count as leftovers for minutes.
+            // Measure the closed session's memory again later. Most of its pending requests are about to be answered,
+            // and should not count towards the budget for minutes.
             countLeftoversLater(session.id());
         }
         scheduleRemoval(session);
@@ -341,9 +352,9 @@ final class Presence {
     }
 
     /**
-     * Forgets a session without a connection, and does not log it out. It may still have locks in a shard that was down, and these must
-     * expire there. A logout would end them without a {@code LOCK_LOST}, and a client that resumes the session would trust the cached reply
-     * to its acquire.
+     * Removes a disconnected session from this gateway, without logging it out. The session may still have locks in a shard that was down,
+     * and those must expire there, which produces a {@code LOCK_LOST}. A logout would release them without that event. A client that
+     * resumed the session and repeated its acquire would then get the cached reply, and wrongly believe that it owns the lock.
      */
     void forget(ClientSession session) {
         session.cancelLogout();

@@ -69,7 +69,7 @@ record PresenceReports(
     /**
      * Handles a shard's report that the session is not online there in the epoch in which the command was sent.
      *
-     * @param knownEpoch the epoch that it knows, 0 for none
+     * @param knownEpoch the session's epoch according to the shard, or 0 if the shard knows none
      * @param knownGateway the gateway at which the shard knows the session; empty if there is none, or the shard does not name it
      */
     void onNotOnline(ClientSession session, int shard, Caller caller, long knownEpoch, String knownGateway) {

@@ -30,7 +30,7 @@ final class PublicUrls {
     private Set<String> informedNodes = Set.of();
     private int refreshesSinceChange;
 
-    /** @param ownUrl an empty text for none */
+    /** @param ownUrl this node's public URL, or an empty string if it has none */
     PublicUrls(NodeBus bus, String nodeName, String ownUrl) {
         this.bus = bus;
         this.own = new NodeUrl(bus.nodeAddress(), nodeName, ownUrl);

@@ -19,8 +19,9 @@ import java.util.function.Supplier;
  * Forwards a client's HTTP request to the gateway that has its connection, and relays the response. If a part of the response is lost, or
  * that gateway is down, the client is told that its connection has ended. Confined to the gateway's context.
  *
- * <p>The id of a connection begins with the address of its gateway. A client may send any id, and Vert.x remembers every address
- * to which it has sent a message. The id therefore ends with a signature, without which the request goes nowhere.
+ * <p>The id of a connection begins with the address of its gateway. Vert.x remembers every address to which it has sent a message, so a
+ * client could fill the memory by inventing ids. Each id therefore ends with a signature, and a request is forwarded only if that signature
+ * is valid.
  */
 final class RequestForwarder implements HttpConnections.Gateways {
 

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the channel requests of sessions, and sends them to their shards. {@link SessionReplies} handles the replies.
  *
- * <p>The checks follow the order that reference/asyncapi.yaml gives for the message {@code failure}. After the login, the shape of the
- * frame and {@link Admission}, these are the names, the other parameters and the rights. The shard checks the rest, such as whether the
- * lock exists and who owns it.
+ * <p>The checks follow the order that reference/asyncapi.yaml gives for the message {@code failure}. The caller has already checked the
+ * login, the shape of the frame and the rate limits ({@link Admission}). This class then checks the names, the other parameters and the
+ * rights. The shard checks the rest, such as whether the lock exists and who owns it.
  */
 record RequestHandler(
         Admission admission,
@@ -122,7 +122,10 @@ record RequestHandler(
         return false;
     }
 
-    /** Reports a timeout only on the request's own connection. On a later one the client repeats the request, and that may succeed. */
+    /**
+     * Creates the callbacks that report a request's timeout to the client. They report it only on the connection on which the request
+     * arrived. A client that has reconnected repeats the request, and the repeated request may still succeed.
+     */
     private RequestTimeouts.Sender senderOf(
             ClientConnection connection, ClientSession session, PendingRequest pending) {
         return new RequestTimeouts.Sender() {
@@ -148,7 +151,7 @@ record RequestHandler(
                 fail(ErrorCode.OUTCOME_UNKNOWN, reason, null, () -> subscriptions.onOutcomeUnknown(session, pending));
             }
 
-            /** Does nothing unless the request is pending on that connection. */
+            /** Sends the error reply, unless the request is no longer pending or the session has left the request's connection. */
             private void fail(ErrorCode code, String reason, @Nullable ErrorCause cause, Runnable afterReply) {
                 connection.socket().runOrClose(() -> {
                     if (session.isConnectedBy(connection.socket())

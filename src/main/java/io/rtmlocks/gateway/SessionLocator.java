@@ -23,10 +23,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out which shards a session uses when it comes from another gateway, and answers that question for sessions that leave this one.
  *
- * <p>The former gateway names the shards. If the session has moved on from there, that gateway forwards the question. If no gateway can
- * tell, the leaders are asked in a <em>search</em>, which needs no log entry and covers all sessions that arrive together. Either way, only
- * the shards that know the session write anything. A gateway that does not answer may only be cut off, and deliver requests later, so the
- * next logins search again. Confined to the gateway's context.
+ * <p>The new gateway first asks the session's former gateway, which forwards the question if the session has moved on. If no gateway can
+ * name the shards, the new gateway asks the leaders of the shards whether they know the session. Such a <em>search</em> needs no log entry,
+ * and covers all sessions that arrive together. Either way, only the shards that know the session write to their logs.
+ *
+ * <p>A former gateway that does not answer may merely be cut off, and may later deliver the session's requests to further shards. In that
+ * case, the session's next logins therefore repeat the search. Confined to the gateway's context.
  */
 final class SessionLocator {
 
@@ -34,7 +36,7 @@ final class SessionLocator {
     private static final int TRANSFER_TIMEOUT_MILLIS = 1_000;
     /** How often a transfer may follow a session from one gateway to the next. */
     private static final int HOPS_MAX = 4;
-    /** The least time between two searches. Each costs every shard a round of heartbeats, however many sessions it names. */
+    /** The least time between two searches. Each costs every shard a round of Raft heartbeats, however many sessions it names. */
     private static final int SEARCH_INTERVAL_MILLIS = 100;
 
     private static final int SESSIONS_PER_SEARCH_MAX = 1_000;
@@ -66,7 +68,7 @@ final class SessionLocator {
     /**
      * Starts to find the shards of a session that a login is resuming.
      *
-     * @param origin null for a session of this gateway
+     * @param origin names the session's former gateway; null if the session was already at this gateway
      */
     void locate(ClientSession session, @Nullable Claims origin) {
         if (origin != null) {
@@ -145,7 +147,8 @@ final class SessionLocator {
         if (session == null || session.logins().count() != confirmed.loginCount()) {
             return;
         }
-        // After a search, the confirmation may name shards that have denied knowing the session.
+        // A confirmation that arrives after its timeout does not mark the move as confirmed. The shards have been
+        // searched by then, and the confirmation may name one that did not know the session at that time.
         boolean isBeforeSearch = awaitingConfirmation.remove(session) != null;
         if (isBeforeSearch && confirmed.location() != null) {
             session.shards().onMoveConfirmed();

@@ -41,7 +41,7 @@ final class SessionReplies {
     private final Vertx vertx;
     private final TicketSigner tickets;
 
-    /** Latencies end at this time, so that the clock is read once for a whole batch of replies. */
+    /** When the current batch of replies arrived. All their latencies are measured up to this time, so the clock is read only once. */
     private long batchReceivedNanos;
 
     /**
@@ -83,8 +83,8 @@ final class SessionReplies {
         }
         if (session.shards().isUnreported(shard)
                 && effect.stampedReply().reply().rejection() == null) {
-            // The reply belongs to an earlier stream. The shard repeats it after it has reported the session's lost
-            // locks.
+            // This shard was down at the login, and has not yet reported which locks the session has lost, so the reply
+            // is from an earlier stream. Drop it: the shard repeats the reply after that report.
             return;
         }
         PendingLogin login = session.pendingLogin();
@@ -143,7 +143,7 @@ final class SessionReplies {
      * Signs the ticket on a worker thread, because signing would block the event loop. The request stays pending meanwhile, so
      * that the limits count that work. All that the ticket says of the grant comes from the reply.
      *
-     * @param stampedReply the lock, which its shard shows to the owner only
+     * @param stampedReply the shard's reply with the state of the lock. The shard sends it only if the session owns the lock
      */
     private void sendTicket(ClientSession session, PendingRequest pending, StampedReply stampedReply) {
         ChannelKey channel = stampedReply.reply().channel();

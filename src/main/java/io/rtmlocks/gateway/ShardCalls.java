@@ -31,20 +31,26 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending {@link Call}s of the HTTP API at this gateway. Each is sent again in every new stream to its shard, until it times out.
+ * Sends the requests of the HTTP API ({@link Call}s) to their shards, and waits for the replies. A pending call is sent again whenever the
+ * stream to its shard restarts, until the call times out. Each HTTP request is one <em>attempt</em> of a call. A retry with the same
+ * idempotency key is another attempt of the same call, and the shard treats all attempts of a call as one session.
  *
  * <pre>
- * the call ends because                   | the caller learns          | the shard is told, if it is for a lease
- * ----------------------------------------+----------------------------+-------------------------------------------
- * the shard replies                       | the reply                  |
- * another attempt has displaced it        | the outcome is unknown     |
- * no shard takes it, or one refuses it    | nothing has changed        |
- *   the same, after a copy was sent       | the outcome is unknown     | with a key: offline, so the wait is passed
- * no reply comes, or the node stops       | the outcome is unknown     |   over. Without: logout, which also ends a
- * the caller disconnects                  |                            |   lease that nobody will ever know of
+ * the attempt ends because                                       | the caller learns
+ * ---------------------------------------------------------------+----------------------------
+ * the shard replies                                              | the reply
+ * the shard drops it in favour of another attempt                | that the outcome is unknown
+ * no shard accepts it, and no copy can have been applied         | that nothing has changed
+ * no shard accepts it, but an earlier copy may have been applied | that the outcome is unknown
+ * no reply arrives in time, or the node stops                    | that the outcome is unknown
+ * the caller disconnects                                         | nothing
  * </pre>
  *
- * <p>Attempts with the same idempotency key share one place in the queue. A shard displaces an attempt only if there are too many.
+ * <p>In the last three cases, the shard may still be working on a request for a lease, so the gateway tells it that the caller has left.
+ * With an idempotency key, the session goes offline, and the lock's queue skips it until a retry arrives. Without a key, the session is
+ * logged out, which also ends a lease that was granted but that nobody will ever learn of.
+ *
+ * <p>The attempts of a call share one place in the lock's queue. A shard drops an attempt only if the call has too many.
  *
  * <p>A reply does not say which attempt it answers, and the reply to an earlier attempt may report a lease that has ended since. While such
  * a reply may still arrive, a retry is therefore preceded by a barrier: a {@code SessionOffline} in the retry's own epoch, which changes
@@ -65,7 +71,7 @@ final class ShardCalls {
     private final TimerWheel timers;
     private final GatewayMeters meters;
 
-    /** Attempts with the same idempotency key have the same session. */
+    /** The pending attempts, by session id. Attempts with the same idempotency key have the same session id. */
     private final Map<String, List<Attempt>> attemptsBySession = new LinkedHashMap<>();
 
     /**
@@ -144,7 +150,10 @@ final class ShardCalls {
         this.meters = meters;
     }
 
-    /** See {@link io.rtmlocks.gateway.api.Backend#call}. */
+    /**
+     * Sends a request to its shard. The future completes with the shard's reply, which may be a rejection. It fails with a {@link Problem}
+     * if the request is not accepted, or its outcome is unknown.
+     */
     Future<Reply> call(CallId id, String userId, Request request, Admitted admitted) {
         if (isDraining) {
             return Future.failedFuture(
@@ -203,8 +212,9 @@ final class ShardCalls {
     // Messages of shards
 
     /**
-     * Sends the calls again, except overdue ones, which the shard might execute twice. Barriers are lifted, because replies in the previous
-     * stream are ignored from now on.
+     * Sends the shard's pending calls again. Overdue calls fail instead, because the shard may have forgotten them and would then execute
+     * them twice. Retries no longer wait for their barrier (see the class comment), because the stale replies that it guards against belong
+     * to the previous stream, which is ignored from now on.
      */
     void onStreamStarted(int shard) {
         departuresBySession.values().stream()
@@ -319,7 +329,10 @@ final class ShardCalls {
                 attempt -> giveUp(attempt, attempts.size() > 1 || attempt.pending.isPossiblyApplied(), reason, cause));
     }
 
-    /** The shard cannot take the call yet, and has applied no earlier copy. */
+    /**
+     * Fails a call that was not sent, because the shard has paused its grants or does not support the request yet. In both cases no earlier
+     * copy can be in effect, so the caller learns that the call has failed.
+     */
     void onNotSent(Caller caller, String reason, @Nullable ErrorCause cause) {
         findEpoch(caller.sessionId(), caller.epoch()).forEach(attempt -> giveUp(attempt, false, reason, cause));
     }

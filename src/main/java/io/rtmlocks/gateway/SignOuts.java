@@ -29,16 +29,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Signs users out in all shards, ends their sessions at this gateway, and refuses their logins by the rules of {@link SignOut}.
  *
- * <p>Each shard evicts the user when it applies the block, and from then on accepts the user's sessions only from gateways that know the
- * block. A gateway ends all sessions of the user when it learns of the block, so any session that it announces later has been checked
- * against the block. Confined to the gateway's context.
+ * <p>A sign-out is recorded as a <em>block</em> ({@link UserBlock}), which says which of the user's logins are refused. Each shard evicts
+ * the user when it applies the block, and from then on accepts the user's sessions only from gateways that know the block. A gateway ends
+ * all sessions of the user when it learns of the block, so any session that it announces later has been checked against the block. Confined
+ * to the gateway's context.
  */
 final class SignOuts {
 
     /** The memory for active blocks, in all shards together. Lifted and expired blocks may take the same amount again. */
     private static final long BYTES_MAX = 16 * 1024 * 1024;
 
-    /** For how long a block refuses tokens if no setting limits their life. */
+    /** How long a signed-out user's old login tokens are refused, if no setting limits the lifetime of tokens. */
     private static final long ASSUMED_TOKEN_LIFE_MILLIS = TimeUnit.DAYS.toMillis(7);
 
     /** Without login tokens, a block only has to last until every shard and gateway has learned of it. */

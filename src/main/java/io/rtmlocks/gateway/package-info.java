@@ -43,8 +43,8 @@
  * <p>When a node is lost, all its clients arrive at the others. The {@link LoginQueue} resumes a limited number of sessions at a time,
  * owners and waiters first. Most clients are still waiting for their handshakes then, and have not reached that queue. The heartbeats of a
  * crowded node therefore tell its clients in advance how long to wait before they reconnect, unless they own or want a lock
- * ({@code spreadMs}). Frames that have waited behind a login get a turn of the event loop of their own, so that they do not hold up other
- * clients.
+ * ({@code spreadMs}). Frames that a client has sent while its login was in progress are handled in a separate turn of the event loop, so
+ * that they do not hold up other clients.
  */
 @NullMarked
 package io.rtmlocks.gateway;

@@ -18,7 +18,7 @@ public interface Backend extends SignOutService {
         return access.userId().isEmpty() ? "backend" : access.userId();
     }
 
-    /** Checks the token of a request, as that of a login is checked. The user is empty if the node runs without tokens. */
+    /** Verifies a request's token in the same way as a login token. The user id in the result is empty if the node runs without tokens. */
     Future<Access> authenticate(@Nullable String token, int bodyBytes);
 
     /** Charges the user for the size of a response. */
@@ -41,6 +41,6 @@ public interface Backend extends SignOutService {
      */
     Future<Reply> call(Access access, CallId id, String userId, Request request);
 
-    /** Nobody waits for the reply of this call any more. */
+    /** Gives up a pending call, because nobody waits for its reply any more. */
     void abandon(CallId id);
 }

@@ -51,7 +51,10 @@ public final class HttpApi {
     private final Backend backend;
     private final Callers callers;
 
-    /** The latest list of locks with its JSON. Calls that have shared a read are answered in a row, so the list is encoded only once. */
+    /**
+     * The latest list of locks with its JSON. Concurrent calls that were served by one read of the shard are answered one after another
+     * with the same list, so this cache lets them share one encoding.
+     */
     private WeakReference<EncodedList> latestList = new WeakReference<>(null);
 
     private record EncodedList(Described list, String json) {}

@@ -99,8 +99,10 @@ final class LeaseActions {
                 checkRights(call, request, (Lease.View) read.result());
                 return call.sendAllowed(call.newCaller(), call.userId(), request);
             }
-            // If an earlier attempt of this call has ended the lease, the shard still has its reply, and a request with the same key
-            // fetches it. Otherwise the failed read says how the lease has ended.
+            // The lease may be gone because an earlier attempt of this call has ended it. The shard then still has that
+            // attempt's reply, which a request with the same idempotency key fetches. That request names no real lease,
+            // because the rights could not be checked. If there is no such reply, report the error of the read, which
+            // says how the lease has ended.
             return call.hasKey() && isGone(read.cause())
                     ? call.sendAllowed(call.newCaller(), call.userId(), requestFor.apply(NO_LEASE))
                             .recover(failure -> Future.failedFuture(isGone(failure) ? read.cause() : failure))

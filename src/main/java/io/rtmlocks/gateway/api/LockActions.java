@@ -21,7 +21,7 @@ final class LockActions {
 
     private LockActions() {}
 
-    /** A list of locks. It is compared by value, so that {@link HttpApi} can reuse its JSON for calls that have shared a read. */
+    /** A list of locks. It is compared by value, so that {@link HttpApi} can reuse its JSON for concurrent calls that get the same list. */
     record Locks(List<LockView> locks) implements Described {
 
         @Override

@@ -36,7 +36,7 @@ record RequestTarget(List<String> segments, Map<String, List<String>> query) {
         return new RequestTarget(segments, parameters);
     }
 
-    /** @param text one character for each byte of the request */
+    /** @param text a percent-encoded part of the URL, in which each character stands for one byte as it was received */
     private static String decode(String text) {
         try {
             return utf8(

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The response to a successful request.
  *
  * @param body null for none
- * @param createdId the last segment of the path of what the request has created, null for nothing
+ * @param createdId the id of the created resource, which ends the {@code Location} header; null if nothing was created
  */
 record Response(
         int status, @Nullable Described body, @Nullable String createdId) {

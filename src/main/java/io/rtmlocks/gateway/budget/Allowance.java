@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  */
 public final class Allowance {
 
-    /** The time constant of {@link #weight}. */
+    /** How quickly past work fades from {@link #weight}: after this time, it counts for about a third. */
     static final int WEIGHT_MILLIS = 1_000;
 
     /** How long {@link #enforce} lasts: long enough for the backlog to drain, and for the processors to do other work. */
@@ -21,7 +21,9 @@ public final class Allowance {
     private static final int BURST_SECONDS = 10;
     private static final int MINUTE_MILLIS = 60_000;
 
-    /** A user who has caused less work than this in the last minute is of no interest to an operator. */
+    /**
+     * An idle user's statistics may be dropped once the work of the last minute is below this, which is too little to interest an operator.
+     */
     private static final int NOTABLE_WORK = 100;
 
     private final LongSupplier monotonicMillis;

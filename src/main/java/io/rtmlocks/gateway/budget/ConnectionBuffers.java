@@ -18,7 +18,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Counts the memory that one TCP connection uses towards the {@link BufferBudget}, and pauses reading from the connection when necessary.
- * Reading is paused while the client does not read its responses, while the {@link Intake} is full, or while the budget is tight.
+ * Reading is paused while the client does not read its responses, while the {@link Intake} is full, or while the budget is nearly used up
+ * and this connection uses a part of it.
  *
  * <p>This handler sits between TLS and the decoder. Confined to the event loop of the connection.
  */
@@ -78,7 +79,7 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
     private boolean isStopped;
     private boolean isRecheckScheduled;
 
-    /** See {@link HttpRequestGate#install}. */
+    /** Creates the handler for one connection. {@link HttpRequestGate#install} adds it to the connection's pipeline. */
     ConnectionBuffers(Channel channel, BufferBudget budget, Intake intake, ConnectionGuard guard) {
         this.channel = channel;
         this.intake = intake;

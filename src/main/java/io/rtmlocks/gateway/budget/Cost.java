@@ -97,8 +97,8 @@ public final class Cost {
      * The cost of an event, which is charged to the user who caused it. A small request can make a node send a lot of data, especially a
      * write to storage, whose event contains the whole storage.
      *
-     * <p>At most {@value #RECEIVERS_MAX} receivers are counted, so that a backend can sell all seats of a hall while a large audience is
-     * watching. The cost still limits how much one user can send to each subscriber.
+     * <p>At most {@value #RECEIVERS_MAX} receivers are counted, so that a legitimate publisher is not throttled just because its channel
+     * has many subscribers. The cost still limits how much one user can send to each subscriber.
      */
     public static int ofEvent(long bytes, int receivers) {
         return ofBytesOut(bytes * Math.max(1, Math.min(receivers, RECEIVERS_MAX)));

@@ -12,7 +12,7 @@ public final class Credit {
 
     private static final int CLAIMS_PER_SECOND = 100;
 
-    /** The number of locks that a user can own in one shard by default. */
+    /** Allows one claim for each of the locks that a user can own in one shard by default. */
     private static final int CLAIMS_BURST = 2_000;
 
     private static final int DEBT_SECONDS_MAX = 10;

@@ -14,13 +14,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a gateway is overloaded, and decides which users are then held to their allowance.
+ * Detects that a gateway is overloaded, and decides which users are then limited to their {@link Allowance}, the rate of work that the node
+ * guarantees to each user. Without an overload, users may exceed their allowance by default.
  *
  * <pre>
  * resource              | is overloaded while
  * ----------------------+---------------------------------------------------------------------------------------
  * the queues of shards  | the node's backlog (admitted work that is not finished) exceeds a limit, called the room
- * the gateway's thread  | its last two ticks both came more than a tenth of a second late
+ * the gateway's thread  | the last two ticks of its periodic timer were both more than 100 ms late
  * </pre>
  *
  * <p>The room is large enough for any ordinary burst. A flood would keep it full, however, and delay everybody. For ten seconds after an
@@ -202,8 +203,9 @@ public final class GatewayLoad {
     }
 
     /**
-     * Records that the reply to this work is a copy of a channel, whose size only the shard knows. The first such request for each channel
-     * in a tick needs no limit, because together these replies cannot exceed the size of the state. Later ones count as repeats.
+     * Records a read whose reply contains all locks or the whole storage of a channel, and so may be large. The node's first such read of
+     * each channel in a tick needs no size limit, because together these replies cannot exceed the size of the replicated state. Every
+     * further read of that channel in the same tick is a <em>repeat</em>.
      *
      * @return the number of the user's pending repeats, including this one; 0 if this is not a repeat
      */

@@ -26,14 +26,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This gateway's subscription to a channel, which all its sessions share. It exists while one of them is subscribed.
+ * Pushes the events of one channel to the clients that are subscribed to it at this gateway. The shard sends each event to the gateway
+ * once, and {@link #onEvent} pushes it to the subscribers through {@link FanOut}, which writes it to their connections. A feed exists as
+ * long as it has a subscriber.
  *
- * <p>A subscriber that needs a snapshot waits for the next read of the channel. The shard answers the read in order with its commands, so
- * the snapshot has every change that was complete before the subscriber asked, and the events after it follow in the stream. One read is
- * under way at a time, and serves all who waited when it was sent. Reads of a large channel are spaced out, and carry only what the
- * gateway's {@linkplain LockListSync copy} lacks. If the node has no memory left for copies, each read carries all locks.
+ * <p>The feed also fetches the snapshot that a subscriber gets before its first event, by reading the channel from the shard. The shard
+ * answers the read in order with its commands. The snapshot therefore has every change that was complete before the subscriber asked, and
+ * all later changes follow as events. Only one read is under way at a time, and it serves all subscribers that were waiting when it was
+ * sent.
  *
- * <p>The copy alone cannot serve a snapshot, because waiters, notes and absent owners change without a numbered event.
+ * <p>For a large channel, reads are spaced out. If the channel has many locks, the feed also keeps a {@linkplain LockListSync copy} of
+ * them, so that the shard sends only those that have changed. If the node has no memory left for copies, the shard sends all locks each
+ * time. The copy cannot replace the read, because a lock's waiters, its note and its owner's presence change without a numbered event.
  */
 final class ChannelFeed {
 
@@ -140,7 +144,12 @@ final class ChannelFeed {
         return receiversByKind.get(kind.ordinal());
     }
 
-    /** @return the units of work that this gateway charges the event's publisher */
+    /**
+     * Pushes an event to the channel's subscribers at this gateway, through {@link FanOut}. There is one fan-out for each combination of
+     * subscription options. Each queues the event if its subscribers have asked for that kind, and then writes it to their connections.
+     *
+     * @return the units of work that this gateway charges the event's publisher
+     */
     int onEvent(Effect.Published event, long committedNanos) {
         if (event instanceof StorageEvent storage) {
             subscribers.forEach(subscriber -> subscriber.onStorageChanged(storage));

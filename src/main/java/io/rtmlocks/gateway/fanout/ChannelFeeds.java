@@ -69,7 +69,9 @@ public final class ChannelFeeds {
     }
 
     /**
-     * @param committedNanos see {@link io.rtmlocks.bus.EffectBatch}
+     * Passes an event to its channel's feed, which pushes it to the subscribers.
+     *
+     * @param committedNanos when the shard committed the event, for the latency metric; see {@link io.rtmlocks.bus.EffectBatch}
      * @return what this gateway charges the event's publisher, see {@link NodeFeeds}
      */
     public int onEvent(Effect.Published event, long committedNanos) {

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventBatch {
 
-    /** A client that reads slowly is noticed between two writes, so one write must not be much larger than a socket's queue. */
+    /**
+     * The size at which a batch is full. A slow client can only be detected between two writes, so one write must not be much larger than a
+     * socket's queue.
+     */
     private static final int BYTES_MAX = 64 * 1024;
 
     /** The position of this batch in the chain. */
@@ -34,7 +37,7 @@ final class EventBatch {
     /** The most recently encoded tail of the batch, for subscribers that already have its beginning. */
     private @Nullable Encoding rest;
 
-    /** How many subscribers have reached this batch and not left it. */
+    /** The number of subscribers whose cursor is currently in this batch. */
     int readers;
 
     /** When its first event was committed, see {@link io.rtmlocks.bus.EffectBatch}. */
@@ -73,7 +76,7 @@ final class EventBatch {
         lastSeq = Math.max(lastSeq, event.seq());
     }
 
-    /** @return the batch for later events */
+    /** Ends this batch, and returns a new one that follows it in the chain and takes the later events. */
     EventBatch end() {
         next = new EventBatch(number + 1);
         return next;
@@ -81,7 +84,8 @@ final class EventBatch {
 
     /**
      * @param seq the number of the last lock event that a subscriber has
-     * @return that number once it also has the events from this position on, -1 if they do not follow without a gap
+     * @return the number of the subscriber's last lock event once it has also received this batch from index {@code from} on; -1 if events
+     *     are missing in between
      */
     long seqAfter(long seq, int from) {
         for (int i = from; lastSeq != 0 && i < events.size(); i++) {

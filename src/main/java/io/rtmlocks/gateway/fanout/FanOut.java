@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It works in rounds. A round gives each subscriber, in one write, all events that came before the round began. So the longer a round
  * and the {@linkplain FanOutScheduler#pause pause} after it take, the more events the next one carries for the same number of writes. Each
- * subscriber has a cursor in the events: one that reads slowly is passed over and continues later, until it lacks so much that a new
- * snapshot is cheaper.
+ * subscriber has a cursor in the events: a subscriber that reads slowly is skipped, and continues from its cursor later. If it falls so far
+ * behind that a snapshot is smaller than the missed events, it gets a new snapshot instead.
  *
- * <p>An unexpected failure while writing to a subscriber ends its connection. After any other one, all subscribers get a new snapshot.
+ * <p>An unexpected exception while writing to a subscriber closes that subscriber's connection. After an exception elsewhere in a round,
+ * all subscribers get a new snapshot.
  */
 final class FanOut implements FanOutScheduler.Job {
 
@@ -54,10 +55,10 @@ final class FanOut implements FanOutScheduler.Job {
     /** The bytes of all batches from {@link #oldest} up to {@link #unsent}. */
     private long keptBytes;
 
-    /** What is left of the budget during {@link #proceed}. */
+    /** How many more socket writes the current call of {@link #proceed} may make. */
     private int writesLeft;
 
-    /** Sends the batches before {@link #unsent} to the remaining cursors. */
+    /** A round in progress. The {@code remaining} subscribers have yet to be sent the batches before {@link #unsent}. */
     private record Round(Iterator<Cursor> remaining, long committedNanos, long startNanos) {}
 
     FanOut(ChannelFeed feed, ChannelFeed.Services services, Subscriber.Options options) {
@@ -79,7 +80,11 @@ final class FanOut implements FanOutScheduler.Job {
         return cursor;
     }
 
-    /** @param text the event as a frame */
+    /**
+     * Queues an event for the subscribers, and schedules a round to send it. Ignores the kinds of event that they have not asked for.
+     *
+     * @param text the event as a JSON frame
+     */
     void publish(Effect.Published event, String text, long committedNanos) {
         if (!options.includes(event.kind())) {
             return;
@@ -197,7 +202,7 @@ final class FanOut implements FanOutScheduler.Job {
             batch.readers++;
         }
 
-        /** @return the cost in writes */
+        /** Sends the subscriber its outstanding snapshot and events, as far as it keeps up. Returns the number of writes used. */
         int sendAll() {
             return sendBefore(Long.MAX_VALUE);
         }

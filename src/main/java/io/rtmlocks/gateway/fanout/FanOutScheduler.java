@@ -13,10 +13,11 @@ import java.util.concurrent.TimeUnit;
  * Spreads the writes to subscribers over turns of the event loop, so that a crowd on one channel delays neither other channels nor the
  * shards on the same thread. Jobs take turns. Confined to the gateway's context.
  *
- * <p>It also limits the CPU time of these writes. Each turn reserves a period of {@value #TIME_PER_COST} times its CPU time, and a channel
- * that has finished a round {@linkplain #pause pauses} until the reserved time is over. So rounds leave most of the thread free, however
- * many channels are busy, and events wait only while they follow each other faster than that. CPU time is used because elapsed time would
- * also count garbage collections and other threads.
+ * <p>It also limits the CPU time of these writes. Each turn reserves a period of {@value #TIME_PER_COST} times the CPU time that it has
+ * used. When a channel with many subscribers has finished a round (one write to each subscriber), it {@linkplain #pause pauses} until the
+ * reserved period is over. These channels therefore leave most of the thread's time free, however many of them are busy. A pause delays
+ * events only if they follow each other so quickly that they arrive before it ends. CPU time is used because elapsed time would also count
+ * garbage collections and other threads.
  */
 final class FanOutScheduler {
 
@@ -31,7 +32,11 @@ final class FanOutScheduler {
     /** A series of writes that can be interrupted, and continued in a later turn. */
     interface Job {
 
-        /** @return how much of the budget is left, which is 0 or less if the job has to be continued */
+        /**
+         * Continues the job for about {@code budget} writes.
+         *
+         * @return the number of unused writes; 0 or less if the job has to be continued in a later turn
+         */
         int proceed(int budget);
     }
 
@@ -111,12 +116,14 @@ final class FanOutScheduler {
                 }
             }
 
-            // Measure in a later task, because most of the cost is in flushing the sockets, and that task is already queued.
+            // Measure in a later task, because most of the cost is in flushing the sockets, and that task is already
+            // queued.
             context.runOnContext(v -> bookTurn(clocks.cpuNanos().getAsLong() - startCpuNanos));
         } finally {
             isScheduled = !jobs.isEmpty();
             if (isScheduled) {
-                // Use a timer, because the event loop reads its sockets before it runs a timer, but not between two tasks.
+                // Use a timer, because the event loop reads its sockets before it runs a timer, but not between two
+                // tasks.
                 context.owner().setTimer(1, id -> runTurn());
             }
         }

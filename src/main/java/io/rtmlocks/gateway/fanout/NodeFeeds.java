@@ -53,7 +53,8 @@ public final class NodeFeeds {
     }
 
     /**
-     * What this feed charges an event's publisher. Every feed with receivers gets the event, and the first of them charges for all.
+     * The cost that the given feed charges to an event's publisher. Several gateways of the node may get the same event. So that it is
+     * charged only once, the first feed with receivers charges for the receivers of all feeds, and the other feeds charge nothing.
      *
      * @param bytes the length of the event's frame
      */

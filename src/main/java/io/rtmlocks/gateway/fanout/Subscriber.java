@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a session sees of a channel: a snapshot, then every event after it, in order and once. When events are missing, it gets a new
- * snapshot.
+ * One session's subscription to one channel. The client gets a snapshot, and then every later event, in order and once. When events are
+ * missing, the client gets a new snapshot. A snapshot is usually <em>shared</em>: the {@link ChannelFeed} reads it once for all subscribers
+ * that are waiting.
  *
  * <pre>
  * state           | input                                               | next state      | the client gets
@@ -27,19 +28,20 @@ import org.jspecify.annotations.Nullable;
  * any             | start                                               | STALE           |
  * STALE           | the session is online and the shard has a leader,   | AWAITING_SHARED |
  *                 |   and the client keeps up or has just subscribed    |                 |
- * STALE           | the same, but no shared snapshot will do            | AWAITING_OWN    |
- * AWAITING_SHARED | the answer to a read that was sent since            | CURRENT         | the snapshot
+ * STALE           | the same, but the session needs its own snapshot    | AWAITING_OWN    |
+ * AWAITING_SHARED | a snapshot that was requested after the wait began  | CURRENT         | the snapshot
  * AWAITING_SHARED | the same, but it omits a grant of the session       | STALE           |
  * AWAITING_OWN    | the snapshot of the session's request to subscribe  | CURRENT         | the snapshot
  * AWAITING_…      | a snapshot before the shard confirms the session    | STALE           |
  * CURRENT         | the next event                                      | CURRENT         | the event, once it keeps up
- * CURRENT         | an event after a gap, or too many that it lacks     | STALE           |
+ * CURRENT         | an event is missing, or the client is far behind    | STALE           |
  * not STOPPED     | a new stream, or a new epoch of the session         | STALE           |
  * any             | stop                                                | STOPPED         |
  * </pre>
  *
- * <p>The shard does not know about a subscriber that uses shared snapshots. A subscriber needs a snapshot of its own if it is one of many
- * owners of a shared lock. That snapshot goes through the log, on behalf of its session.
+ * <p>A shared snapshot lists only some of the owners of a lock that has many, but a session must always see itself among the owners. If the
+ * session was left out, the subscriber asks for its <em>own</em> snapshot, with a request in the session's name that goes through the
+ * shard's log. The shard does not know about subscribers that only use shared snapshots.
  */
 final class Subscriber {
 
@@ -75,7 +77,7 @@ final class Subscriber {
     private FanOut.@Nullable Cursor cursor;
     private boolean needsOwnSnapshot;
 
-    /** The latest storage of the channel, until the client has been sent all events. */
+    /** The channel's latest storage event, kept for {@link #sendLatestStorage}. Null once the client has been sent all events. */
     private @Nullable StorageEvent owedStorage;
 
     /**
@@ -182,7 +184,10 @@ final class Subscriber {
         owedStorage = null;
     }
 
-    /** Sends the latest storage even to a client that is behind. It replaces the events that are held back. */
+    /**
+     * Sends the channel's latest storage even if the client is behind with its events. Such a client then gets a new snapshot instead of
+     * the outstanding events, which would be older than this storage.
+     */
     void sendLatestStorage() {
         catchUp();
         StorageEvent latest = owedStorage;
@@ -190,7 +195,8 @@ final class Subscriber {
             return;
         }
         owedStorage = null;
-        // A snapshot that is already under way comes later in the stream, so it is not older.
+        // In the other states, the subscriber already waits for a snapshot. The shard sends that snapshot after this
+        // storage event, so it cannot contain older storage.
         if (state == State.CURRENT) {
             renew();
         }

@@ -27,16 +27,16 @@ import org.jspecify.annotations.Nullable;
  * The subscriptions of this gateway's sessions, and the requests that change them. {@link Subscriber} says what a subscription delivers.
  *
  * <pre>
- * request     | the session in the channel's shard | steps
- * ------------+------------------------------------+--------------------------------------------------------------
- * subscribe   | owns no lock of the channel        | the next snapshot; the reply
- * subscribe   | may own one                        | the log, which stops the ttl; the next snapshot; the reply
- * unsubscribe | is unknown                         | the reply
- * unsubscribe | may be known                       | the log, which ends its waits and starts the ttl; the reply
+ * request     | the session                   | steps before the reply
+ * ------------+-------------------------------+--------------------------------------------------------------------------
+ * subscribe   | owns no lock in the channel   | wait for the next snapshot
+ * subscribe   | may own a lock in the channel | the shard stops the ttl of those locks; then wait for a snapshot
+ * unsubscribe | is unknown to the shard       | none
+ * unsubscribe | may be known to the shard     | the shard ends the session's waits there, and starts the ttl of its locks
  * </pre>
  *
  * <p>Until the reply, the session's later requests for the channel are held back, so that they take effect in order. A refused request
- * changes nothing. After one with an unknown outcome the session counts as subscribed.
+ * changes nothing. If the outcome of either request is unknown, the session counts as subscribed.
  */
 public final class Subscriptions {
 
@@ -205,7 +205,10 @@ public final class Subscriptions {
         }
     }
 
-    /** Ends a change that has been answered, and processes the held-back requests up to the next change. */
+    /**
+     * Finishes a subscribe or unsubscribe that has been answered. Then submits the requests that were held back behind it, until one of
+     * them starts another subscribe or unsubscribe.
+     */
     private void finish(Subscription subscription) {
         subscription.change = null;
         if (subscription.accepted == null) {
@@ -265,7 +268,12 @@ public final class Subscriptions {
 
     // Replies of shards, and timeouts
 
-    /** @return whether the reply must not reach the client, because it ends only the first step of a change or answers an earlier copy */
+    /**
+     * Intercepts a shard's reply to a subscribe or unsubscribe if the client must not get it. That is the case if the subscribe still has
+     * to wait for its snapshot, or if the reply answers an earlier copy of the request.
+     *
+     * @return true if the caller must not send the reply to the client
+     */
     public boolean takesReply(ClientSession session, PendingRequest pending, Effect.Replied reply) {
         if (!changesSubscription(pending.request())) {
             return false;
@@ -339,7 +347,10 @@ public final class Subscriptions {
         finish(subscription);
     }
 
-    /** Handles a snapshot that went through the log. It is empty, and ignored, if it belongs to a client's request to subscribe. */
+    /**
+     * Handles a snapshot that the shard has made for one session. Only those that the gateway itself has asked for (request id 0) are used.
+     * A client's subscribe is sent to the shard without asking for any content, so its snapshot is empty.
+     */
     public void onSnapshot(@Nullable ClientSession session, Effect.SubscriptionStarted snapshot) {
         Subscription subscription = session == null ? null : channelsOf(session).get(snapshot.channel());
         if (snapshot.requestId() == 0) {

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A session of this gateway: one client instance, which outlives its connections (protocol/sessions.md).
  *
- * <p>The shards know which locks it holds and waits for. The gateway knows its logins, its requests without a reply, the frames that its
- * client has not received, and whether it is online.
+ * <p>The shards know which locks the session holds and waits for. The gateway knows the session's logins, its requests without a reply, the
+ * frames that its client has not received, and whether it is online.
  *
  * <p>A connection cannot move to another event loop. When the client reconnects to another gateway of the same node, that gateway therefore
  * takes the session over just as another node would.
@@ -99,7 +99,7 @@ public final class ClientSession {
         access = newAccess;
     }
 
-    /** The client has presented a token with this much time left. */
+    /** Records the remaining lifetime of a login token. A sign-out uses the longest one to estimate the lifetime of the user's tokens. */
     public void onTokenPresented(long remainingMillis) {
         tokenLifeMillis = Math.max(tokenLifeMillis, remainingMillis);
     }
@@ -218,7 +218,10 @@ public final class ClientSession {
         return grants.hasAny() || !requests.waits().isEmpty();
     }
 
-    /** Whether the client would miss something if the gateway forgot the session, or the losses that it still has to report. */
+    /**
+     * Whether the client would miss something if the gateway freed this session's memory early: an unacknowledged {@code LOCK_LOST}, or a
+     * disconnected session's grants, requests or queued frames.
+     */
     boolean isNeeded() {
         return delivery.owesLoss()
                 || (!isConnected() && (grants.hasAny() || requests.size() > 0 || delivery.queuedBytes() > 0));

@@ -59,8 +59,8 @@ public final class FrameDelivery {
      * What a heartbeat says of the session.
      *
      * @param isConfirmedOnline whether all shards that know the session count it as online
-     * @param held all its grants, null to leave them out
-     * @param spreadMs see {@code Heartbeats.spreadMillis}
+     * @param held all grants of the session, or null to leave them out of the heartbeat
+     * @param spreadMs if this node is lost, clients that neither own nor wait for a lock spread their reconnects over this time
      */
     public record Standing(
             boolean isConfirmedOnline, @Nullable Collection<GrantRef> held, int spreadMs) {}
@@ -88,7 +88,7 @@ public final class FrameDelivery {
         isHeldBack = true;
     }
 
-    /** Sends what is queued, losses first. */
+    /** Ends {@link #holdBack}, and sends the queued frames, beginning with the {@code LOCK_LOST} events. */
     public void release() {
         isHeldBack = false;
         List<Effect.Loss> losses = List.copyOf(queuedLosses);
@@ -220,7 +220,10 @@ public final class FrameDelivery {
                 + queuedFrames.stream().mapToLong(SessionBytes::ofText).sum();
     }
 
-    /** Frees the memory of the losses that were sent. The client may then get a loss twice, or learn of it only from {@code held}. */
+    /**
+     * Forgets which {@code LOCK_LOST} events were sent, to free memory. The client may then get such an event twice. If the event never
+     * arrived, the client only notices that the lock is missing from the {@code held} list of a heartbeat or login reply.
+     */
     void forgetSentLosses() {
         recentLosses.clear();
         unacknowledgedLosses.clear();
@@ -242,7 +245,10 @@ public final class FrameDelivery {
                 "");
     }
 
-    /** Sends the frames that waited at the former gateway first, and none of the losses that the client acknowledged there. */
+    /**
+     * Takes over from the session's former gateway. The frames that it could not deliver go to the front of the queue, and the
+     * {@code LOCK_LOST} events that the client has acknowledged there are not sent again.
+     */
     public void continueAfter(SessionTransfer.Confirmed former) {
         recentLosses.addAll(former.acknowledgedLosses());
         queuedLosses.removeAll(former.acknowledgedLosses());

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Counts what the sessions of a gateway keep in memory beyond their connections: the whole of a closed session, and the lost locks that a
- * connected one remembers. No request is refused for lack of this memory. If the budget is exceeded, the gateway forgets the oldest of
- * these early:
+ * Limits the session memory that is not counted as part of a connection. These <em>leftovers</em> are the closed sessions, which are kept
+ * so that they can be resumed, and the {@code LOCK_LOST} events that connected sessions remember. No request is refused for lack of this
+ * memory. If the budget is exceeded, the gateway forgets leftovers early, oldest first, in two steps:
  *
  * <ol>
  *   <li>what no client would miss, such as a closed session without grants, waits and replies;
@@ -50,7 +50,11 @@ public final class Leftovers {
         bytes -= counted == null ? 0 : counted;
     }
 
-    /** @return the closed sessions that the caller has to forget, which are no longer counted */
+    /**
+     * Drops leftovers until the rest fits into the budget.
+     *
+     * @return the closed sessions that are no longer counted, and that the caller must remove from the gateway
+     */
     public List<ClientSession> shedBeyond(long budgetBytes) {
         if (bytes <= budgetBytes) {
             return List.of();

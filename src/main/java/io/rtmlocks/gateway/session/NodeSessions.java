@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Which gateway of this node has the session of a resume token, and which sessions have moved to other nodes. The gateways of a node share
- * it, so that a token means the same at each. Thread-safe.
+ * this object, so that a resume has the same result whichever of them the client reaches. Thread-safe.
  */
 public final class NodeSessions {
 
@@ -61,7 +61,10 @@ public final class NodeSessions {
         return gateways == null ? null : gateways.get(gateways.size() - 1);
     }
 
-    /** @return the gateway to which the session has moved, empty for an unknown one of another node; null if it has not moved */
+    /**
+     * @return the gateway to which the session has moved; an empty string if the session is on another node but its gateway is unknown;
+     *     null if the session has not moved
+     */
     synchronized @Nullable String nextGatewayOf(String sessionId) {
         return nextGatewaysBySession.get(sessionId);
     }

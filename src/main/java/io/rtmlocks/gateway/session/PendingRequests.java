@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests of a session that have no reply yet, in the order in which they came.
  *
- * <p>A client chooses its ids, and may give one to another request while a shard's answer to the first is still under way. An answer
- * therefore finds its request by the {@linkplain PendingRequest#number number} under which the gateway has sent it, and by its
- * {@link Subject}. The gateway generates the number of a read. Any other request uses the client's id as its number, because the shard has
- * to recognize a copy that comes through another gateway.
+ * <p>A client chooses its request ids, and may reuse an id while the shard's answer to the earlier request is still under way. An answer is
+ * therefore matched by two things: the {@linkplain PendingRequest#number number} under which the gateway has sent the request, and the
+ * request's {@link Subject} (operation, channel and lock). For a read, the gateway generates a unique number. Any other request uses the
+ * client's id as its number, because the shard has to recognize a retry that comes through another gateway.
  *
- * <p>It also remembers which ids the client may have used before. If a request with such an id fails, the gateway cannot promise that it
- * had no effect, because an earlier copy may have been applied.
+ * <p>This class also remembers which ids the client may have used before. If a request with such an id fails, the gateway cannot promise
+ * that it had no effect, because an earlier copy may have been applied.
  */
 public final class PendingRequests {
 
@@ -297,8 +297,8 @@ public final class PendingRequests {
         }
 
         /**
-         * Frees the request's buffer memory. If a request is replaced and so gets no reply, its work stays in the backlog until it times
-         * out, so that resending has a cost.
+         * Marks the request as ended, and frees its buffer memory. This does not remove its cost from the node's backlog. A request that
+         * the client has replaced with a copy therefore keeps counting as load until it times out, so that resending is not free.
          */
         private void end() {
             hasEnded = true;

@@ -12,7 +12,7 @@ import io.rtmlocks.lock.model.Revocation;
 /** Estimates the heap that the parts of a session take at its gateway. The estimates are on the high side, whatever a client sends. */
 public final class SessionBytes {
 
-    /** From this length on, a request is counted by the length of its frame. */
+    /** A request whose frame has at least this length counts towards the buffer budget, in proportion to that length. */
     public static final int LARGE_FRAME_BYTES = 1_024;
 
     /** Once it is decoded, a write of many small keys takes this many times the size of its frame. */
@@ -53,7 +53,10 @@ public final class SessionBytes {
                         : ConnectionMemory.ofName(profile.name()) + ConnectionMemory.ofName(profile.picture()));
     }
 
-    /** Adds the lock names, because a wait that began at another gateway has no frame to count here, but can name many locks. */
+    /**
+     * Estimates the memory of a pending request. The lock names are counted separately, because a waiting acquire that was taken over from
+     * another gateway can name many locks, and this gateway has never counted its frame.
+     */
     static long ofRequest(Request request) {
         return DECODED_FACTOR * LARGE_FRAME_BYTES
                 + request.lockNames().stream().mapToLong(SessionBytes::ofText).sum();

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The grants of a session, for {@code held} in its heartbeats. A shard reports all of them when it confirms the session, and each change
- * from then on. So they are complete while every shard has confirmed the session in its present stream.
+ * The gateway's copy of the grants that a session owns, which heartbeats list in their {@code held} field. A shard reports all its grants
+ * for the session when it confirms that the session is online, and each change from then on. The copy is therefore complete if every shard
+ * has confirmed the session since the stream to that shard last restarted.
  */
 public final class SessionGrants {
 
@@ -34,7 +35,10 @@ public final class SessionGrants {
 
     private final NavigableMap<GrantRef, Integer> shardsByGrant = new TreeMap<>(BY_LOCK);
 
-    /** Each shard's bootstrap id when it last confirmed the session. Another id means that the shard has been bootstrapped again. */
+    /**
+     * Each shard's bootstrap id when it last confirmed the session. A different id means that the shard's Raft group has been created anew
+     * since, and may have lost grants.
+     */
     private final Map<Integer, String> bootstrapIdsByShard = new HashMap<>();
 
     /**

@@ -4,7 +4,8 @@ package io.rtmlocks.gateway.session;
 import io.rtmlocks.bus.SessionTransfer;
 
 /**
- * The logins of a session on all nodes, and the epoch that follows from them.
+ * Counts a session's logins on all nodes, and derives its <em>epoch</em> from them. The epoch is a number in each command about the
+ * session, by which a shard recognizes outdated commands.
  *
  * <p>The epoch increases with each login at any node, and each time the session comes back online between two logins. The highest epoch is
  * therefore the latest, in whatever order messages reach a shard.

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The sessions of this gateway, by id and by resume token. The tokens are signed, so that a client can resume its session on any node.
  *
- * <p>Two tokens of a session are valid at a time: that of the last login reply, and the one that this login used, because the reply may be
- * lost.
+ * <p>Each login reply contains a new resume token. The token with which the client logged in stays valid as well, because the reply may be
+ * lost. A session therefore has up to two valid tokens.
  */
 public final class SessionRegistry {
 
@@ -35,14 +35,14 @@ public final class SessionRegistry {
      * What a resume token says of a session.
      *
      * @param loginCount the number of the session's logins, including the one that issued the token
-     * @param gatewayAddress the gateway that issued the token, or has the session since
-     * @param hasMovedOn whether that gateway has taken the session from this node, which issued the token
+     * @param gatewayAddress the gateway that issued the token, or the one to which the session is known to have moved since
+     * @param hasMovedOn whether this node issued the token, and the session has since moved to {@code gatewayAddress}
      */
     public record Claims(String sessionId, String userId, long loginCount, String gatewayAddress, boolean hasMovedOn) {}
 
     /**
-     * @param secrets the first signs, all are accepted; the same on all nodes of the cluster
-     * @param gatewayAddress the address of this gateway; tokens carry it to others
+     * @param secrets the same on all nodes. New tokens are signed with the first secret, and a token signed with any of them is accepted
+     * @param gatewayAddress the address of this gateway; each token contains it, so that other gateways can find the session
      * @param random cryptographically secure
      */
     public SessionRegistry(List<String> secrets, NodeSessions nodeSessions, String gatewayAddress, Random random) {
@@ -185,8 +185,8 @@ public final class SessionRegistry {
     /** @param nextGateway the gateway that has resumed the session, empty if it is not known */
     public void moveAway(ClientSession session, String nextGateway) {
         remove(session);
-        // Ignore a gateway of this node, because a shard may name one that the session has already left. NodeSessions finds the right one
-        // by the resume tokens.
+        // Ignore a gateway of this node, because a shard may name one that the session has already left. NodeSessions
+        // finds the right one by the resume tokens.
         String elsewhere = isOwnNode(nextGateway) ? "" : nextGateway;
         nodeSessions.onMovedAway(
                 session.id(), session.logins().resumeToken(), session.logins().previousResumeToken(), elsewhere);

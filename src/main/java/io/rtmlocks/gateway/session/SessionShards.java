@@ -8,18 +8,21 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which shards a session uses, what each of them has confirmed, and whose reply the session awaits before it is resumed or logged out.
+ * Tracks which shards a session uses, which of them have confirmed that it is online, and which have yet to answer its login or logout.
+ *
+ * <p>The table shows the state of one shard. A session <em>moves</em> when it is resumed at another gateway. The move is
+ * <em>unconfirmed</em> until the former gateway has named the session's shards, so any shard may know the session until then.
  *
  * <pre>
  * shard      | input                                                     | next state
  * -----------+-----------------------------------------------------------+-----------
- * UNUSED     | the session sends it a request                            | REGISTERED
+ * UNUSED     | the session sends the shard a request                     | REGISTERED
  * any        | the session comes from another gateway                    | UNCERTAIN
  * UNUSED     | a login or a move soon after an unconfirmed move          | UNCERTAIN
- * UNCERTAIN  | that gateway or the shard says that the session uses it   | REGISTERED
- * UNCERTAIN  | one of them says that it does not                         | UNUSED
- * UNCERTAIN  | the session sends it a request                            | REGISTERED
- * REGISTERED | the session goes offline, and has nothing there           | VACATED
+ * UNCERTAIN  | the former gateway or the shard says the shard is in use  | REGISTERED
+ * UNCERTAIN  | either of them says that the shard is not in use          | UNUSED
+ * UNCERTAIN  | the session sends the shard a request                     | REGISTERED
+ * REGISTERED | the session goes offline with no lock or request there    | VACATED
  * VACATED    | a move soon after an unconfirmed move                     | UNCERTAIN
  * VACATED    | the session comes online, here or at another gateway      | UNUSED
  * </pre>
@@ -126,8 +129,9 @@ public final class SessionShards {
     }
 
     /**
-     * The shard has taken the session offline, and the gateway knows of no grant, request or undelivered loss there. The gateway can rely
-     * on that only if it has received every report of the shard since the shard confirmed the session.
+     * Marks the shard as no longer needed. Call this when the shard has taken the session offline, and the gateway knows of no grant,
+     * request or undelivered {@code LOCK_LOST} there. Does nothing if the shard last reported a wait. It also does nothing unless the shard
+     * has confirmed the session in the current stream, because the gateway may otherwise have missed a grant.
      */
     public void onOfflineWithNothing(int shard) {
         if (onlineShards.get(shard) && !waitingShards.get(shard)) {
@@ -143,7 +147,7 @@ public final class SessionShards {
         vacatedShards.clear();
     }
 
-    /** A new stream to this shard begins: it has to confirm the epoch again. */
+    /** Records that the stream to this shard has restarted, so the shard has to confirm again that the session is online. */
     public void onStreamStarted(int shard) {
         onlineShards.clear(shard);
         absentShards.clear(shard);
@@ -158,7 +162,10 @@ public final class SessionShards {
         return mayBeKnown(shard) && !onlineShards.get(shard);
     }
 
-    /** Whether each registered shard counts the session as online and meets the condition. Absent shards are left out. */
+    /**
+     * Whether each registered shard counts the session as online and meets the condition. Shards that have had no leader since the login
+     * are left out.
+     */
     public boolean areAllOnline(IntPredicate condition) {
         return registeredShards.stream()
                 .allMatch(shard -> absentShards.get(shard) || (onlineShards.get(shard) && condition.test(shard)));
@@ -166,7 +173,7 @@ public final class SessionShards {
 
     /**
      * Whether every shard that may know the session has seen it online in this epoch. If not, a later login with the same token can have a
-     * lower epoch, and a logout from here would end the session under that login.
+     * lower epoch, and a logout from here would end the session although that login has resumed it.
      */
     public boolean haveAllConfirmed() {
         return uncertainShards.isEmpty() && registeredShards.stream().allMatch(onlineShards::get);
@@ -214,8 +221,8 @@ public final class SessionShards {
     }
 
     /**
-     * Whether the shard was down at the last login, and has not reported the session since. A {@code LOCK_LOST} may be outstanding, so the
-     * client must not be told of a grant there, whose ttl it would count from that login.
+     * Whether the shard was down at the last login, and has not reported the session since. Until the shard does, the client must not be
+     * told of a grant there. The grant may have expired already, but the client would trust it for a whole ttl from the login.
      */
     public boolean isUnreported(int shard) {
         return unreportedShards.get(shard);

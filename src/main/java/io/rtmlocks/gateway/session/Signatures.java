@@ -13,7 +13,7 @@ public final class Signatures {
 
     private final List<Mac> macs;
 
-    /** @param secrets the first signs, all are accepted; the same on all nodes of the cluster */
+    /** @param secrets the same on all nodes. The first secret is used for signing, and a signature made with any of them is accepted */
     public Signatures(List<String> secrets) {
         this.macs = secrets.stream()
                 .map(secret -> Sha256.hmac(secret.getBytes(StandardCharsets.UTF_8)))

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resets connections that exceed the {@link AcceptRate} or find no {@link Room} as the kernel accepts them, before TLS or HTTP costs
- * anything. Runs on the thread of the listening channel.
+ * Resets a new TCP connection right after it is accepted, if connections arrive too fast ({@link AcceptRate}) or the node has too many
+ * ({@link Room}). No work is then spent on its TLS or HTTP. Runs on the thread of the listening channel.
  *
  * <p>Hands the other connections to the serving event loop in small batches, one per turn, so that a burst of new connections does not
  * stall the open ones. A batch is one connection plus 1/{@value #BATCH_DIVISOR} of the backlog, up to a limit, so that a slow loop catches

@@ -31,8 +31,9 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP server of the clients: upgrades {@code /rtm} to WebSockets within the {@link GatewayLimits}, takes frames over HTTP there,
- * passes {@code /v1/} to the {@link HttpApi}, and leaves other requests to a handler.
+ * The HTTP server to which clients connect. At {@code /rtm}, it accepts WebSockets within the {@link GatewayLimits}, and also the POST
+ * requests of clients that cannot use a WebSocket. It passes requests below {@code /v1/} to the {@link HttpApi}, and all others to the
+ * handler that is given to {@link #listen}.
  */
 public final class ClientServer {
 
@@ -180,7 +181,10 @@ public final class ClientServer {
         return nodeLimits.proxies().clientOf(request.remoteAddress(), request.headers());
     }
 
-    /** A body may be as large as a frame. The rest of a larger one is read and dropped, so that the client gets to see the response. */
+    /**
+     * Reads the body of an API request, which has the same size limit as a WebSocket frame. The rest of a larger body is read and dropped,
+     * so that the client gets to see the error response.
+     */
     private void onApiRequest(HttpServerRequest request) {
         int bytesMax = config.http().frameBytesMax();
         String address = addressOf(request);

@@ -18,7 +18,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a client: text messages in and out, within limits, and whether the client is still there.
+ * One connection of a client. It sends and receives text messages, enforces the limits on their size and rate, and detects a client that
+ * has gone silent.
  *
  * <p>It knows nothing about requests. After {@link #close} the listener gets no more frames, whatever the client does. Confined to the
  * gateway's context.
@@ -31,7 +32,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         NORMAL,
         /** Close code 1001: the browser is leaving the page, or a proxy is stopping. */
         GOING_AWAY,
-        /** Close code 4001, which only a client sends. */
+        /** Close code 4001: the client says that its page is leaving. Unlike 1001, this code cannot come from a proxy. */
         ANNOUNCED,
         /** The node stops, and closed the connection. */
         DRAINED,
@@ -63,7 +64,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     public interface Listener {
         void onText(String text);
 
-        /** The heartbeat interval is over, and the client reads fast enough for another event. */
+        /** It is time for a regular heartbeat. Not called while the connection's write queue is full. */
         void onHeartbeatDue();
 
         /** The client has been sent many events, and a heartbeat should show how fast it reads them. */
@@ -151,7 +152,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         return transport.remoteAddress();
     }
 
-    /** A token has been accepted, see {@link FrameTransport#onLoggedIn}. */
+    /** Records that the client's token has been accepted. If buffer memory runs out, connections without a login are closed first. */
     public void onAuthenticated() {
         transport.onLoggedIn();
     }
@@ -239,7 +240,10 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** Ignores frames after close. A client that goes on sending is cut off: Vert.x would answer its pings as long as the close takes. */
+    /**
+     * Counts a frame towards the byte rate, and returns false if the connection is closed. A client that keeps sending after the close is
+     * disconnected, because Vert.x would otherwise answer its pings until the closing handshake ends.
+     */
     private boolean shouldProcess(int frameBytes) {
         if (isClosed && ++framesAfterClose > FRAMES_AFTER_CLOSE_MAX) {
             transport.disconnect();
@@ -351,7 +355,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** Never sends it at once, so that each channel of a client that has just caught up gets its turn before the client is behind again. */
+    /**
+     * Schedules a heartbeat to measure how far the client lags, if one is needed. Once that heartbeat is sent, the client can count as
+     * behind, which stops its events. The heartbeat is therefore deferred, so that a client that has just caught up first gets the
+     * outstanding events of all its channels.
+     */
     private void scheduleExtraHeartbeat() {
         if (!isExtraHeartbeatScheduled && readLag.needsHeartbeat()) {
             timers.after(0, () -> {
@@ -372,7 +380,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         return true;
     }
 
-    /** Flushes what this socket is sent in this turn before what others are sent. */
+    /** Flushes this socket ahead of the others at the end of this turn of the event loop. */
     public void flushFirst() {
         transport.flushFirst();
     }
@@ -421,7 +429,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** The gateway refused a request for its rate: a client that ignores this for too long is closed. */
+    /** Records that a rate limit has refused a request. Closes the connection if the client keeps exceeding the limit. */
     public void onRateLimited() {
         if (violations.onRateLimited(timers.millis())) {
             closeForLimit(Limit.REFUSALS_IN_A_ROW, CloseCode.RATE_LIMIT_IGNORED);

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the number of connections and the rate of handshakes, in total and per address.
  *
- * <p>A connection a little over a limit gets an HTTP status in place of the upgrade ({@link #admitHandshake}); far over it, it is closed
- * at once ({@link #admitConnection}). Forgets an address that has no connection once its rate limit has recovered, so memory is bounded
- * by the connections. A trusted proxy has no limits of its own, because those of its clients apply.
+ * <p>If a limit is slightly exceeded, the WebSocket handshake is answered with an HTTP error ({@link #admitHandshake}). If it is far
+ * exceeded, the TCP connection is closed at once ({@link #admitConnection}). An address without connections is forgotten once its rate
+ * limit has recovered, so memory is bounded by the connections. The limits per address apply to the clients behind a trusted proxy, not to
+ * the proxy itself.
  *
- * <p>The gateways of a node share one, so it is thread-safe.
+ * <p>Thread-safe, because the gateways of a node share one instance.
  */
 public final class ConnectionLimits {
 

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Gives the large reads of connections without a login about half of a busy event loop's time. Decoding such a read can take a millisecond,
- * and thousands of them in one turn would make every session wait for seconds. Confined to the event loop.
+ * Limits the time spent on decoding large chunks of input from connections that have not logged in, to about half of a busy event loop's
+ * time. One chunk can take a millisecond, so thousands of them in one turn would make every session wait for seconds. Confined to the event
+ * loop.
  */
 final class DecodingTurns {
 

@@ -15,9 +15,9 @@ import java.util.function.BooleanSupplier;
  * the connection                                     | is closed after
  * ---------------------------------------------------+----------------------------------------------------------
  * has sent nothing yet                               | handshakeWithinMs
- * has sent a part of a request                       | handshakeWithinMs, which counts as a refusal
+ * has sent a part of a request                       | handshakeWithinMs, and is reported as refused by a limit
  * is idle after a request                            | idleConnectionMs, because load balancers reuse it
- * is idle, but {@link ConnectionLimits} has too many | handshakeWithinMs
+ * is idle, and there are too many idle connections   | handshakeWithinMs
  * </pre>
  *
  * Confined to the gateway's event loop.
@@ -27,7 +27,10 @@ final class HttpConnectionTimeout extends ChannelInboundHandlerAdapter {
     /** Closes the connection. */
     interface Listener {
 
-        /** @param isLate whether the client had begun a request. Browsers open connections that they never use */
+        /**
+         * @param isLate whether the client had begun a request. If not, the timeout is not worth reporting, because browsers open
+         *     connections that they never use
+         */
         void onTimeout(boolean isLate);
     }
 

@@ -24,8 +24,9 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * The connections of clients over HTTP (protocol/http-transport.md): finds the one that a request belongs to, here or at another gateway.
- * Confined to the gateway's context.
+ * Manages the connections of clients that use HTTP requests instead of a WebSocket (protocol/http-transport.md). Each such connection
+ * consists of many requests. This class passes each request to its connection, which may be at another gateway. Confined to the gateway's
+ * context.
  */
 public final class HttpConnections {
 
@@ -72,7 +73,8 @@ public final class HttpConnections {
     private static final int FRAME_BYTES_MIN = 16;
 
     /**
-     * How many more lines a body may have than valid frames would fit into it. Each line costs time and memory, even if it is malformed.
+     * A body may have one line per {@link #FRAME_BYTES_MIN} bytes, plus this many. The number of lines is limited because each one costs
+     * time and memory, even if it is malformed.
      */
     private static final int SHORT_LINES_MAX = 1_000;
 
@@ -225,8 +227,9 @@ public final class HttpConnections {
     }
 
     /**
-     * Under {@code Referrer-Policy: no-referrer}, a browser hides the origin of a beacon. It is safe to accept a closing beacon from any
-     * page, because it contains either the secret id of its connection, or only a login whose reply the page cannot read.
+     * Whether this is a beacon ({@code navigator.sendBeacon}) without an origin that closes a connection. Such a request skips the origin
+     * check, because browsers hide a beacon's origin under {@code Referrer-Policy: no-referrer}. That is safe: the request contains either
+     * the secret id of its connection, or only a login whose reply the page cannot read.
      */
     private static boolean isClosingBeacon(HttpServerRequest request, Lines lines) {
         return OriginPolicy.NULL.equals(request.headers().get(HttpHeaders.ORIGIN))

@@ -14,19 +14,21 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection over HTTP requests, for clients that cannot use a WebSocket (protocol/http-transport.md).
+ * A connection over HTTP requests, for clients that cannot use a WebSocket (protocol/http-transport.md). The client sends its frames in
+ * request bodies. To receive frames, it keeps one request open, the <em>poll</em>, whose field {@code received} says how many frames the
+ * client already has.
  *
  * <pre>
- * what happens                            | what the client gets
- * ----------------------------------------+--------------------------------------------------------------------------
- * a request with `received`               | the earlier response ends; this one continues after the frames that the client has
- * a request that a later one has overtaken| an empty response
- * frames are written                      | they follow in the response, which ends after them unless it is streamed
- * the response is old or long             | it ends, so that no proxy cuts it; the client asks for the next one
- * a request with frames                   | those that came before are skipped; an empty response when the others are read
- * a pong                                  | an empty response
- * reading is paused                       | frames wait, and so does the response to their request
- * the gateway closes                      | the remaining frames, then a line with the code
+ * what happens                          | result
+ * --------------------------------------+--------------------------------------------------------------------------
+ * a poll arrives                        | the previous poll ends; the new one gets the frames that the client lacks
+ * a poll arrives after a newer one      | it gets an empty response
+ * the gateway writes frames             | they go into the poll's response, which then ends unless it is streamed
+ * a poll reaches its time or size limit | its response ends before a proxy cuts it off, and the client polls again
+ * a request brings frames               | duplicates are skipped; an empty response follows once the rest are read
+ * a pong arrives                        | it gets an empty response
+ * reading is paused                     | incoming frames wait, and so does the response to their request
+ * the gateway closes the connection     | the poll gets the remaining frames, then a line with the close code
  * </pre>
  */
 final class HttpTransport implements FrameTransport {
@@ -252,7 +254,8 @@ final class HttpTransport implements FrameTransport {
             lines.append(closingLine).append('\n');
             isClosingSent = true;
         }
-        // A streamed response gets its first line at once, even without frames, so that the client sees that no proxy buffers it.
+        // A streamed response gets its first line at once, even without frames, so that the client sees that no proxy
+        // buffers it.
         if (!lines.isEmpty() || (isStreamed && responseLength == 0)) {
             boolean isLast = isClosing || !isStreamed || responseLength + lines.length() >= RESPONSE_LENGTH_MAX;
             writeResponse(lines.toString(), isLast);
@@ -322,7 +325,10 @@ final class HttpTransport implements FrameTransport {
         isPaused = true;
     }
 
-    /** Handles the waiting frames in a later task, because the caller may be in the middle of the effects for other sessions. */
+    /**
+     * Handles the waiting frames in a later task, because the caller may be in the middle of a batch of replies and events for other
+     * sessions.
+     */
     @Override
     public void resumeReading() {
         isPaused = false;

@@ -7,17 +7,18 @@ import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.support.time.TimerWheel.Timer;
 
 /**
- * Detects that a client sends nothing (protocol/sessions.md): its connection becomes idle, later it expires.
+ * Detects that a client has gone silent (protocol/sessions.md). The connection becomes idle after {@code offlineAfterMs} without activity,
+ * and expires after a further {@code rememberedMs}.
  *
  * <p>A browser answers pings even while the page's scripts are blocked or frozen. The client's last reply to a heartbeat therefore decides
  * whether pongs count as activity. Some clients never reply to heartbeats.
  *
  * <pre>
- * last reply         | counts
- * -------------------+--------------------------------------------------------------------------------
- * none               | every frame, and every pong
- * with visible:true  | every frame, and for some minutes after it every pong: a dialog may stop the page
- * other              | every frame: the page may be frozen
+ * last heartbeat reply | what counts as activity
+ * ---------------------+-------------------------------------------------------------------------------------------
+ * none yet             | frames and pongs
+ * has visible:true     | frames, and pongs for some minutes after the last frame, as a dialog may block the scripts
+ * any other            | only frames, because a hidden page may be frozen
  * </pre>
  */
 final class IdleTimeout {

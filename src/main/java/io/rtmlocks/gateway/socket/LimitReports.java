@@ -73,7 +73,7 @@ public final class LimitReports {
         }
     }
 
-    /** Logs a rejection that is due to a limit. The shard has counted it. */
+    /** Logs a shard's rejection if it is due to a limit. No metric is incremented here, because the shard has already done that. */
     public void onRejected(Rejection rejection, String userId) {
         Limit limit = Limit.of(rejection);
         if (limit != null) {
@@ -94,8 +94,8 @@ public final class LimitReports {
     }
 
     private void log(LogEvent event, Limit limit, @Nullable String userId, @Nullable String address) {
-        // These two limits are throttled for all users together. After a failover or on a full node they affect thousands of users, none of
-        // whom is the cause.
+        // These two limits are throttled for all users together. After a failover or on a full node they affect
+        // thousands of users, none of whom is the cause.
         String subject =
                 limit == Limit.LOGIN_QUEUE || limit == Limit.CONNECTION_MEMORY ? "" : userId == null ? address : userId;
         if (!(userId == null ? strangerLines : userLines).shouldLog(event + " " + limit + " " + subject)) {

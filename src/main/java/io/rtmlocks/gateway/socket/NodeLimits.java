@@ -20,7 +20,7 @@ public record NodeLimits(
     /** The buffer budget has room for at least this many frames of the maximum size, however large {@code http.frameBytesMax} is. */
     private static final long FRAMES_IN_BUDGET_MIN = 8;
 
-    /** @param connectionsMax see {@link ConnectionLimits} */
+    /** @param connectionsMax the maximum number of client connections of the whole node */
     public static NodeLimits of(Config config, int connectionsMax, ConnectionMemory memory, NodeClocks clocks) {
         LongSupplier monotonicMillis = clocks::monotonicMillis;
         long bufferBytes = Math.max(

@@ -69,8 +69,9 @@ public final class OriginPolicy {
 
     /**
      * @param origins each an origin, {@link #LOOPBACK} or {@link #NULL}
-     * @param isForThisMachine whether the server is meant for pages of this machine alone. The name of another host, which the DNS of an
-     *     attacker can point here, is then no proof that the page is the server's own
+     * @param isForThisMachine whether the server is meant for pages of this machine alone. If so, an origin that matches the {@code Host}
+     *     header counts as the server's own only on a loopback host, because an attacker can point any other name at this machine (DNS
+     *     rebinding)
      */
     OriginPolicy(List<String> origins, boolean isForThisMachine) {
         this.isLoopbackAllowed = origins.contains(LOOPBACK);

@@ -41,7 +41,9 @@ final class ReadLag {
     private boolean hasAnswered;
     private long unreadBytes;
 
-    /** The shortest time that an answer has taken. Only a longer wait is caused by unread events. */
+    /**
+     * The shortest time in which the client has answered a heartbeat. This counts as network latency, and only the time beyond it as lag.
+     */
     private long roundTripMillis = ROUND_TRIP_MILLIS_MAX;
 
     private long timedHeartbeat = NONE;

@@ -10,15 +10,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The long replies that a connection has not been sent yet, and the frames behind them. A {@link SharedReply} waits here as a reference,
- * until the {@link WritePacer} has a turn for it and the client has read the previous one. The queue counts towards the buffer budget.
+ * Queues the long replies for one connection, and all later frames, which must not overtake them. A {@link SharedReply} is not copied while
+ * it waits. It is written when the client has read the previous reply and the {@link WritePacer} allows another write. The queue counts
+ * towards the buffer budget.
  *
- * <p>Heartbeats, grants and losses wait here too. That delay must not make a client lose a lock, so the long replies to an owner or a
- * waiter are replaced by short refusals once they have waited for {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the gateway's context.
+ * <p>Heartbeats, grants and {@code LOCK_LOST} events wait here too. That delay must not make a client lose a lock, so the long replies to
+ * an owner or a waiter are replaced by short refusals once they have waited for {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the
+ * gateway's context.
  */
 final class ReplyQueue {
 
-    /** An entry that is shared with other connections counts towards this connection's limit with its length divided by this. */
+    /** An entry that other connections share counts only in part towards this connection's queue limit: its length is divided by this. */
     private static final int SHARED_DIVISOR = 64;
 
     private static final int ENTRY_BYTES = 64;

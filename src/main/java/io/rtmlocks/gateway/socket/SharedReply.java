@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SharedReply implements AutoCloseable {
 
-    /** Copying a shorter reply costs less than sharing it. */
+    /** Replies of at least this length share one buffer among all sockets. Shorter ones are copied, which is cheaper for them. */
     private static final int LONG_FROM_BYTES = 4 * 1024;
 
     /** Leaves room for any id in the first fragment. */
@@ -73,7 +73,7 @@ public final class SharedReply implements AutoCloseable {
         return 2 * length() / users;
     }
 
-    /** The memory of the text and its encoding at the first call, and 0 from then on. */
+    /** Returns the memory of the text and its encoding at the first call, and 0 afterwards, so that only one queue counts it in full. */
     int takeUncountedBytes() {
         int bytes = isCounted ? 0 : 2 * length();
         isCounted = true;

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Texts for many sockets, encoded once: frames of a server are not masked, so each socket gets the same bytes (RFC 6455 §5.2). However many
- * sockets have them in their queues, they take memory once.
+ * Text messages that are encoded as WebSocket frames once, and then sent to many sockets. This works because a server does not mask its
+ * frames, so each socket gets the same bytes (RFC 6455 §5.2). The bytes are in memory only once, however many sockets have queued them.
  *
  * <p>Two cases are left to Vert.x: a long text for a single socket, and a socket without a Vert.x connection in its pipeline.
  */
@@ -31,7 +31,7 @@ public final class TextFrame implements AutoCloseable {
     /** Longer texts are split into fragments, because WebSocket libraries limit the size of a frame. */
     static final int FRAGMENT_BYTES_MAX = 0xFFFF;
 
-    /** A character has at most three bytes in UTF-8. */
+    /** The longest text that is sure to fit into one fragment, because a Java {@code char} takes at most three bytes in UTF-8. */
     static final int CHARACTERS_MAX = FRAGMENT_BYTES_MAX / 3;
 
     private final List<String> texts;

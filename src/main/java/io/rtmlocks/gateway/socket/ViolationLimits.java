@@ -33,9 +33,10 @@ final class ViolationLimits {
     }
 
     /**
-     * Refusals less than {@value #RUN_GAP_MILLIS} ms apart form a run. A run is over the limit with {@code refusalsInARow} refusals in at
-     * least {@value #LONG_RUN_MILLIS} ms, or with {@value #BURST_FACTOR} times as many in less. A short burst is thus refused, and only a
-     * client that goes on is disconnected.
+     * Records a request that a rate limit has refused. Refusals at most {@value #RUN_GAP_MILLIS} ms apart form a <em>run</em>. A run that
+     * has lasted {@value #LONG_RUN_MILLIS} ms is over the limit once it has {@code refusalsInARow} refusals. A shorter run needs
+     * {@value #BURST_FACTOR} times as many. So a short burst only has its requests refused, while a client that keeps sending is
+     * disconnected.
      *
      * @return whether the run is over the limit with this refusal
      */

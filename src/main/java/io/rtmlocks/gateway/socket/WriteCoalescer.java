@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Gathers the frames that a turn of the event loop writes to a socket, and flushes each socket once, at the end of the turn.
  *
- * <p>For speed: a flush is a system call, and the first one of a turn often wakes a sleeping client. So sockets that lost a lock or were
- * granted one are flushed first ({@link SocketWriter#flushFirst}). The frames of one socket keep their order. Confined to the gateway's
- * context.
+ * <p>This saves time, because each flush is a system call, which often also has to wake a sleeping client. Flushing many sockets still
+ * takes a while, so the sockets of clients that have just lost or been granted a lock go first ({@link SocketWriter#flushFirst}). The
+ * frames of one socket keep their order. Confined to the gateway's context.
  */
 final class WriteCoalescer {
 

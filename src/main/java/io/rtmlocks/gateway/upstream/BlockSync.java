@@ -9,16 +9,17 @@ import java.util.BitSet;
 import java.util.function.Consumer;
 
 /**
- * Keeps a gateway's list of blocked users in sync with all shards, so that it can check a login without asking a shard.
+ * Keeps a gateway's list of blocked users in sync with all shards, so that it can check a login without asking a shard. Each entry of the
+ * list is called a <em>block</em>. A leader's periodic announcement contains a <em>digest</em>, which is a hash of its shard's list.
  *
  * <pre>
  * input                                               | action
  * ----------------------------------------------------+---------------------------------------------------------
  * a leader sends blocks                               | the gateway takes those that it lacks
- * a leader announces the gateway's own digest         | the gateway knows all blocks
+ * a leader announces the gateway's own digest         | the gateway's list counts as loaded
  * a leader announces another digest twice in a row,   | the gateway asks it for its whole list, one shard at a time
  *   or once while the gateway has not had a list yet  |
- * a whole list arrives                                | the gateway knows all blocks, and sends the shard those that it lacks
+ * a whole list arrives                                | the gateway merges it, and sends back the blocks that the shard lacks
  * </pre>
  *
  * <p>A shard that was down during a sign-out therefore catches up, and a starting node can get the list from any shard. Confined to the

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Finds the shared locks whose owners a list of locks shows only in part. A session must always see itself among the owners, so it cannot
- * use a list that omits one of its grants.
+ * Finds the <em>crowded</em> locks in a list: shared locks with so many owners that the list names only some of them. A session must always
+ * see itself among the owners, so it cannot be sent a list that omits one of its grants.
  */
 public final class CrowdedLocks {
 

@@ -12,13 +12,12 @@ import java.util.Queue;
  * Times out the requests of sessions and of the HTTP API. Confined to the gateway's context.
  *
  * <pre>
- * the request                    | is given up                                      | as
- * -------------------------------+--------------------------------------------------+-------------
- * no shard has taken it          | after the delivery timeout; at once, while its   | undelivered
- *                                |   shard has no leader                            |
- * waits for a lock, in a session | never                                            |
- * waits for a lease              | the reply timeout after its longest wait         | overdue
- * any other                      | after the reply timeout                          | overdue
+ * the request                    | times out                                                           | reported as
+ * -------------------------------+---------------------------------------------------------------------+------------
+ * was not accepted by any shard  | after the delivery timeout, or as soon as the leader counts as lost | undelivered
+ * is a session's waiting acquire | never, once it is delivered                                         |
+ * is an HTTP call that may wait  | after its maximum wait plus the reply timeout                       | overdue
+ * is any other request           | after the reply timeout                                             | overdue
  * </pre>
  */
 public final class RequestTimeouts {
@@ -32,7 +31,10 @@ public final class RequestTimeouts {
         void onOverdue();
     }
 
-    /** The wait time of a session's waiting acquire. Once it is delivered, it never times out here, and can outlive its connection. */
+    /**
+     * The {@code waitMillis} for a session's acquire that waits for its lock. Once a shard has the request, the gateway never times it out,
+     * and it can outlive the client's connection.
+     */
     public static final long UNLIMITED_WAIT = -1;
 
     private final ShardSender shardSender;

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends commands to the leaders of the shards. The commands that a shard gets in one turn of the event loop travel in one message.
  *
- * <p>Announces a session to a shard before its first command there.
+ * <p>Before a session's first request to a shard, this class tells the shard that the session is online, and what rights it has.
  */
 public final class ShardSender {
 
@@ -117,7 +117,8 @@ public final class ShardSender {
     /**
      * Sends a request in the session's present epoch.
      *
-     * @param pending notes what becomes of the request; null for a command that no client waits for
+     * @param pending the client's pending request, in which the stream records that it was sent; null for a command that no client waits
+     *     for
      */
     public void send(ClientSession session, Request request, @Nullable PendingRequest pending) {
         int shard = shardOf(request.channel());
@@ -136,7 +137,7 @@ public final class ShardSender {
         reads.get(shard).send(new SharedReads.Outgoing(caller, request, null, session, pending, isShareable));
     }
 
-    /** Passes an effect of this shard on, see {@link SharedReads#deliver}. */
+    /** Passes an effect of the shard to the receiver. If one read has served several requests, the receiver gets an answer for each. */
     public void deliver(int shard, Effect effect, Consumer<Effect> receiver) {
         reads.get(shard).deliver(effect, receiver);
     }
@@ -159,9 +160,10 @@ public final class ShardSender {
     }
 
     /**
-     * Sends the user's block first if the shard may lack it. If it arrived later, it would also evict what the next command creates.
+     * Sends the shard the record of the user's latest sign-out (the block), if the shard may lack it. Call this before a command of the
+     * user: a block that arrived after the command would also evict the session or lease that the command creates.
      *
-     * @return the stamp of the block, 0 for none
+     * @return the timestamp of the block, or 0 if the user has none
      */
     public long sendBlockOf(String userId, int shard) {
         UserBlock block = blocks.of(userId);
@@ -174,8 +176,8 @@ public final class ShardSender {
     public void announceOnline(ClientSession session, int shard) {
         reads.get(shard).sendAllOf(session.id());
         long blockMillis = sendBlockOf(session.userId(), shard);
-        // The stamp tells the shard that the session was checked against the user's block. A session that the block has ended never gets
-        // it, because that session stays offline and has no pending login.
+        // The block's timestamp tells the shard that the gateway has checked this session against the user's latest
+        // sign-out. A session that the sign-out has ended is offline and has no pending login, so it is sent with 0.
         long stampMillis = session.isOnline() || session.pendingLogin() != null ? blockMillis : 0;
         addRights(shard, session);
         add(
@@ -203,7 +205,9 @@ public final class ShardSender {
         announceDeparture(session, new Command.SessionOffline(session.id(), session.epoch(), returnMillis));
     }
 
-    /** Tells a shard about both the start and the end of a connection. */
+    /**
+     * Tells a shard that the session came online and went offline again. This is for a client that left before its login reached the shard.
+     */
     public void announceClosedConnection(ClientSession session, int shard, long returnMillis) {
         announceOnline(session, shard);
         announceDeparture(session, shard, new Command.SessionOffline(session.id(), session.epoch(), returnMillis));
@@ -229,7 +233,8 @@ public final class ShardSender {
     }
 
     /**
-     * Resends the session's pending requests to this shard, except those that its rights no longer allow. The shard checks waits itself.
+     * Resends the session's pending requests to this shard, except those that its rights no longer allow. Waiting acquires are always
+     * resent, because the shard checks their rights itself.
      */
     public void resendPending(ClientSession session, int shard) {
         for (PendingRequest pending : session.requests().all()) {
@@ -241,7 +246,7 @@ public final class ShardSender {
         }
     }
 
-    /** Tells all shards that know the session its present rights. The commands before this were sent under the former ones. */
+    /** Sends the session's new rights to all shards that know it. Queued commands are sent first, so that the old rights apply to them. */
     public void announceRights(ClientSession session) {
         reads.forEach(ofShard -> ofShard.sendAllOf(session.id()));
         flush();

@@ -24,10 +24,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gateway's end of the stream between it and the leader of one shard, see {@link CommandBatch}.
+ * The gateway's end of the <em>stream</em> to the leader of one shard. A stream is a sequence of numbered messages in each direction, so
+ * that either side notices a lost message; see {@link CommandBatch}.
  *
- * <p>A new stream begins with a resync: the gateway sends the leader its online sessions, their pending requests, and the
- * departures that no leader has confirmed.
+ * <p>A new stream begins with a resync: the gateway sends the leader its online sessions, their pending requests, and the departures
+ * (reports that a session is offline or logged out) that no leader has confirmed.
  *
  * <pre>
  * state     | input                                               | next state | action
@@ -38,23 +39,24 @@ import org.jspecify.annotations.Nullable;
  * CONNECTED | another leader announces itself in a later term     | CONNECTED  | new stream
  * CONNECTED | a leader announces itself after a new bootstrap     | CONNECTED  | new stream
  * CONNECTED | a message of the leader is lost                     | CONNECTED  | new stream
- * CONNECTED | the leader has not received all messages yet        | CONNECTED  | an empty one, which reveals a gap
- * CONNECTED | the node refuses: it does not lead, or found a gap  | NO LEADER  |
+ * CONNECTED | the leader has not received all messages yet        | CONNECTED  | send an empty message, so that it notices a loss
+ * CONNECTED | a batch is refused: wrong leader, or one was lost   | NO LEADER  |
  * CONNECTED | no announcement for too long, see {@link #onTick}   | NO LEADER  |
  * any       | an unexpected failure, see {@link #run}             | NO LEADER  | later messages of the stream are ignored
  * </pre>
  *
  * <p>A message that is merely late never starts a new stream. That would add a resync and new snapshots to the load that made it late.
  *
- * <p>Ignores leaders that cannot hear this node, and those of another bootstrap: terms are comparable within one bootstrap only.
+ * <p>Announcements are ignored if the leader cannot hear this node, or belongs to another bootstrap than the one that this node follows. A
+ * bootstrap is the creation of the shard's Raft group, and terms can be compared only within one bootstrap.
  */
 public final class ShardStream {
 
     private static final long UNKNOWN = -1;
 
     /**
-     * How long after a message was sent its acknowledgement still shows that the leader hears this gateway. Shorter than the time after
-     * which a leader counts a gateway as lost, and longer than two {@link LeaderAnnouncement} periods.
+     * An acknowledgement proves that the leader hears this gateway, but only for this long after the acknowledged message was sent. The
+     * time is shorter than that after which a leader counts a gateway as lost, and longer than two {@link LeaderAnnouncement} periods.
      */
     static final long ACKNOWLEDGED_WITHIN_MILLIS = 4_000;
 
@@ -88,7 +90,10 @@ public final class ShardStream {
     private long receivedMessages;
     private RefusedMessages refusedMessages = new RefusedMessages();
 
-    /** How many messages the leader had sent by its last announcement; unknown until it has listed the stream. */
+    /**
+     * How many messages the leader had sent in this stream, according to its last announcement. {@link #UNKNOWN} until an announcement
+     * mentions this stream.
+     */
     private long announcedMessages = UNKNOWN;
 
     private long lastAnnouncementMillis = UNKNOWN;
@@ -147,7 +152,10 @@ public final class ShardStream {
         return leader != null && isStateFull;
     }
 
-    /** Whether the leader has acknowledged a message that was sent a short time ago, and all that it has announced has arrived. */
+    /**
+     * Whether the stream works in both directions: the leader has acknowledged a recent message, and the gateway has received all messages
+     * that the leader says it has sent.
+     */
     boolean isAcknowledged(long nowMillis) {
         return leader != null
                 && receivedMessages >= announcedMessages
@@ -170,7 +178,10 @@ public final class ShardStream {
         }
     }
 
-    /** Treats a request as sent, for its timeouts, because it waits for the answer to a command in the next message. */
+    /**
+     * Marks a request as sent although it has no command of its own, such as a subscribe that waits for a shared snapshot. The request then
+     * gets the reply timeout, instead of failing as undelivered.
+     */
     public void markSent(PendingRequest request) {
         request.onSent(sentMessages, refusedMessages);
     }
@@ -202,9 +213,9 @@ public final class ShardStream {
     }
 
     /**
-     * Repeats a command in each new stream until the shard confirms it. A shard ignores a {@code SessionOffline} for a session that has
-     * already departed in that epoch. Such a command must therefore not replace the earlier one, which may be a logout or may carry the
-     * {@code returnMillis} that the client was promised.
+     * Remembers a command that reports a session as offline or logged out, and repeats it in each new stream until the shard confirms it. A
+     * shard ignores a {@code SessionOffline} for a session that has already departed in that epoch. Such a command must therefore not
+     * replace the earlier one, which may be a logout or may carry the {@code returnMillis} that the client was promised.
      */
     void addDeparture(String sessionId, long epoch, Command command) {
         Departure known = unconfirmedDepartures.get(sessionId);

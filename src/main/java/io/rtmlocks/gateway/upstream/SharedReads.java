@@ -28,24 +28,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the requests for all locks or the whole storage of a channel share one read, in the stream to one shard.
+ * Combines concurrent requests for all locks or the whole storage of a channel into one read of the shard. Each shard has one instance.
+ *
+ * <p>A channel's reads are sent in <em>rounds</em>. While the reads of one round are unanswered, new reads wait. They are then sent
+ * together as the next round, in which identical reads become one command.
  *
  * <pre>
- * the channel       | input                                             | action
- * ------------------+---------------------------------------------------+-----------------------------------------------
- * has no round      | such a read                                       | sent at once; a round begins
- * has a round       | such a read                                       | waits
- * has a round       | any request of a session that has one waiting     | waits behind it
- * has a round       | the round's last answer, or its second tick       | all that waits is sent, as the next round
- * has a round       | a command about a session, such as its logout     | what that session has waiting is sent first
- * any               | a new stream                                      | all is dropped: the resync sends it again
+ * the channel  | input                                           | action
+ * -------------+-------------------------------------------------+--------------------------------------------------------
+ * has no round | a read that can be shared                       | it is sent at once, and begins a round
+ * has a round  | a read that can be shared                       | it waits for the next round
+ * has a round  | any request of a session whose read is waiting  | it waits behind that read
+ * has a round  | all reads are answered, or two timer ticks pass | the waiting requests are sent as the next round
+ * has a round  | a command about a session, such as its logout   | that session's waiting requests are sent first
+ * any          | the stream to the shard restarts                | all requests are dropped here; the gateway resends them
  * </pre>
  *
  * <p>Reads stay linearizable, because a request only shares a read that is sent after it has arrived. The requests of a session to one
- * channel keep their order, so a read also sees the session's earlier writes, and none of its later ones. The exception is a read
- * whose shared answer does not suit its session. It is repeated alone, as after a lost message, and may then see later writes too.
+ * channel keep their order, so a read also sees the session's earlier writes, and none of its later ones. The exception is a session that
+ * cannot use the shared answer, for example because the answer omits one of its grants. Its read is repeated alone, as after a lost
+ * message, and may then see later writes too.
  *
- * <p>A shared read travels as a {@link Call}, so that it depends on none of its sessions. Confined to the gateway's context.
+ * <p>A shared read is sent as a {@link Call}, like a request of the HTTP API, so that it depends on none of its sessions. Confined to the
+ * gateway's context.
  */
 final class SharedReads {
 
@@ -66,7 +71,7 @@ final class SharedReads {
     /**
      * A request on its way to the shard.
      *
-     * @param session null for a call
+     * @param session null for a request of the HTTP API
      * @param pending null if no client waits for it
      * @param isShareable whether it is a read that may share its answer
      */
@@ -103,8 +108,8 @@ final class SharedReads {
         private final Map<String, Queue<Outgoing>> waitingBySession = new LinkedHashMap<>();
 
         /**
-         * The distinct reads that this round has sent. The first of each has no limit on the size of its reply, because the rounds already
-         * limit how many of them there are.
+         * The distinct read requests that this round has sent. A request has no limit on the size of its reply the first time it is sent in
+         * a round, because the rounds already limit how often that happens.
          */
         private final Set<Request> kinds = new HashSet<>();
 
@@ -162,7 +167,8 @@ final class SharedReads {
 
     /** @param requests identical reads, which are sent as one command */
     private void sendRead(List<Outgoing> requests) {
-        // The size limit is that of the least busy session, so that a flood does not get the others refused.
+        // Use the reply size limit of the session with the fewest pending requests. A flooding session has a low limit,
+        // which would get the read refused for all sessions that share it.
         Outgoing first = Collections.min(
                 requests,
                 Comparator.comparingInt(each ->
@@ -259,8 +265,8 @@ final class SharedReads {
         if (!(answer instanceof Effect.Replied)) {
             return !session.ownsOrWaits();
         }
-        // The shard repeats any LOCK_LOST when it confirms the session. Before that, a list could show a lock's next owner to a client that
-        // does not know yet that it has lost the lock.
+        // The shard repeats any LOCK_LOST when it confirms the session. Before that, a list could show a lock's next
+        // owner to a client that does not know yet that it has lost the lock.
         return session.epoch() == to.caller.epoch()
                 && !session.shards().isUnconfirmed(shard)
                 && !crowded.omitAny(session.grants().in(to.request.channel()));

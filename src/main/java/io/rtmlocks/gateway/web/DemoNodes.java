@@ -7,7 +7,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.List;
 
 /**
- * Where the demo page finds the service. It reads this from {@code /nodes.json}.
+ * The nodes to which the demo page can connect. The page reads this list from {@code /nodes.json}.
  *
  * @param nodes that the page offers to connect to; only the {@code dev} command lists any
  */
@@ -22,7 +22,7 @@ public record DemoNodes(List<DemoNode> nodes) {
         nodes = List.copyOf(nodes);
     }
 
-    /** @param hosts the addresses at which other devices find the page; empty if they do not */
+    /** @param hosts the addresses at which other devices can open the demo page; empty if there are none */
     public Buffer toJson(List<String> hosts) {
         JsonArray entries = new JsonArray();
         nodes.forEach(
