@@ -32,11 +32,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's view of the cluster: the members, and the bootstrap of each shard. Nodes exchange it in reports. Its
- * state is confined to its context; the public methods can be called on any context.
+ * This node's view of the cluster: the members, and the bootstrap of each shard (the initial configuration of its Raft group). Each node
+ * sends its view to the others in a periodic report. This verticle's state is confined to its context; the public methods can be called on
+ * any context.
  *
  * <p>A node that has lost its state may have granted locks that clients still trust. Until that trust has run out, the node sends no
- * reports unless it has a replica again. A bootstrap needs every node's report, so no shard starts empty and grants those locks again.
+ * reports unless it has a replica again. Creating a new Raft group needs every node's report, so no shard starts empty and grants those
+ * locks again.
  */
 public final class Cluster extends VerticleBase {
 
@@ -128,7 +130,7 @@ public final class Cluster extends VerticleBase {
         return health;
     }
 
-    /** See {@link ClusterState#setService}. */
+    /** Sets what this node tells the other nodes about itself: whether it is ready, and for how many shards it can serve clients. */
     public void setService(boolean isReady, int servedShards) {
         context.runOnContext(v -> state.setService(isReady, servedShards));
     }
@@ -150,12 +152,18 @@ public final class Cluster extends VerticleBase {
         return size;
     }
 
-    /** Whether the cluster has other nodes, but this one would not wait for them if it started without its data. */
+    /**
+     * Whether this node would form a second cluster if it started without its data: the cluster has other nodes, but this node's settings
+     * do not make it wait for them.
+     */
     public boolean wouldBeginSecondCluster() {
         return beginSize == 1 && size > 1;
     }
 
-    /** See {@link ClusterState#outdatedCopies}. Only the handler of bootstraps may call it, because that runs on this context. */
+    /**
+     * The shards that were recovered from this node's copy, after which its disk was rolled back to a time before the recovery. Call it
+     * only from the {@code bootstrapHandler}, which runs on this verticle's context.
+     */
     public BitSet outdatedCopies() {
         return state.outdatedCopies();
     }
@@ -342,7 +350,10 @@ public final class Cluster extends VerticleBase {
         }
     }
 
-    /** Runs on each tick. While a shard has no bootstrap it also runs on each report, so that a starting node does not wait for a tick. */
+    /**
+     * Updates the cluster map, and starts the shards that have a new bootstrap. Runs on each tick. While a shard has no bootstrap it also
+     * runs on each report, so that a starting node does not wait for a tick.
+     */
     private void updateBootstraps() {
         Set<Integer> previousShards = map.bootstraps().keySet();
         map = state.onTick(BootClock.systemMillis(), replicas.get(), mayBegin());

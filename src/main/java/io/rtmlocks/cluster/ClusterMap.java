@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param nextNodes the nodes that should have one, according to the placement plan
  * @param leaders the leader of each shard that has one
  * @param unfitNodes the nodes that should not lead: they drain, leave, or have a full disk
- * @param unconfirmedShards the shards that this node must not serve as their only voter, see {@link ShardLog#setMayServeAlone}
+ * @param unconfirmedShards the shards that this node must not serve as their only voter yet, because its disk may have been rolled back to
+ *     a time before other voters joined; see {@link ShardLog#setMayServeAlone}
  */
 public record ClusterMap(
         List<ClusterNode> nodes,
@@ -69,7 +70,10 @@ public record ClusterMap(
         return nextNodes.getOrDefault(shard, Set.of());
     }
 
-    /** Passes the placement plan to a shard's replica. Skips a replica from an earlier bootstrap, which the node has yet to replace. */
+    /**
+     * Tells a shard's replica which nodes have a replica, and which should have one. Skips a replica of an earlier Raft group of the shard,
+     * which the node has yet to replace.
+     */
     public void passPlanTo(int shard, ShardLog replica) {
         ShardBootstrap bootstrap = bootstraps.get(shard);
         if (bootstrap != null && bootstrap.id().equals(replica.bootstrapId())) {
@@ -133,7 +137,8 @@ public record ClusterMap(
      * The new leader for each shard that should change its leader. A leader stays unless it is unfit, or another voter leads at least two
      * fewer shards. The result is deterministic, so nodes that know the same leaders agree.
      *
-     * <p>While a node with replicas is down, only unfit leaders change: its clients are moving, and each change makes all gateways resync.
+     * <p>While a node with replicas is down, only unfit leaders change: that node's clients are busy reconnecting, and each change of
+     * leader would add load, because all gateways resend their state.
      *
      * @param isFit whether the node of a name may lead
      */

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's view of its cluster: the members, the bootstrap of each shard, and the current and planned placement of replicas. Nodes exchange
- * it in reports. Pure; confined to one context.
+ * A node's view of its cluster: the members, the bootstrap of each shard, and the current and planned placement of replicas. Each node
+ * sends its view to the others in a periodic {@link MemberReport}. Pure; confined to one context.
  */
 public final class ClusterState {
 
@@ -51,7 +51,10 @@ public final class ClusterState {
     private @Nullable PlanInput planInput;
     private SortedMap<Integer, Set<String>> plan = new TreeMap<>();
 
-    /** @param stopped the nodes whose replica has stopped, only for the shards that have a leader and so work without them */
+    /**
+     * @param stopped by shard, the nodes whose replica has stopped. Only shards with a leader are included, because only they are known to
+     *     work without those replicas
+     */
     private record PlanInput(
             List<ClusterNode> nodes,
             Map<Integer, ReplicaGroup> groups,
@@ -87,7 +90,10 @@ public final class ClusterState {
         return newId;
     }
 
-    /** @param members that are up, this one included; none if another node has the name of this one */
+    /**
+     * @param members the members that are up, including this node; empty while this node is inactive, for example because another has its
+     *     name
+     */
     public void onMembers(List<Member> members) {
         memberCount = members.size();
         beginSizes.keySet().retainAll(members);
@@ -132,7 +138,7 @@ public final class ClusterState {
      * This node's next report for another one.
      *
      * @param receiver the name of that node
-     * @param version the {@link FormatVersion} that it knows
+     * @param version the {@link FormatVersion} that the receiver can read
      */
     public byte[] report(String receiver, boolean isDraining, int version) {
         List<MemberReport.ShardStatus> statuses =
@@ -151,7 +157,7 @@ public final class ClusterState {
 
     /**
      * @param replicas the replicas on this node, by shard
-     * @param mayBegin whether a shard may begin without state, see {@link Cluster}
+     * @param mayBegin whether a shard may start empty; false while clients may still rely on grants that this node lost in a restart
      */
     public ClusterMap onTick(long nowMillis, Map<Integer, ReplicaStatus> replicas, boolean mayBegin) {
         newId = null;
@@ -189,7 +195,7 @@ public final class ClusterState {
         return map;
     }
 
-    /** The initial size matters only until the first bootstrap. */
+    /** Whether enough nodes are present to form a new cluster. Always true once any shard has been bootstrapped. */
     private boolean isSizeReached() {
         int size = clusterBeginSize();
         return protocols.stream().anyMatch(each -> each.bootstrap() != null) || (size > 0 && memberCount >= size);
@@ -218,7 +224,7 @@ public final class ClusterState {
         return map;
     }
 
-    /** The shards that have recovered from this node's copy already, although its disk shows nothing of that. */
+    /** The shards that were recovered from this node's copy, after which its disk was rolled back to a time before the recovery. */
     public BitSet outdatedCopies() {
         BitSet shards = new BitSet();
         for (int shard = 0; shard < protocols.size(); shard++) {

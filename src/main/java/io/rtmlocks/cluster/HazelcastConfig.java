@@ -52,7 +52,10 @@ final class HazelcastConfig {
             Map.entry("hazelcast.clientengine.thread.count", "1"),
             Map.entry("hazelcast.clientengine.query.thread.count", "1"));
 
-    /** Sets the address without enabling an interface. With one enabled, Hazelcast drops members given by name. */
+    /**
+     * The property that sets Hazelcast's listen address. Its list of network interfaces is not used for that, because with the list
+     * enabled, Hazelcast ignores members that are given by host name.
+     */
     private static final String LOCAL_ADDRESS = "hazelcast.local.localAddress";
 
     private static final String CONNECT_FROM_ANY = "hazelcast.socket.client.bind.any";
@@ -84,8 +87,8 @@ final class HazelcastConfig {
     }
 
     /**
-     * Allows Java deserialization only for exceptions. Vert.x and Hazelcast send everything else in their own formats. Without the
-     * exceptions, a member waits minutes for the result of a failed operation.
+     * Allows Java deserialization only for exceptions. Vert.x and Hazelcast send everything else in their own formats. If exceptions were
+     * blocked too, a member would wait minutes for the result of a failed operation.
      */
     private static JavaSerializationFilterConfig exceptionsOnlyFilter() {
         JavaSerializationFilterConfig filter = new JavaSerializationFilterConfig().setDefaultsDisabled(true);

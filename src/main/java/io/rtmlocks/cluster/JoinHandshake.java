@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
  * proof.
  *
  * <p>A proof is a MAC over the role of its sender, the address at which the connector reached the acceptor, and all previous messages. It
- * is valid only for this connection and this direction, so nobody can pass it on to another node. Behind NAT the address is the
- * acceptor's {@code cluster.host}. All steps share one deadline. An {@link IOException} ends the connection; a {@link RefusedException}
- * means that the nodes do not belong to the same cluster, that one of them has a release that is too old for it, or that the acceptor has
- * another address.
+ * is valid only for this connection and this direction, so nobody can pass it on to another node. Behind NAT the address is the acceptor's
+ * {@code cluster.host}. All steps share one deadline. An {@link IOException} ends the connection; a {@link RefusedException} means that the
+ * nodes do not belong to the same cluster, that one of them has a release that is too old for the cluster, or that the connector reached
+ * the acceptor at an address other than the acceptor's own.
  */
 final class JoinHandshake {
 

@@ -48,8 +48,9 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
     }
 
     /**
-     * The number of nodes needed to form a new cluster. It is 0 if the only entry of the list does not include this node: such a node may
-     * only join, or it would form a second cluster while the others are down. A machine may have both an IPv4 and an IPv6 address.
+     * The number of nodes needed to form a new cluster. It is 0 if {@code cluster.members} has a single entry, which does not resolve to
+     * this node: such a node may only join, or it would form a second cluster while the others are down. If a name stands for several
+     * nodes, its IPv4 and IPv6 addresses are counted separately and the higher count is used, because a machine may have one of each.
      */
     int beginSize() {
         if (cluster.size() > 1) {

@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The superclass uses Hazelcast's maps instead. They block while a member is unreachable, and lose entries when a partition heals, so
  * that a present node receives no messages. No lookup here waits for another member.
  *
- * <p>Vert.x keeps one connection for each node id, on the context that gets the node's host and port. {@link NodePulses} go to a second id
- * of each node, so they have a connection and a thread of their own.
+ * <p>Vert.x keeps one connection for each node id, and runs it on the context on which the lookup of the node's host and port completes.
+ * This class gives each node a second id for its heartbeats ({@link NodePulses}), so that they have a connection and a thread of their own.
  */
 final class MemberDirectory extends HazelcastClusterManager {
 
@@ -119,7 +119,10 @@ final class MemberDirectory extends HazelcastClusterManager {
         }
     }
 
-    /** Looks the name of the member up for each new connection: Vert.x would keep the address that the member had before a restart. */
+    /**
+     * Resolves the member's host name, for each new connection. If Vert.x resolved it, it would keep using the IP address that the member
+     * had before a restart.
+     */
     private static NodeInfo nodeInfoOf(com.hazelcast.cluster.Member member) throws UnknownHostException {
         String address = member.getAddress().getInetAddress().getHostAddress();
         return new NodeInfo(address, HazelcastConfig.busPortOf(member), new JsonObject());
@@ -227,8 +230,9 @@ final class MemberDirectory extends HazelcastClusterManager {
     }
 
     /**
-     * Also shuts down the given Hazelcast instance. The superclass does that only for an instance of its own. The superclass first removes
-     * a listener from all members, which can block for minutes if one of them leaves at the same moment, so that step has a time limit.
+     * Leaves the cluster and shuts Hazelcast down, which the superclass does only for an instance that it has created itself. Before that,
+     * the superclass removes a listener from all members. That step has a time limit here, because it can block for minutes if another
+     * member leaves at the same moment.
      */
     @Override
     public void leave(Completable<Void> left) {

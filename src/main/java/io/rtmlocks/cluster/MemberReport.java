@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param beginSize the number of nodes needed to form a new cluster, or 0 if the member only joins
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are being removed
- * @param changes null only in a format before 15
- * @param health null from the previous release
+ * @param changes the shards whose status on the member has changed; null only in a format before 15
+ * @param health what the other members need for their health checks; null in a format before 17
  */
 record MemberReport(
         Member member,
@@ -55,7 +55,7 @@ record MemberReport(
      * @param bootstrap the bootstrap that the member uses, or null for none
      * @param isVoter whether the member has a voting replica of the shard
      * @param term the term in which the member leads the shard, 0 if it does not, or {@link #STOPPED}
-     * @param group the latest group of the bootstrap that the member knows, or null
+     * @param group the latest membership of the shard's Raft group that the member knows, or null
      */
     record ShardStatus(
             @Nullable ShardBootstrap bootstrap,
@@ -82,7 +82,8 @@ record MemberReport(
             long since, long revision, long received, List<ShardBootstrap> bootstraps, List<ShardChange> shards) {}
 
     /**
-     * A {@link ShardStatus} that refers to its bootstrap, which lists all initial members and is the same for most shards.
+     * A {@link ShardStatus} as it is sent. To save space, it refers to its bootstrap by position, because a bootstrap lists all initial
+     * members and is the same for most shards.
      *
      * @param bootstrap the position in {@link Changes#bootstraps}, -1 for none
      */

@@ -222,7 +222,7 @@ public final class Membership {
     /**
      * Starts to follow the members. Call it once.
      *
-     * @param hasPulse see {@link PresentMembers}
+     * @param hasPulse whether a member's heartbeats still arrive. If so, it stays present even if Hazelcast drops it
      * @param listener called on the context with all members, the oldest first: now, and whenever a member joins or leaves
      */
     public void listen(Context context, Predicate<Member> hasPulse, Consumer<List<Member>> listener) {

@@ -19,14 +19,15 @@ import java.util.stream.Stream;
  * Decides which nodes should have the replicas of each shard: three, or as many as there are nodes.
  *
  * <pre>
- * a shard has                                       | its next nodes are
- * --------------------------------------------------+----------------------------------------------------
- * no majority of its voters present                 | the same: it cannot change
- * more replicas than it needs                       | all but the one that is missed least
- * a replica on a node that leaves or is dead        | the best other node instead of it
- * the same, and there is no other node              | without the one that leaves; a dead one may come back
- * a replica that has stopped                        | as for a node that leaves, until that replica is gone
- * all it needs, present and voting                  | one exchanged, if that spreads zones or load better
+ * a shard has                                           | the plan for it
+ * ------------------------------------------------------+--------------------------------------------------------------------------
+ * no majority of its voters present                     | no change, because its group could not commit one
+ * more replicas than it needs                           | remove one, preferably on a node that is down
+ * a replica on a node that is being removed, or is dead | move the replica to the best other node
+ *   (has been down for too long)                        |
+ * as above, but there is no other node                  | drop the node that is being removed; keep a dead one, which may come back
+ * a replica that has stopped after a failure            | leave its node out, until that replica has been removed
+ * all the replicas it needs, present and voting         | move one replica, if that spreads zones or load better
  * </pre>
  *
  * <p>A plan changes one replica per shard, and only a few shards at a time. Changes in progress come first, then repairs, then rebalancing.

@@ -14,18 +14,19 @@ import org.jspecify.annotations.Nullable;
  * The nodes that belong to the cluster, as this node knows them.
  *
  * <pre>
- * a node                                                    | is
- * ----------------------------------------------------------+------------------------------------------------------
- * joins                                                     | a regular member
- * is absent for less than the time after which it is dead   | a regular member: it probably restarts
- * is absent for longer                                      | dead: others get its replicas
- * is removed by an operator, present or not                 | leaving: others get its replicas
- * starts again, whatever it was                             | a regular member
- * is absent, dead or leaving, and has no replica any more   | forgotten
- * was known only from a group, which no longer names it     | forgotten
+ * a node that                                                        | is
+ * -------------------------------------------------------------------+----------------------------------------------------------
+ * joins                                                              | a regular member
+ * is absent for less than deadAfterMillis                            | still a regular member, because it is probably restarting
+ * is absent for longer                                               | dead: other nodes get its replicas
+ * is removed by an operator, whether present or not                  | leaving: other nodes get its replicas
+ * starts again, even if it was dead or leaving                       | a regular member
+ * is dead or leaving, is absent, and has no replica any more         | forgotten
+ * was known only as a member of Raft groups, and is in none any more | forgotten
  * </pre>
  *
- * <p>Nodes report to each other which nodes are leaving. Only a majority declares others dead. Pure; confined to one context.
+ * <p>Nodes report to each other which nodes are leaving. A node declares another dead only while a majority of the nodes is present. Pure;
+ * confined to one context.
  */
 final class Roster {
 

@@ -16,12 +16,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The initial configuration of one or more shards, usually of all shards of a cluster. All replicas of a shard have the same bootstrap.
+ * The initial configuration of the Raft groups of one or more shards, usually of all shards of a cluster. All replicas of a shard have the
+ * same bootstrap.
  *
  * <p>A shard that has lost most of its disks recovers from the last copy under a new bootstrap. The old id is a prefix of the new one, so
  * every node can tell which of the two is valid, even a node whose disk comes back later.
  *
- * @param id unique; replicas of another bootstrap ignore each other's messages
+ * @param id unique; replicas with different bootstrap ids ignore each other's messages
  * @param initialMembers the nodes that were up when the bootstrap was created; after a recovery, only the node with the copy
  */
 public record ShardBootstrap(String id, List<Member> initialMembers) {

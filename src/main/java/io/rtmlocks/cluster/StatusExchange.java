@@ -14,9 +14,9 @@ import java.util.Map;
  * Keeps the other members informed of the status of this node's shards by sending them only what has changed, so that the reports of an
  * idle cluster do not grow with the number of shards.
  *
- * <p>Each report and each change raises this node's revision, and each report acknowledges the latest revision that its sender has received
- * from the other node. A node repeats a change until it is acknowledged in that way, so reports may be lost, duplicated or reordered. Pure;
- * confined to one context.
+ * <p>Each node has a counter, its <em>revision</em>. Each report and each change increments it, and each report acknowledges the latest
+ * revision that its sender has received from the other node. A node repeats a change until it is acknowledged in that way, so reports may
+ * be lost, duplicated or reordered. Pure; confined to one context.
  */
 final class StatusExchange {
 
@@ -45,13 +45,17 @@ final class StatusExchange {
         }
     }
 
-    /** @param members that are up */
+    /** @param members the members that are up */
     void onMembers(List<Member> members) {
         peersByName.values().removeIf(peer -> !members.contains(peer.member));
         members.forEach(member -> peersByName.computeIfAbsent(member.name(), name -> new Peer(member)));
     }
 
-    /** @param statuses of this node, in the order of the shards */
+    /**
+     * Collects the changes that the receiver has not acknowledged yet, for the next report to it.
+     *
+     * @param statuses the current status of each shard on this node, in the order of the shards
+     */
     Changes changesFor(String receiver, List<ShardStatus> statuses) {
         Peer peer = peersByName.get(receiver);
         long since = peer == null || ++peer.unansweredReports > UNANSWERED_REPORTS_MAX ? 0 : peer.acknowledged;

@@ -72,7 +72,10 @@ final class ClusterTasks {
         FailureScope.REPLICA.run(() -> hostShards(bootstrap, bootstrappedShards), ClusterTasks::onNotHosted);
     }
 
-    /** Every node has a replica of every shard. Those outside the shard's group are empty, and wait until the leader adds them. */
+    /**
+     * Starts a replica of each of these shards, even if this node is not in the shard's Raft group. Such a replica stays empty until the
+     * leader adds it.
+     */
     private void hostShards(ShardBootstrap bootstrap, BitSet bootstrappedShards) {
         DataFolder data = node.data();
         Map<Integer, ReplicaStorage> replicas = data == null ? Map.of() : data.replicas();
@@ -99,13 +102,16 @@ final class ClusterTasks {
                 .onFailure(ClusterTasks::onNotHosted);
     }
 
-    /** Ends the process. The cluster announces each bootstrap only once, so nothing but a restart would start these replicas. */
+    /**
+     * Ends the process because replicas have failed to start. {@link Cluster} asks only once for them to be started, so nothing but a
+     * restart would try again.
+     */
     private static void onNotHosted(Throwable failure) {
         LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
         Failures.endProcess("the replicas on this node failed to start", failure);
     }
 
-    /** Stops the replicas and saves their state on disk, so that the bootstrap loses none of it. Retries until that succeeds. */
+    /** Stops the replicas, and backs up any stored state that their new Raft group would replace. Retries until that succeeds. */
     private Future<Void> keepState(ShardBootstrap bootstrap, BitSet bootstrappedShards, BitSet outdated) {
         DataFolder data = node.data();
         if (data == null) {
@@ -203,7 +209,7 @@ final class ClusterTasks {
                         replicas.getOrDefault(shard, ReplicaStatus.NONE).isVoter());
     }
 
-    /** Marks this node as draining, and drains it; see {@link LeaderBalancer#drain}. */
+    /** Tells the cluster that this node is draining, hands the leadership of its shards to other nodes, and disconnects its clients. */
     Future<Void> drain() {
         cluster.drain();
         return leaderBalancer.drain();

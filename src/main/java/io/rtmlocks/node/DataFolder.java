@@ -244,7 +244,7 @@ final class DataFolder extends VerticleBase {
         return storedBootstraps;
     }
 
-    /** Saves the state on this disk when shards of a cluster get another bootstrap. */
+    /** The component that backs up this folder before a shard starts over as a new Raft group. */
     ReplicaRecovery recovery() {
         return recovery;
     }

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * they keep.
  *
  * <p>The nodes of a cluster must not each start from their own backup, because the backups were taken at different times: a replica could
- * have entries that the others lack, and vote a second time. So all begin as initial members of new Raft groups, with the same tables.
+ * have entries that the others lack, and vote a second time. So all nodes begin as initial members of new Raft groups, with the same
+ * tables.
  */
 public final class DataRestore {
     private final LogOwner owner;
@@ -62,7 +63,8 @@ public final class DataRestore {
     /**
      * Reads the backups.
      *
-     * @param backups of one cluster or node. A cluster of more than three nodes needs several: a node has only some of the shards
+     * @param backups the backup folders, all from the same cluster or single node. A cluster of more than three nodes needs several,
+     *     because each node has only some of the shards
      * @throws StorageException if one of them cannot be used, or if a shard has no {@linkplain ShardCopy latest intact copy}
      */
     public DataRestore(List<Path> backups) throws StorageException {
@@ -133,7 +135,7 @@ public final class DataRestore {
         return all;
     }
 
-    /** How many locks stay taken, because they are leased or kept. */
+    /** How many locks still have an owner after the restore. Only leases, and grants that outlive their session, survive it. */
     public long takenLocks() {
         return tables.stream()
                 .flatMap(table -> table.channels().stream())

@@ -144,7 +144,7 @@ final class Gateways {
         return first.accounts();
     }
 
-    /** See {@link GatewayVerticle#drain}. */
+    /** Closes all client connections, and any new ones, so that the clients reconnect to another node. */
     Future<Void> drain() {
         return Future.all(all.stream().map(GatewayVerticle::drain).toList()).mapEmpty();
     }

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Spreads the leadership of shards evenly over the nodes that do not drain and whose disk is neither full nor stalled. A draining node
- * transfers it to any such node. Can be called on any context.
+ * Spreads the leadership of shards evenly over the nodes that do not drain and whose disk is neither full nor stalled. A draining node (one
+ * that is about to stop) hands each of its shards to any such node that has a voting replica. Can be called on any context.
  *
  * @param isUnfitToLead whether the node of this name should not lead; it may be this node
  * @param isDraining whether this node drains

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The properties of a data folder, written when it is created, and when its shards begin to use a later {@link FormatVersion}.
  *
  * @param resumeKey signs the resume tokens of a single node
- * @param usedVersion the highest version that the shards have used, 0 for any up to 12. A release that does not know it refuses the folder
+ * @param usedVersion the highest version that the shards have used, 0 for any up to 12. A release that does not support that version
+ *     refuses the folder
  */
 @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
 record NodeState(

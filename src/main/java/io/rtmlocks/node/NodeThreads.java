@@ -41,7 +41,8 @@ record NodeThreads(Vertx vertx, Vertx gatewayVertx, Context busContext) {
     }
 
     private static Future<NodeThreads> ofMember(Membership.JoinedNode joined, Vertx gatewayVertx) {
-        // Close the gateways' event loops last, because timers and shards hand tasks to them until the main event loops have ended.
+        // Close the gateways' event loops last, because timers and shards hand tasks to them until the main event loops
+        // have ended.
         var unused = ((VertxInternal) joined.vertx())
                 .eventLoopGroup()
                 .terminationFuture()

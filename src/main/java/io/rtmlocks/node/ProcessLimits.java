@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessLimits.class);
 
-    /** Reserved for health checks, operators, other nodes, the data folder and the jar, so that clients cannot exhaust them. */
+    /**
+     * File descriptors that client connections may not use. They are reserved for health checks, operators, other nodes, the data folder
+     * and the jar.
+     */
     private static final int RESERVED_DESCRIPTORS = 150;
 
     /** An event loop needs descriptors for its selector, its wake-ups and its timer. The reserve above covers the first two loops. */
@@ -30,10 +33,10 @@ public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
     private static final long HEAP_BYTES_PER_GATEWAY = 256L << 20;
     private static final int CORES_PER_SHARD_LOOP = 2;
 
-    /** Applies separately to the gateways' loops and the shards' loops. Each further loop means more and smaller messages between them. */
+    /** The most event loops for gateways, and likewise for shards. Each further loop means more and smaller messages between them. */
     private static final int EVENT_LOOPS_MAX = 8;
 
-    /** If the operator has not chosen a limit, a node should be able to serve this many. */
+    /** If the operator has not set a connection limit, the node warns when it lacks the file descriptors for this many connections. */
     private static final int EXPECTED_CONNECTIONS = 4_000;
 
     public static ProcessLimits current() {

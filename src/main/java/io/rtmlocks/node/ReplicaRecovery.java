@@ -35,16 +35,17 @@ import org.slf4j.LoggerFactory;
  * Backs up a node's stored state before a shard starts over under a new bootstrap, that is, as a new Raft group.
  *
  * <pre>
- * the shard gets another bootstrap, and the disk | what happens
- * -----------------------------------------------+------------------------------------------------------------------
- * has nothing of it                              | nothing
- * has a state that others have replaced          | a backup of the folder is made in the folder; the state goes
- * has the copy from which the shard goes on      | the same, and the backup is restored, as by {@link DataRestore}
- * had that copy, but has gone back in time       | as for a state that others have replaced
+ * what this disk has of the shard                 | what happens
+ * ------------------------------------------------+---------------------------------------------------------------------------------
+ * nothing                                         | nothing
+ * a state that the new group does not start from  | the data folder is backed up to a subfolder, and the state is deleted
+ * the copy that the new group is to start from    | as above; the shard is then restored from that backup, as by {@link DataRestore}
+ * that copy, but only because the disk was rolled | the data folder is backed up and the state is deleted, without a restore
+ *   back after the new group had started          |
  * </pre>
  *
- * <p>A note in the log says which shards are being restored, so that the next process does it again after a crash. The methods block, and
- * the replicas of the shards must not run.
+ * <p>A note in the log says which shards are being restored, so that the next process repeats the restore after a crash. The methods block,
+ * and must be called while the replicas of those shards are stopped.
  */
 final class ReplicaRecovery {
     /** The folder of the backups, in the data folder. */
@@ -69,7 +70,7 @@ final class ReplicaRecovery {
     @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
     private record Note(byte[] bootstrap, byte[] shards, String backup) {}
 
-    /** @param self the node, in any of its incarnations */
+    /** @param self this node. Only its name and the id of its data folder are used */
     ReplicaRecovery(
             Path folder, Member self, DurableLog log, ShardStorage nodeStorage, Map<Integer, ReplicaStorage> replicas) {
         this.folder = folder;
@@ -80,9 +81,10 @@ final class ReplicaRecovery {
     }
 
     /**
-     * Prepares shards for a bootstrap.
+     * Prepares the storage of these shards for the Raft group that {@code next} describes.
      *
-     * @param outdated the shards that have recovered from this node's copy already
+     * @param outdated the shards that were already recovered from this node's copy before its disk was rolled back, and must not be
+     *     restored again
      * @throws StorageException if the backup or its restore failed; nothing is lost then, and the call must be repeated
      *     before any other
      */

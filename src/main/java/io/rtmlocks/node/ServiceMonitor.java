@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  *
  * <pre>
- * phase    | input                                        | the state is
- * ---------+----------------------------------------------+------------------------------
- * starting | (until the first observation)                | STARTING
- * running  | an observation                               | what the rules say
- * running  | none for ten seconds: an event loop is stuck | UNRESPONSIVE
- * any      | the node drains                              | DRAINING, until it stops
+ * phase    | input                                                     | resulting state
+ * ---------+-----------------------------------------------------------+-------------------------------
+ * starting | (until the first observation)                             | STARTING
+ * running  | an observation                                            | derived by ServiceRules
+ * running  | no observation for ten seconds, as an event loop is stuck | UNRESPONSIVE
+ * any      | the node drains                                           | DRAINING, until the node stops
  * </pre>
  */
 final class ServiceMonitor {

@@ -50,8 +50,8 @@ final class ServiceRules {
      *
      * @param isLoading whether a table lacks something that its log has committed
      * @param stoppedShards those whose replica on this node has stopped
-     * @param lacksKeys whether it cannot verify the login tokens of users
-     * @param grantPauseMillis for how long a shard still grants nothing, because clients may trust locks that it has lost
+     * @param lacksKeys whether the node has no keys to verify the login tokens of users
+     * @param grantPauseMillis how much longer grants are paused, because clients may still rely on grants that a shard has lost
      */
     record Observation(
             boolean isDiskStalled,
@@ -62,7 +62,10 @@ final class ServiceRules {
             long grantPauseMillis,
             Peers peers) {
 
-        /** For how many shards the node can serve clients. Its own replicas do not matter, because any node can lead. */
+        /**
+         * For how many shards the node can serve clients. Its own replicas do not matter, because it forwards requests to the shard's
+         * leader on whichever node that is.
+         */
         int servedShards() {
             return lacksKeys || peers.isDuplicateName || !peers.olderFormat.isEmpty() ? 0 : shards.served();
         }
@@ -98,7 +101,7 @@ final class ServiceRules {
                 true, false, Set.of(), Set.of(), true, true, "", "", Set.of(), false, ClusterHealth.SINGLE_NODE);
     }
 
-    /** @param startMillis on the clock of {@link #evaluate} */
+    /** @param startMillis when the node started, on the same clock as the times that are passed to {@link #evaluate} */
     ServiceRules(long startMillis) {
         readyAtMillis = startMillis;
         keptUpAtMillis = startMillis - SETTLE_MILLIS;

@@ -18,8 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One backup's copy of a shard, with the rules for choosing the latest of several copies. Log positions can only be compared within one
- * bootstrap, because they start again with each.
+ * One backup's copy of a shard, with the rules for choosing the latest of several copies. Log positions can only be compared between copies
+ * with the same bootstrap (the initial configuration of the Raft group), because each new group starts a new log. A <em>recovery</em> is a
+ * new group that was started from the last surviving copy of an older one.
  *
  * <pre>
  * the bootstraps of two copies                 | the later copy

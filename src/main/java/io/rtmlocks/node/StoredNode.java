@@ -54,7 +54,10 @@ public final class StoredNode {
         return shards;
     }
 
-    /** The bootstrap of a shard, which a member of a cluster also knows if it has no replica. Null if the folder has none. */
+    /**
+     * The stored bootstrap (the initial configuration of the Raft group) of a shard, or null if the folder has none. A cluster node stores
+     * it even for shards of which it has no replica.
+     */
     @Nullable
     ShardBootstrap bootstrapOf(int shard) throws StorageException {
         try {
@@ -91,7 +94,7 @@ public final class StoredNode {
         return state().isClusterMember();
     }
 
-    /** Whether the folder says which node it belongs to. If not, a node of a cluster needs a new folder. */
+    /** Whether the node's own metadata in the folder is present and intact. If not, a cluster node must start with a new folder. */
     public boolean isNodeKnown() {
         return state != null
                 && folder.shards().entrySet().stream()

@@ -8,7 +8,7 @@
  *       loops
  *   <li>Is a node ready, and should it get traffic? {@link ServiceRules}, {@link ServiceMonitor}
  *   <li>What happens to the data on disk when a shard is bootstrapped again? {@link ReplicaRecovery}
- *   <li>Which node should lead a shard? {@link LeaderBalancer}, which moves no leader for balance while a node is down
+ *   <li>Which node should lead a shard? {@link LeaderBalancer}, which suspends balancing while a node is down
  * </ul>
  *
  * <p>Every node has a replica object for every shard. If the node is not in that shard's Raft group, the replica stays empty until a leader

@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The commands that a leader has accepted from gateways but not yet appended to its log. Also decides which requests it accepts.
  *
- * <p>Once the backlog fills the {@linkplain ShardLog#room room of the log}, new work is refused immediately. Other commands are always
- * accepted, and wait here in order: reports about sessions, requests that keep or free a lock, removals, and all requests of owners and
- * waiters. An overloaded shard therefore stays responsive for the sessions that could lose a lock. Confined to the shard's context.
+ * <p>Once this queue has as many commands as the log has {@linkplain ShardLog#room room} for, reads and requests that may add state are
+ * refused immediately. Other commands are always accepted, and wait here in order: reports about sessions, requests that keep or free a
+ * lock, removals, and all requests of owners and waiters. An overloaded shard therefore stays responsive for the sessions that could lose a
+ * lock. Confined to the shard's context.
  */
 final class CommandQueue {
 
@@ -57,8 +58,9 @@ final class CommandQueue {
 
     private boolean mayBeShed(Command.ClientRequest command) {
         Demand demand = table.demandOf(command);
-        // A session's release is never shed, even if it looks futile, because a command in this queue may still grant the session that
-        // lock. A futile request for a lease can be shed, because a lease has been granted before its client knows its id.
+        // Some requests look futile, such as the release of a lock that the sender does not own. A session's release is
+        // still never shed, because an earlier command in this queue may grant it that lock. A request for an unknown
+        // lease can be shed: a client learns a lease's id only after the grant, so that grant cannot still be queued.
         boolean isFutileOrRead = command.isReadOnly() || command.request() instanceof Request.OfLease;
         return command.caller().requestId() != 0
                 && (demand == Demand.GROWTH || (demand == Demand.OTHER && isFutileOrRead));
@@ -74,7 +76,10 @@ final class CommandQueue {
         return entries.poll();
     }
 
-    /** Whether the gateway has told the client by now that this request has timed out, so that nobody waits for it. */
+    /**
+     * Whether the request can be dropped, because it has been queued for so long that its gateway has already reported a timeout to the
+     * client.
+     */
     boolean isAbandoned(Entry entry, long nowMillis) {
         return nowMillis - entry.receivedMillis >= Times.REPLY_MILLIS
                 && entry.command instanceof Command.ClientRequest request

@@ -36,7 +36,10 @@ final class EffectRouter {
 
     private String originGateway = "";
 
-    /** Sends the effects for one gateway, with the commit time of the first. Returns the batch, or null if the gateway has no stream. */
+    /**
+     * Sends a batch of effects to one gateway, with the time at which the round's first effect was committed. Returns the batch, or null if
+     * the gateway has no open stream to this leader.
+     */
     interface Sender {
         @Nullable
         EffectBatch send(String gateway, List<Effect> effects, long committedNanos);
@@ -62,7 +65,11 @@ final class EffectRouter {
         return Math.min(queueNotifier.nextNoticeMillis(), lockLostBarrier.deadlineMillis(nowMillis));
     }
 
-    /** Collects the effects of one command, which this gateway sent. */
+    /**
+     * Collects the effects of one command.
+     *
+     * @param gateway the gateway that sent the command
+     */
     void route(String gateway, List<Effect> effects) {
         originGateway = gateway;
         for (Effect effect : effects) {
@@ -92,7 +99,8 @@ final class EffectRouter {
             subscribedGateways.add(answer.snapshot(), gateway);
             collect(gateway, subscribedGateways.reduce(answer));
         } else if (effect instanceof Effect.OfflineApplied && !gateway.equals(originGateway)) {
-            // If two gateways took the session over at once, the gateway that still has the client must announce the session again.
+            // One gateway has taken the session offline, but the table had it on another. That happens when both took
+            // the session over at once. Tell both, so that whichever still has the client reports it online again.
             collect(originGateway, effect);
             collect(gateway, effect);
         } else if (effect instanceof Effect.PositionReported reported) {

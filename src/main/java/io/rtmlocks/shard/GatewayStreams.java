@@ -19,11 +19,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's streams, one for each gateway. A stream is the numbered sequence of messages between the two (see {@link CommandBatch}). With
- * each stream, the leader keeps the rights of that gateway's sessions.
+ * A leader's streams, one for each gateway. A stream is the numbered sequence of messages between the leader and that gateway (see
+ * {@link CommandBatch}). With each stream, the leader keeps the rights of that gateway's sessions.
  *
- * <p>Effects for a gateway without a stream are dropped: the gateway starts a stream and sends its pending requests again. Confined to the
- * shard's context.
+ * <p>Effects for a gateway without a stream are dropped. That is safe, because the gateway will start a new stream and send its pending
+ * requests again. Confined to the shard's context.
  */
 final class GatewayStreams {
 
@@ -97,7 +97,10 @@ final class GatewayStreams {
         return stream != null && stream.sessionsWithoutRoom.contains(sessionId);
     }
 
-    /** Whether a later batch of the gateway has already arrived, which may have subscribed to the channel again. */
+    /**
+     * Whether the message is outdated, because a batch that the gateway sent after it has already arrived. That batch may have subscribed
+     * to the channel again.
+     */
     boolean isOvertaken(CommandBatch.NoSubscribers message) {
         GatewayStream stream = byGateway.get(message.gateway());
         return stream != null && (stream.id != message.stream() || stream.receivedMessages > message.sentMessages());
@@ -212,7 +215,7 @@ final class GatewayStreams {
         gateways().stream().filter(isRetained.negate()).forEach(this::close);
     }
 
-    /** The position of each stream, by the node of its gateway. */
+    /** How many messages each stream has received and sent so far, grouped by the node of its gateway. */
     Map<String, List<LeaderAnnouncement.StreamPosition>> positionsByNode() {
         Map<String, List<LeaderAnnouncement.StreamPosition>> positions = new HashMap<>();
         byGateway.forEach((gateway, stream) -> positions
@@ -230,8 +233,8 @@ final class GatewayStreams {
         private final Set<String> sessionsWithoutRoom = new HashSet<>();
 
         /**
-         * The sessions that have sent a request that may wait for a lock. The table may not have applied that request yet, and their rights
-         * are needed to check the wait when it does.
+         * The sessions that have sent a request that may wait for a lock. Their rights are stored even if memory is short, because the
+         * leader checks each new wait against them. The table cannot identify these sessions until it has applied their requests.
          */
         private final Set<String> possibleWaiters = new HashSet<>();
 

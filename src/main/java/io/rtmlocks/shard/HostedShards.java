@@ -36,7 +36,7 @@ public final class HostedShards {
     private final Map<Integer, Future<String>> deployments = new ConcurrentHashMap<>();
 
     /**
-     * @param limits of the shards that this node leads
+     * @param limits the limits for the shards that this node leads
      * @param clocks gives each shard a clock of its own
      * @param grants records the longest ttl of any lock, so that the node knows how long to pause grants after a restart
      */

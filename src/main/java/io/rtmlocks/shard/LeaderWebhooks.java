@@ -21,7 +21,11 @@ public final class LeaderWebhooks {
     /** The timeout for skipping or resending an event. It expires before the node that forwarded the operator's request stops waiting. */
     private static final long ACTION_MILLIS = 4_000;
 
-    /** @param problem empty if the action is done */
+    /**
+     * The outcome of skipping or resending an event.
+     *
+     * @param problem what went wrong; empty if the action succeeded
+     */
     public record Result(Kind kind, String problem) {
         private static final Result DONE = new Result(Kind.DONE, "");
 
@@ -71,7 +75,10 @@ public final class LeaderWebhooks {
         return deliveries.stream().flatMap(each -> each.refusals().stream()).toList();
     }
 
-    /** Skips an event that has not been delivered. The webhook's receiver gets a gap notice instead. */
+    /**
+     * Skips an event that has not been delivered. The webhook's receiver gets a gap notice instead, a message which says that it has missed
+     * events.
+     */
     public Future<Result> skip(String webhook, String eventId) {
         return withEvent(webhook, eventId, (delivery, entry) -> {
             if (!delivery.isPending(entry)) {

@@ -17,8 +17,8 @@ import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
- * The latest events and ended holds of the locks of a shard, for operators. No decision depends on it, so it is not part of the replicated
- * table, and unlike the journal it covers every channel.
+ * The latest events and ended holds (periods of ownership) of a shard's locks, for operators and for wait estimates. No decision about a
+ * lock depends on this history, so it is not part of the replicated table, and unlike the journal it covers every channel.
  *
  * <p>Every replica keeps a history, so a failover loses nothing. A replica that installs a snapshot starts with an empty one. When the
  * records take too much memory, the history of the least recently used lock is evicted.
@@ -47,7 +47,7 @@ public final class LockHistory {
 
     private record Records(Deque<LockEvent> events, Deque<Hold> holds) {}
 
-    /** @param bytesMax for the events and holds of all locks together */
+    /** @param bytesMax supplies the memory limit for the events and holds of all locks together */
     LockHistory(LongSupplier bytesMax) {
         this.bytesMax = bytesMax;
     }

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  */
 final class LockLostBarrier {
 
-    /** Many times the round trip between two nodes. */
+    /** How long to wait for a gateway's acknowledgement. This is many times the round trip between two nodes. */
     static final long ACK_TIMEOUT_MILLIS = 200;
 
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -49,9 +49,11 @@ final class LockLostBarrier {
     }
 
     /**
-     * Takes the {@code LOCK_LOST} effects out of one gateway's list, so that they can be sent first. This is needed when several gateways
-     * have losses, because the remaining effects may be later than a loss at another gateway. The other effects for the same sessions are
-     * taken too, to keep each session's order, but only up to its next snapshot, which must not overtake earlier events of its channel.
+     * Removes and returns the {@code LOCK_LOST} effects in one gateway's list, so that they can be sent first. This is needed when owners
+     * on several gateways have lost locks: the rest of this list must not reach clients before another gateway's {@code LOCK_LOST} does.
+     *
+     * <p>The other effects for a session that has lost a lock are taken too, so that the session gets its effects in order. That stops at
+     * the session's next channel snapshot, which must not overtake the channel's earlier events that stay in the list.
      */
     static List<Effect> takeLockLostEffects(List<Effect> effects) {
         Set<String> sessionIds = new HashSet<>();
@@ -87,7 +89,10 @@ final class LockLostBarrier {
         return !unacknowledged.isEmpty();
     }
 
-    /** @return when the barrier opens at the latest, on the clock that shows {@code nowMillis}; {@code Long.MAX_VALUE} if it is open */
+    /**
+     * @return when the wait for acknowledgements times out, on the same clock as {@code nowMillis}; {@code Long.MAX_VALUE} if none is
+     *     awaited
+     */
     long deadlineMillis(long nowMillis) {
         return unacknowledged.isEmpty()
                 ? Long.MAX_VALUE

@@ -25,8 +25,9 @@ final class LostGateways {
     static final int SESSIONS_PER_SLICE = 500;
 
     /**
-     * A new leader waits this long before it counts any gateway as down. An election that is triggered by a refused connection can finish
-     * this much sooner than one triggered by missing heartbeats, while the previous leader is still acknowledging messages.
+     * A new leader waits this long before it counts any gateway as down. If a refused connection triggered the election, the leader may
+     * have been elected this much sooner than after a heartbeat timeout. During that time, the previous leader may still be acknowledging
+     * gateways' messages, so their clients still believe that they are online.
      */
     static final long EARLY_ELECTION_MILLIS = 2 * NodePulses.PERIOD_MILLIS;
 
@@ -47,7 +48,9 @@ final class LostGateways {
         this.append = append;
     }
 
-    /** Called periodically. */
+    /**
+     * Notes which gateways are down, and takes a gateway's sessions offline once it has been down for long enough. Call it periodically.
+     */
     void sweep(long nowMillis) {
         sweepMillis = nowMillis;
         Set<String> gateways = table.onlineGateways();

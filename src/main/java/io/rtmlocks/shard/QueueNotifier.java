@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Publishes queues, tells owners who waits, and sends waiters their positions, at most four times a second for each lock
- * (protocol/channels.md).
+ * Reports changes of a lock's wait queue: subscribers get the queue, owners learn who is waiting, and waiters get their positions. Such a
+ * <em>notice</em> is sent at most four times a second for each lock (protocol/channels.md).
  *
  * <p>A change is published at once if the last notice is at least one interval old, else at the end of the interval. Confined to the
  * shard's context.
@@ -87,7 +87,7 @@ final class QueueNotifier {
         }
     }
 
-    /** The session's waiters get their positions again, even in a queue that nobody else observes. */
+    /** Sends a resumed session the positions of its waiting requests again, even if no subscriber or owner is watching those queues. */
     void onResumed(Effect.Resumed resumed) {
         for (LockView.QueuedRequest wait : resumed.queuedRequests()) {
             LockRef key = new LockRef(wait.channel(), wait.lockName());

@@ -14,9 +14,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calculates the {@link StateQuota} of a shard for its leader. The shards of a node share one {@link StateBudget} without coordination:
- * each may grow by a fraction of the free space, and gets a new quota before it has used that up. One busy shard can therefore take nearly
- * the whole budget, and all shards slow down as the node fills. The share of a user is divided in the same way.
+ * Calculates the {@link StateQuota} of a shard for its leader. The quota limits the memory that the shard's lock table may use. The shards
+ * of a node share one memory budget ({@link StateBudget}) without coordination: each may grow by a fraction of the free space, and gets a
+ * new quota before it has used that up. One busy shard can therefore take nearly the whole budget, and all shards slow down as the node
+ * fills. The part of the budget that one user may take is divided among the shards in the same way.
  *
  * <p>A new quota takes effect only after the commands that are already in the log. To keep these from exhausting the old quota, the leader
  * holds back further commands while the pending ones could add too much. A burst is then served in portions instead of being refused.
@@ -26,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class QuotaKeeper {
 
     /**
-     * A shard may grow by twice its equal share of the free space, since few shards are busy at once. Dividing by at least this many shards
-     * limits that growth to half of the free space.
+     * A shard may grow by twice the free space divided by the number of shards, since few shards are busy at once. The divisor is at least
+     * this number, so that even on a node with few shards, one quota allows at most half of the free space.
      */
     private static final int SHARDS_MIN = 4;
 
@@ -46,7 +47,10 @@ final class QuotaKeeper {
     private static final int REPLY_ROOM_DIVISOR = 3;
     private static final long SPARE_REPLY_BYTES_MIN = 8 * 1024;
 
-    /** Commands that are appended but not yet applied may add this fraction of the shard's even share. */
+    /**
+     * Limits the state that commands may add while they are appended but not yet applied. The limit is the node's budget divided by its
+     * number of replicas, and then by this number.
+     */
     private static final int UNDER_WAY_DIVISOR = 8;
 
     /**
@@ -64,7 +68,10 @@ final class QuotaKeeper {
     private final int shard;
     private final StateBudget budget;
 
-    /** For each gateway of another node, the size of this node's state at which the other node is full, if both grow equally. */
+    /**
+     * For each gateway on another node: the memory that this node's state used when the gateway last reported, plus the free memory of that
+     * other node. If both nodes grow equally, the other node is full when this node's state reaches that size.
+     */
     private final Map<String, Long> bytesMaxByGateway = new HashMap<>();
 
     private long bytesMax;
@@ -94,7 +101,7 @@ final class QuotaKeeper {
         reportsSeen = -1;
     }
 
-    /** Whether the pending commands could add so little state that the leader may append another one. */
+    /** Whether the leader may append another command. False while the appended but unapplied commands could add too much state. */
     boolean takesCommands() {
         return bytesMax == 0 || bytesUnderWay <= budget.bytesMax() / budget.replicas() / UNDER_WAY_DIVISOR;
     }
@@ -110,14 +117,14 @@ final class QuotaKeeper {
         isRenewing &= !(command instanceof Command.QuotaChanged);
     }
 
-    /** The log has lost commands. */
+    /** Forgets all pending commands, because the log has dropped some of them. */
     void onDropped() {
         bytesUnderWay = 0;
         isRenewing = false;
     }
 
     /**
-     * Gives the table a new quota if it needs one, and none is under way.
+     * Gives the table a new quota if it needs one, unless an earlier change of the quota has yet to be applied.
      *
      * @param append appends a command to the log, returns whether the log accepted it
      */
@@ -192,8 +199,8 @@ final class QuotaKeeper {
     }
 
     /**
-     * Calculates the limit per user. The table has a single limit for all users, so this is the highest that any user needs. It always lets
-     * a user grow enough to be listed among the ledger's large users.
+     * Calculates the limit per user. The table has a single limit for all users, so this is the highest that any user needs. Only the users
+     * that the ledger lists as large are considered individually, so the limit always lets a user grow enough to get on that list.
      */
     private Limit userLimit(StateLedger ledger) {
         Limit highest = new Limit(
@@ -216,7 +223,7 @@ final class QuotaKeeper {
             return usedBytes + roomBytes;
         }
 
-        /** A small difference is not worth a log entry. */
+        /** Whether the quota in force is close enough to this limit to stay. Each change of the quota costs a log entry. */
         boolean isCloseTo(long presentBytesMax) {
             return presentBytesMax >= bytesMax() - roomBytes / RENEWAL_DIVISOR
                     && presentBytesMax <= bytesMax() + roomBytes / 2;

@@ -28,7 +28,10 @@ final class SettingsKeeper {
         raiseVersion();
     }
 
-    /** While the nodes have different settings, the strictest apply. Called periodically. */
+    /**
+     * Updates the table's format version and limits. If the nodes are configured with different limits, the strictest apply. Call it
+     * periodically.
+     */
     void sweep() {
         raiseVersion();
         TableLimits limits = gatewayStreams.strictestLimits(bus.liveNodes().addresses());
@@ -47,7 +50,10 @@ final class SettingsKeeper {
         }
     }
 
-    /** Applies this node's limits and journal settings as soon as the table's format supports them, without waiting for other nodes. */
+    /**
+     * Merges this node's limits and journal settings into the table's, without waiting for the other nodes to report theirs. Of two limits,
+     * the stricter applies. Settings that the table's format does not support yet are left out.
+     */
     void applyOwnLimits() {
         TableLimits own = bus.shared().limits();
         if (own != null) {

@@ -9,7 +9,7 @@ import io.rtmlocks.shard.log.ShardLog;
 /**
  * The size and the load of a replica.
  *
- * @param isMember whether this node has a replica at all; it runs a verticle for the other shards too
+ * @param isMember whether this node is in the shard's Raft group. A node also runs an empty replica for each of the other shards
  * @param isLeader whether it leads its shard
  * @param table the size of the table, 0 on a follower
  * @param journal the size of the journal, 0 on a follower

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader of a shard for one term. It accepts commands from gateways, appends them to the log, and sends their effects back.
  *
- * <p>It starts without any knowledge of the gateways, which send their state when they get its announcement. Confined to the
- * shard's context.
+ * <p>A new leader knows nothing about the gateways. It announces itself to all nodes, and each gateway then sends it its sessions, pending
+ * requests and subscriptions. Confined to the shard's context.
  */
 final class ShardLeader {
 
@@ -69,8 +69,8 @@ final class ShardLeader {
     private long audienceBytes;
 
     /**
-     * @param termScope runs a task immediately, and ends the leader's term if the task throws. The caller also wraps its own calls to this
-     *     leader in it
+     * @param termScope runs a task immediately, and ends the leader's term if the task throws. The caller must run its own calls to this
+     *     leader in the same executor
      */
     ShardLeader(
             int shard,
@@ -154,7 +154,10 @@ final class ShardLeader {
         return queue.size();
     }
 
-    /** A table that is new, or comes from older data, serves nobody until {@link SettingsKeeper} has raised its version. */
+    /**
+     * Whether the table's format is recent enough to serve clients. A table that is new, or comes from older data, has an old format until
+     * {@link SettingsKeeper} raises it.
+     */
     private boolean isServing() {
         return table.version() >= FormatVersion.PREVIOUS;
     }
@@ -234,7 +237,10 @@ final class ShardLeader {
         }
     }
 
-    /** Ends the stream when the log refuses a command. The gateway starts a new one and sends the command again. */
+    /**
+     * Passes a command to the log. If the log refuses it, ends the gateway's stream, so that the gateway starts a new stream and sends the
+     * command again.
+     */
     private void append(CommandBatch batch, Command command) {
         String gateway = batch.gateway();
         quota.beforeAppend(command);
@@ -252,15 +258,16 @@ final class ShardLeader {
     }
 
     /**
-     * Answers a read without a log entry. If the read throws, or the table has skipped a command and the log has not confirmed that yet,
-     * the read is appended to the log instead. The log's failure handling covers both cases.
+     * Answers a read without a log entry. In two cases the read is appended to the log like any other command instead: if it throws, or if
+     * the table has skipped a failed command and the log has not confirmed that skip yet. {@code ReplicaTable} then handles the exception,
+     * or holds the reply back until the skip is confirmed.
      */
     void read(Moment moment, String gateway, Command command) {
         List<Effect> effects;
         try {
             effects = table.skipped().isSettled() ? table.read(moment, command) : null;
         } catch (RuntimeException e) {
-            // Expected: a read changes nothing, and the log repeats it as a command.
+            // Expected: a read changes nothing, so the table is intact. The read is retried through the log below.
             effects = null;
         }
         if (effects == null) {
@@ -309,7 +316,10 @@ final class ShardLeader {
         }
     }
 
-    /** The log has lost a command of this gateway. The gateway starts a new stream and sends it again. */
+    /**
+     * Called when the log has lost a command of this gateway. Closes the gateway's stream, so that the gateway starts a new one and sends
+     * the command again.
+     */
     void onCommandsDropped(String gateway) {
         isTickPending = false;
         quota.onDropped();
@@ -348,7 +358,7 @@ final class ShardLeader {
         flush();
     }
 
-    /** Sends the effects in the next turn, and appends what the log has room for by then. */
+    /** In the next turn of the event loop, appends as many queued commands as the log has room for, and sends the collected effects. */
     private void scheduleFlush() {
         if (!isAppending && !isFlushScheduled) {
             isFlushScheduled = true;
@@ -359,7 +369,10 @@ final class ShardLeader {
         }
     }
 
-    /** Sends the effects, and schedules what is due next: a notice of a queue, or a tick for the table. */
+    /**
+     * Sends the collected effects, and sets the timer for whichever is due first: sending delayed effects, or the {@code Tick} command for
+     * the table's next deadline.
+     */
     private void flush() {
         if (isClosed) {
             return;
@@ -386,7 +399,10 @@ final class ShardLeader {
         }
     }
 
-    /** Announces the leader again, raises the version if possible, and forgets gateways that are down. Called periodically. */
+    /**
+     * Periodic upkeep: forgets gateways that are down, updates the table's settings and quota, and tells all nodes again that this replica
+     * leads.
+     */
     void sweep() {
         LiveNodes liveNodes = bus.liveNodes();
         gatewayStreams.retainGateways(liveNodes::isLive);
@@ -401,8 +417,8 @@ final class ShardLeader {
         announce();
         lostGateways.sweep(clock.millis());
         if (table.lastIndex() == indexAtLastSweep && queue.size() > 0) {
-            // A stalled log never has room again. Appending anyway makes it refuse the commands, which empties the
-            // queue.
+            // Nothing was applied since the last sweep, so the log is stalled and may never report room again. Append
+            // regardless of its room, so that the queue drains. At its hard limit, the log refuses the commands.
             appendQueued(queue.size(), () -> true);
         }
         indexAtLastSweep = table.lastIndex();

@@ -77,7 +77,10 @@ public final class ShardMeters {
         }
     }
 
-    /** Counts refusals and wait times. A reply with another timestamp is a cached reply to a retry, and has been counted already. */
+    /**
+     * Counts refusals and wait times. A reply whose timestamp differs from the command's is a cached reply to a retry, and has been counted
+     * already.
+     */
     private void count(StampedReply reply, Moment now) {
         if (reply.utcMillis() != now.utcMillis()) {
             return;

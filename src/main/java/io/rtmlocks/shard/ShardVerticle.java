@@ -335,7 +335,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         return replica.isVoter();
     }
 
-    /** Whether the replica is part of the shard's group. Others are empty, and wait until a leader adds them. */
+    /** Whether the replica is a member of the shard's Raft group. If not, it stays empty until a leader adds it. */
     public boolean isMember() {
         return log.isMember();
     }
@@ -414,7 +414,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         return history;
     }
 
-    /** @return the time of the clock for the table's deadlines */
+    /** @return the current time on the clock that measures the table's deadlines */
     public long nowMillis() {
         return clock.millis();
     }

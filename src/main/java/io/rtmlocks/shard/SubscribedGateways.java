@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The gateways that have subscribers, by channel and kind of event. A new leader starts without any and learns them from new snapshots. */
+/**
+ * The gateways that have subscribers, by channel and kind of event. A new leader starts with none, and adds each gateway when that gateway
+ * asks for a channel's snapshot.
+ */
 final class SubscribedGateways {
 
     private final Map<ChannelKey, Audience> byChannel = new HashMap<>();
@@ -28,7 +31,7 @@ final class SubscribedGateways {
     private static final class Audience {
         private final Map<EventKind, List<String>> gatewaysByKind = new EnumMap<>(EventKind.class);
 
-        /** Null until a gateway keeps a copy of the locks. */
+        /** Works out which locks a gateway's cached copy of this channel lacks. Null until a gateway says that it keeps such a copy. */
         private LockListSync.@Nullable Source source;
 
         private long sourceBytes;
@@ -58,7 +61,7 @@ final class SubscribedGateways {
         return byChannel.computeIfAbsent(channel, key -> new Audience());
     }
 
-    /** The gateway gets this snapshot, and from now on the events of the kinds in it. */
+    /** Subscribes the gateway to each kind of event (locks, storage or queues) whose state this snapshot contains. */
     void add(Effect.SubscriptionStarted snapshot, String gateway) {
         if (snapshot.locks() != null) {
             add(snapshot.channel(), EventKind.LOCK, gateway);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-/** The log has accepted the request of an operator, and its leader can no longer tell whether it is committed. */
+/** An operator's request was appended to the log, but the leader that appended it can no longer tell whether it was committed. */
 public final class UnknownOutcomeException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

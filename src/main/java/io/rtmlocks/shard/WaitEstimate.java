@@ -9,9 +9,9 @@ import java.util.List;
 /**
  * Estimates how much longer a waiter will wait, based on how long recent owners held the lock.
  *
- * <p>There is no estimate while it would be a guess: after fewer than {@value #HOLDS_MIN} holds, when the upper quartile of the hold times
- * is more than {@value #SPREAD_MAX} times the lower one, when the present owner has held the lock longer than any of them, and for a shared
- * lock.
+ * <p>There is no estimate when it would be unreliable: when the lock has been held fewer than {@value #HOLDS_MIN} times before, when the
+ * upper quartile of the hold times is more than {@value #SPREAD_MAX} times the lower one, when the present owner has held the lock longer
+ * than any recent owner, and for a shared lock.
  *
  * @param typicalMillis the median hold time
  * @param leftMillis how much longer the present owner is expected to hold the lock

@@ -13,11 +13,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the waiting requests of a session against its current rights. The leader has to do this, because a wait outlives the gateway at
- * which it began, and only the table has the original request. A <em>verdict</em> is the command that ends or demotes a wait.
+ * Checks the waiting requests of a session against its current rights. The leader has to do this, because a wait continues when its session
+ * moves to another gateway, and only the table has the original request. If a wait is no longer allowed, the result is a <em>verdict</em>:
+ * a {@link Command.WaitForbidden} that ends the wait, or only withdraws its request to take the lock over.
  *
- * <p>The check runs when new rights arrive and when a session comes online. It runs again after commands that may have been in the log but
- * not yet applied at that moment.
+ * <p>The check runs when new rights arrive and when a session comes online. That misses waits whose commands are in the log but not applied
+ * yet, so the check runs again after such commands are applied.
  */
 final class WaitRights {
 
@@ -48,7 +49,11 @@ final class WaitRights {
         return granted == null ? List.of() : onRights(granted);
     }
 
-    /** @param gateway the one that sent the command */
+    /**
+     * Checks the waits that a command has just started, changed or brought online, and returns a command for each that is not allowed.
+     *
+     * @param gateway the gateway that sent the command
+     */
     List<Command.WaitForbidden> onApplied(String gateway, Command command) {
         if (command instanceof Command.SessionOnline online) {
             return onOnline(gateway, online);
@@ -66,9 +71,10 @@ final class WaitRights {
     }
 
     /**
-     * A gateway resends a waiting request even if the session has lost the right to it, because the table may already have granted it.
+     * Handles a request that the session's rights do not allow. If it may wait for a lock, it cannot simply be refused: it may be the retry
+     * of a request that the table queued or granted before the rights changed.
      *
-     * @return the verdict that takes the place of such a request; null for a request that the leader simply refuses
+     * @return a command that ends the wait, or repeats its outcome; null if the leader can simply refuse the request
      */
     @Nullable
     Command inPlaceOf(Command.ClientRequest forbidden) {

@@ -16,8 +16,9 @@
  *   <li>What happens when a command throws an exception? {@code shard.log.ReplicaTable}
  * </ul>
  *
- * <p>A table that is new, or was stored by an older release, has an older format. Its leader raises that to the format of the previous
- * release before it announces itself, and to the current one once every node knows it ({@link SettingsKeeper}).
+ * <p>A table that is new, or was stored by an older release, has an older format. Before the leader serves clients, it raises the table to
+ * the format of the previous release. It raises the table to the current format once every node supports that format
+ * ({@link SettingsKeeper}).
  */
 @NullMarked
 package io.rtmlocks.shard;

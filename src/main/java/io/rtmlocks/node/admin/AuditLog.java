@@ -31,7 +31,7 @@ final class AuditLog {
         this.utcMillis = utcMillis;
     }
 
-    /** @param details see {@link AdminRequest#auditDetails} */
+    /** @param details the action, its target, who asked for it and its result, from {@link AdminRequest#auditDetails} */
     synchronized void add(JsonObject details) {
         LoggingEventBuilder event = LogEvent.OPERATOR_ACTED.on(LOG);
         for (Map.Entry<String, Object> detail : details) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Queries all nodes and merges their replies into a view of the whole cluster. If two nodes claim to lead a shard, the one with the higher
- * term counts. Only a leader knows the state of a shard; without one, the view has {@link Gaps}.
+ * term counts. Only a leader knows the state of a shard; a response lists the shards whose leader did not reply as missing ({@link Gaps}).
  */
 record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queries) {
 
@@ -287,7 +287,11 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         return new ShardMap(config.cluster().shards()).shardOf(NodeQuery.channel(position));
     }
 
-    /** @param replies to a query of the kind {@link Kind#LOCK} */
+    /**
+     * Reports the lock's shard as missing if its leader has not replied.
+     *
+     * @param replies the replies to a query of the kind {@link Kind#LOCK}
+     */
     private Gaps gapsOfLock(Replies replies, JsonObject position) {
         boolean hasLeader = replies.byAddress().values().stream().anyMatch(ClusterView::isLeader);
         return replies.lacking(shard -> !hasLeader && shard == shardOf(position));
@@ -343,7 +347,11 @@ record ClusterView(Config config, AdminNode node, NodeBus bus, NodeQueries queri
         });
     }
 
-    /** @param event see {@link AdminRequest#event} */
+    /**
+     * Skips or resends a webhook event, on the leader of the event's shard.
+     *
+     * @param event the webhook's name, the event's id and its shard, from {@link AdminRequest#event}
+     */
     Future<JsonObject> executeOnEvent(Kind kind, JsonObject event) {
         int shard = event.getInteger("shard");
         if (shard >= config.cluster().shards()) {

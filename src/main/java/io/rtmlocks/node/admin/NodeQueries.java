@@ -126,7 +126,7 @@ record NodeQueries(Vertx vertx, NodeBus bus, int shardCount, NodeQueryHandler qu
         return List.copyOf(silent);
     }
 
-    /** Finds the shards that have no leader. A response that this node builds from its own state may lack their part. */
+    /** Finds the shards that have no leader. A response that this node builds from its own state may lack the data of those shards. */
     Future<Gaps> shardGaps() {
         return queryAll(NodeQuery.of(NodeQuery.Kind.NODE)).map(replies -> replies.ofShards());
     }

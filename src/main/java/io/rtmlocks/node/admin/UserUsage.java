@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 
 /**
  * Reports the resources that users consume on this node and in the shards that it leads, and merges the reports of all nodes. Counts are
- * summed. Each limit applies to a single node or shard, so the nearest limit is taken from the node or shard where the user is closest to a
- * limit.
+ * summed. The percentage of a limit that a user has reached is not summed, because each limit applies to a single node or shard. The
+ * highest percentage is reported instead, with the name of that limit.
  */
 record UserUsage(Config config, AdminNode node, StateBudget stateBudget) {
 

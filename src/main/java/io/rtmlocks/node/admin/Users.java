@@ -28,7 +28,7 @@ record Users(AdminNode node, NodeQueries queries) {
 
     /** The sessions that a sign-out has found, and the result of blocking the user. */
     record SignedOut(Replies sessions, BlockResult result) {
-        /** @throws AdminException unless all shards have the block */
+        /** @throws AdminException unless all shards have confirmed that the user is blocked */
         JsonObject asDisconnect() {
             UserBlock unused = blockOf(result);
             return disconnected(sessions, "sessions");
@@ -138,7 +138,7 @@ record Users(AdminNode node, NodeQueries queries) {
         });
     }
 
-    /** @throws AdminException unless all shards have the block */
+    /** @throws AdminException unless all shards have confirmed that the user was blocked or unblocked */
     private static UserBlock blockOf(BlockResult result) {
         return switch (result.outcome()) {
             case DONE -> Objects.requireNonNull(result.block());

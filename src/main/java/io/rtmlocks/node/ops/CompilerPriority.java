@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Lets the JVM's optimizing compiler give way to the threads that serve clients, from the first time that a crowd is at the node or on its
- * way: the node has {@value #CROWD} clients, or the cluster has lost a node.
+ * Lowers the priority of the JVM's optimizing compiler threads, for good, once the node has {@value #CROWD} clients or the cluster has lost
+ * a node, whose clients will reconnect to the others.
  *
- * <p>For speed: a crowd has seconds to log in or resume. That runs code which has hardly run before, and on two cores the compiler then
- * takes half of the processor time. The priority is not lowered from the start, because a node that a few clients keep busy would take
- * minutes longer to reach its full speed, and only root could raise it again.
+ * <p>Many clients may then have to log in or resume within seconds. That runs code which has hardly run before, and on two cores the
+ * compiler then takes half of the processor time. The priority is not lowered from the start, because a node that a few clients keep busy
+ * would take minutes longer to reach its full speed, and only root could raise it again.
  *
  * <p>Java has no call for this, so it needs Linux and {@code renice}. Elsewhere it does nothing.
  */
 public final class CompilerPriority {
 
-    /** A tenth of the weight of other threads. */
+    /** At this nice value, Linux gives a thread about a tenth of the CPU share of a normal thread. */
     private static final int NICENESS = 10;
 
     private static final int CROWD = 500;

@@ -33,7 +33,8 @@ public final class IdleMemory {
                 setDefault(jvm, "MinHeapFreeRatio", FREE_PERCENT_MIN);
             }
         } catch (IllegalArgumentException refused) {
-            // The JVM lacks these options, or the operator's MaxHeapFreeRatio is below our minimum. The node works without them.
+            // The JVM lacks these options, or the operator's MaxHeapFreeRatio is below our minimum. The node works
+            // without them.
         }
     }
 

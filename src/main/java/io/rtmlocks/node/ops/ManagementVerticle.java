@@ -244,7 +244,7 @@ public final class ManagementVerticle extends VerticleBase {
         return state;
     }
 
-    /** Formats the metrics on a worker thread, because it can block an event loop for too long. */
+    /** Formats the metrics on a worker thread, because formatting them could block an event loop for too long. */
     private void scrape(HttpServerRequest request) {
         refreshMetrics
                 .get()

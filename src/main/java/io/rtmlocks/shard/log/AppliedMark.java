@@ -7,12 +7,14 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Marks the last log entry that an earlier process may have applied and acknowledged to clients. If a command up to the mark throws during
- * replay, the fault is in this process, and {@link ReplicaTable} does not let the shard skip it.
+ * Marks the last log entry that an earlier process of this node may have applied and acknowledged to clients. A shard normally skips a
+ * command that throws. But if a command up to the mark throws during replay, clients may rely on its earlier result, so
+ * {@link ReplicaTable} does not let the shard skip it.
  *
- * <p>A replica stores the index of the last entry that it has applied with no unconfirmed skips, together with the release that applied it.
- * The same release gives the same results, so a later entry that throws was never acknowledged. For another release, and for a log without
- * a mark, every stored entry may have been acknowledged. Confined to the shard's context.
+ * <p>A replica stores the index of its last applied entry whenever its table agrees with the log on which commands are skipped. It also
+ * stores its release. If the same release reads the mark, that index is used: a later command that throws now would have thrown before too,
+ * and so was never acknowledged. If another release reads it, or there is no mark, every stored entry counts as possibly acknowledged.
+ * Confined to the shard's context.
  */
 public final class AppliedMark {
 
@@ -41,8 +43,8 @@ public final class AppliedMark {
     /**
      * Reads the mark, and stores one if there is none. Call it before the first entry is appended.
      *
-     * @param found null for a new log
-     * @param release see {@link ShardLog.ShardStateMachine#release}
+     * @param found what the disk has for the shard; null for a new log
+     * @param release the version of the program that applies the commands
      */
     public static AppliedMark open(ShardStorage storage, @Nullable ShardContents found, String release) {
         byte[] stored = found == null ? null : found.state().get(KEY);
@@ -67,12 +69,12 @@ public final class AppliedMark {
         }
     }
 
-    /** See {@link ShardLog#wasAppliedBeforeStart}. */
+    /** Whether an earlier process may have applied this command, which this process has replayed. */
     public boolean covers(long commandIndex) {
         return commandIndex <= commandAtStart;
     }
 
-    /** Moves the mark to the last applied entry. The table must be settled. */
+    /** Moves the mark to the last applied entry. Call it only while the table agrees with the log on which commands are skipped. */
     public void advance() {
         if (appliedEntry > savedEntry) {
             write(appliedEntry);

@@ -62,7 +62,7 @@ public final class DurableShardLog implements ShardLog {
 
     /**
      * @param executor runs tasks on the shard's context
-     * @param snapshotEveryBytes size of the entries after which a snapshot replaces them, unless the table is large
+     * @param snapshotEveryBytes a snapshot is taken once the log has grown by this many bytes, or later if the table is large
      */
     public DurableShardLog(
             int shard,
@@ -115,7 +115,7 @@ public final class DurableShardLog implements ShardLog {
         }));
     }
 
-    /** The new term begins when the commands of the old one have been applied. */
+    /** Stops leading, and leads again in a new term after a pause, once the commands of the old term have been applied. */
     @Override
     public void endTerm() {
         isLeader = false;

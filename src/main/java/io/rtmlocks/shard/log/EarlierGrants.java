@@ -25,11 +25,12 @@ import org.slf4j.LoggerFactory;
  * How long clients may still trust the grants of this node's previous process, if the node keeps its locks only in memory.
  *
  * <p>A client that is cut off trusts a grant for the ttl of the lock. So the node writes the longest ttl to a small file before it applies
- * the command that sets it, and {@linkplain #touch touches} the file while it runs. The next process reads when the last one was alive, and
- * adds the ttl. A file that cannot be written is reported once; the next process then grants at once.
+ * the command that sets it, and {@linkplain #touch touches} the file while it runs. The next process reads when the last one was alive,
+ * adds the ttl, and pauses all grants until that time. A file that cannot be written is reported once; the next process then grants at
+ * once.
  *
- * <p>A lease or a kept lock may last far longer than a ttl, and pausing all grants for that long is the operator's decision. The node warns
- * once when it grants one that the pause would not cover. Thread-safe.
+ * <p>A grant that does not depend on a session (a lease or a kept lock) may last far longer than a ttl, and pausing all grants for that
+ * long is the operator's decision. The node warns once when it grants one that the pause would not cover. Thread-safe.
  *
  * <p>During the pause, a cluster does not start, and a single node treats every lock as busy, with an empty owner. There is no pause at the
  * very first start, after a clean stop while nobody owned a lock, when a node rejoins a running cluster, or with the command {@code dev}.
@@ -41,7 +42,7 @@ public final class EarlierGrants {
 
     public static final long TOUCH_INTERVAL_MILLIS = 1_000;
 
-    /** A process may be alive for this time after it touched the file. */
+    /** A process is assumed to have run for up to this long after it last touched the file. */
     private static final long ALIVE_AFTER_TOUCH_MILLIS = 2 * TOUCH_INTERVAL_MILLIS;
 
     private static final int FILE_BYTES_MAX = 20;

@@ -8,8 +8,8 @@ import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 
 /**
- * The log of a shard with a single replica in memory. It applies each command at once, and pauses grants while clients may trust those
- * of an earlier process.
+ * The log of a shard with a single replica in memory. It applies each command at once. After a restart, it grants no locks for as long as
+ * clients may still rely on locks that the previous process granted.
  */
 public final class LocalLog implements ShardLog {
 

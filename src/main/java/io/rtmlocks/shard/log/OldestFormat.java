@@ -11,10 +11,10 @@ public final class OldestFormat {
     private int oldest = Integer.MAX_VALUE;
 
     /**
-     * Call it before a command is applied. Every new shard begins in an old format, so the commands that start a term or raise the format
-     * are ignored.
+     * Records the format of a command that is about to be applied. Commands that start a term or raise the format are ignored, because
+     * every new shard writes them in an old format and would otherwise need a snapshot at once.
      *
-     * @param version of the table
+     * @param version the table's current format version
      */
     public void onCommand(Command command, int version) {
         if (!(command instanceof Command.LeaderChanged || command instanceof Command.VersionRaised)) {

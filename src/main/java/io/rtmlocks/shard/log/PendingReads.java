@@ -50,12 +50,15 @@ public final class PendingReads {
         endedCommands++;
     }
 
-    /** Whether reads are waiting with no pending command whose commit would confirm them. */
+    /**
+     * Whether the replica must ask its followers to confirm that it still leads: reads are waiting, and there is no pending command whose
+     * commit would prove it.
+     */
     public boolean needConfirmation() {
         return !reads.isEmpty() && endedCommands == acceptedCommands;
     }
 
-    /** Runs the reads up to this number, as far as the commands before them are applied. */
+    /** Runs the reads up to this sequence number, in order. Stops at the first read that still waits for an earlier command. */
     public void runUpTo(long number) {
         while (!reads.isEmpty()
                 && reads.element().number <= number

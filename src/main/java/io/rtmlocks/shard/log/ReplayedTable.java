@@ -11,7 +11,7 @@ import io.rtmlocks.lock.Snapshot;
  */
 public record ReplayedTable(Snapshot snapshot, long lastUtcMillis) {
 
-    /** See {@link Snapshot#afterRestore}. */
+    /** The state with which the shard starts if this table is restored at the given time. See {@link Snapshot#afterRestore}. */
     public Snapshot afterRestoreAt(long utcMillis) {
         return snapshot.afterRestore(Math.max(0, utcMillis - lastUtcMillis), utcMillis);
     }

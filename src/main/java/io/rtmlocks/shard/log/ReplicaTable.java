@@ -20,37 +20,44 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lock table of a replica, and the policy for a command that throws. It is the same for every kind of log, and never touches the log's
- * files.
+ * The lock table of a replica, and the policy for a command that throws. The policy is the same for every kind of log, and never touches
+ * the log's files.
  *
- * <p>A replica on which a command throws rebuilds its table without it ({@link UndoableTable}) and goes on. Replicas of different releases
- * may disagree on whether it throws, so the leader decides, and writes {@link Command.SkipsConfirmed} into the log. A table that agrees
- * with those decisions is settled ({@link SkippedCommands}), and clients hear only of a settled table.
+ * <p>A replica on which a command throws <em>skips</em> it: the replica rebuilds its table without that command ({@link UndoableTable}) and
+ * goes on. Replicas of different releases may disagree on whether it throws, so the leader decides, and writes
+ * {@link Command.SkipsConfirmed} into the log. A table is <em>settled</em> if it has skipped exactly the confirmed commands
+ * ({@link SkippedCommands}). Clients get results only from a settled table. A table is <em>out of step</em> if the last confirmation showed
+ * that it has skipped other commands than the leader. A replica that stays unsettled asks for a copy of another replica's table, and the
+ * other replica refuses if its own table is no better.
  *
  * <pre>
- * role     | input                                           | action
- * ---------+-------------------------------------------------+-------------------------------------------------------------
- * any      | a command throws                                | rebuild without it; not settled
- * any      | the log confirms a skip of this table           | settled
- * any      | the log confirms a skip of an applied command   | rebuild without it; out of step if the undo log begins later
- * any      | a copy arrives                                  | go on from the copy
- * any      | out of memory, later release, a skip throws     | the replica stops, and the error is thrown
- * any      | the log cannot go on                            | the replica stops
- * FOLLOWER | not settled for a second, or out of step        | ask the leader for a copy
- * FOLLOWER | the log leads                                   | ELECTED
- * ELECTED  | settled                                         | LEADER
- * ELECTED  | not settled                                     | ask the voters for a copy: the last leader may have applied it
- * ELECTED  | all refuse, or a majority does for two seconds  | confirm the own skips; if out of step, only when all refuse
- * ELECTED  | the same, and an earlier process applied one    | the replica stops: that command may have been acknowledged
- * any      | is asked for a copy, and lacks such a command   | stay silent, which does not count as a refusal
- * LEADER   | not settled                                     | confirm the own skips, and withhold the effects until then
- * LEADER   | a tick or the announcement of a session fails   | delay what would make its sender repeat it
- * LEADER   | a step of the leader throws                     | FOLLOWER; the log ends the term
- * any      | the log does not lead any more                  | FOLLOWER; withheld effects are dropped
+ * role     | input                                              | action
+ * ---------+----------------------------------------------------+-----------------------------------------------------------------
+ * any      | a command throws                                   | skip it; the table is now unsettled
+ * any      | the log confirms this table's skips                | the table is settled again
+ * any      | the log confirms the skip of a command that this   | rebuild the table without that command; if it is too old to
+ *          |   table has applied                                |   be undone, the table is out of step
+ * any      | a copy of another replica's table arrives          | replace the table with the copy
+ * any      | memory runs out, a later release wrote the log, or | stop the replica, and rethrow the error
+ *          |   skipping a command throws too                    |
+ * any      | the log fails                                      | stop the replica
+ * FOLLOWER | unsettled for a second, or out of step             | ask the leader for a copy
+ * FOLLOWER | the replica wins an election                       | become ELECTED
+ * ELECTED  | the table is settled                               | become LEADER, and serve clients
+ * ELECTED  | the table is unsettled                             | ask the other voters for a copy
+ * ELECTED  | all voters refuse, or a majority after two seconds | confirm this table's skips; if out of step, only when all refuse
+ * ELECTED  | as above, but an earlier process may have applied  | stop the replica, because that command may have been
+ *          |   a command that this table has skipped            |   acknowledged to a client
+ * any      | asked for a copy after skipping such a command     | stay silent instead of refusing
+ * LEADER   | the table is unsettled                             | confirm its skips, and withhold effects until it is settled
+ * LEADER   | a Tick or SessionOnline command fails              | delay the results that would make its sender repeat it at once
+ * LEADER   | one of the leader's own tasks throws               | become FOLLOWER, and make the log end the term
+ * any      | the replica loses its leadership                   | become FOLLOWER, and drop the withheld effects
  * </pre>
  *
- * <p>Below version {@value SkippedCommands#SINCE} nothing is recorded and a table is always settled: each replica skips what throws on it.
- * Confined to the shard's context.
+ * <p>A newly elected replica asks for a copy before it confirms a skip, because the previous leader may have applied that command
+ * successfully. Below format version {@value SkippedCommands#SINCE}, skips are not recorded and a table is always settled: each replica
+ * skips what throws on it. Confined to the shard's context.
  */
 public final class ReplicaTable {
 
@@ -134,7 +141,7 @@ public final class ReplicaTable {
         return undoable.table();
     }
 
-    /** See {@link ShardLog.ShardStateMachine#install}. */
+    /** Replaces the table with the loaded one, or with an empty table if the argument is null. A stopped replica can then run again. */
     public void install(@Nullable LoadedTable loaded) {
         undoable = new UndoableTable(
                 loaded == null ? new LockTable(limits) : loaded.table(),
@@ -151,7 +158,7 @@ public final class ReplicaTable {
         return role == Role.FOLLOWER && host.log().bootstrapId().isEmpty();
     }
 
-    /** See {@link ShardLog.ShardStateMachine#apply}. */
+    /** Applies a committed command, or skips it if it throws. This method itself throws only if the replica has to stop. */
     public void apply(long index, Moment moment, String gateway, Command command) {
         checkRunning();
         List<Effect> effects;
@@ -172,7 +179,7 @@ public final class ReplicaTable {
         advance();
     }
 
-    /** See {@link ShardLog.ShardStateMachine#scan}. */
+    /** Opens a scan of the table as it is after the last applied command. The caller must close the scan. */
     public SnapshotScan scan() {
         checkRunning();
         return table().scan();
@@ -202,7 +209,7 @@ public final class ReplicaTable {
         return fatalFailure != null;
     }
 
-    /** See {@link ShardLog.ShardStateMachine#lacksEarlierCommand}. */
+    /** Whether the table has skipped a command that an earlier process may have applied, and the log has not confirmed that skip. */
     public boolean lacksEarlierCommand() {
         return !skipped().isSettled()
                 && skipped().confirmation().indexes().stream().anyMatch(host.log()::wasAppliedBeforeStart);
@@ -229,9 +236,9 @@ public final class ReplicaTable {
     }
 
     /**
-     * Whether delivering this result would trigger the same command again at once. The leader schedules another tick after each tick, and a
-     * gateway announces a session again when told that it is offline. A table in a format that records no failures cannot refuse a client's
-     * retry either.
+     * Whether delivering this result would make a failed command run again at once, in a busy loop. There are three cases. After a failed
+     * tick, the leader appends another. After a failed {@code SessionOnline}, the gateway is told that the session is offline, and sends
+     * that command again. And a table whose format is too old to record failures cannot refuse a client's retry of a failed request.
      */
     private boolean causesRepeat(Command command, List<Effect> effects, boolean hasFailed) {
         if (effects.isEmpty() && command instanceof Command.SessionOnline online) {
@@ -283,8 +290,8 @@ public final class ReplicaTable {
     }
 
     /**
-     * Delivers the effects that need no longer be withheld. Then lets an elected replica serve if its table is settled, or makes a leader
-     * confirm its skips if not.
+     * Delivers the effects that need no longer be withheld. Then, if the table agrees with the log on which commands are skipped, a newly
+     * elected replica starts to serve. If it does not agree, a leader appends the confirmation of its skips.
      */
     private void advance() {
         deliverSettled(withheld);
@@ -391,7 +398,7 @@ public final class ReplicaTable {
         }
     }
 
-    /** See {@link ShardLog.ShardStateMachine#onLeader}. */
+    /** Called when the replica has been elected. It starts to serve once its table agrees with the log on which commands are skipped. */
     public void onLeader(int newTerm) {
         onFollower();
         role = Role.ELECTED;
@@ -402,7 +409,7 @@ public final class ReplicaTable {
         advance();
     }
 
-    /** See {@link ShardLog.ShardStateMachine#onFollower}. */
+    /** Called when the replica no longer leads. Drops the effects that have not been delivered yet. */
     public void onFollower() {
         role = Role.FOLLOWER;
         appended = null;

@@ -42,7 +42,7 @@ public interface ShardLog {
     /**
      * Passes a {@linkplain Command#isReadOnly read} to {@link ShardStateMachine#read} without a log entry: after the commands accepted
      * before it, before those accepted later, and only once this replica has confirmed that it was still the leader at the time of the
-     * call. If it cannot, the read is {@linkplain ShardStateMachine#onCommandsDropped dropped}.
+     * call. If the replica cannot confirm that, the read is {@linkplain ShardStateMachine#onCommandsDropped dropped}.
      */
     default AppendResult read(String gateway, Command command) {
         return append(gateway, command);
@@ -102,7 +102,8 @@ public interface ShardLog {
     /**
      * Sets which nodes should have a replica. The leader changes the group to match.
      *
-     * @param latest the latest group that this node knows. A replica that is not in it any more starts again without state
+     * @param latest the latest members of the Raft group that this node knows. If they show that this replica was removed, it deletes its
+     *     state and starts again
      * @param nextNodes the nodes that should have a replica
      * @param hasLeader whether a node has loaded the shard and leads it
      */
@@ -110,7 +111,8 @@ public interface ShardLog {
 
     /**
      * Sets whether this replica may serve while it is the only voter of its group. A replica that starts from stored data waits for this
-     * permission, because its disk may have gone back to a time before the group grew.
+     * permission, because its disk may have been rolled back to a time before other voters joined. Those voters could have a leader of
+     * their own.
      */
     default void setMayServeAlone(boolean mayServe) {}
 
@@ -136,10 +138,17 @@ public interface ShardLog {
     /** Handles a message of another replica of the shard. */
     default void onMessage(byte[] message) {}
 
-    /** Another node has refused a connection. If it leads this shard, the followers elect without waiting for a timeout. */
+    /**
+     * Called when another node has refused a connection. If that node leads this shard, the followers start an election without waiting for
+     * a timeout.
+     */
     default void onNodeGone() {}
 
-    /** @param incarnations the incarnation of every node that is up, by node name */
+    /**
+     * Tells the log which nodes are up.
+     *
+     * @param incarnations by node name, the id of each node's state, which changes whenever that node starts without its data
+     */
     default void onMembershipChange(Map<String, String> incarnations) {}
 
     /**
@@ -158,8 +167,8 @@ public interface ShardLog {
     default void endTerm() {}
 
     /**
-     * Stops the replica because its state machine cannot go on. The files stay as they are. The only replica of a shard ends the process,
-     * because nothing but a restart rebuilds it.
+     * Stops the replica because its state machine cannot go on. The files stay as they are. On a single node this also ends the process,
+     * because only a restart can rebuild the shard's only replica.
      */
     default void halt(Throwable failure) {}
 
@@ -171,8 +180,9 @@ public interface ShardLog {
      * @param pendingCommands the number of accepted commands that are not applied yet
      * @param replicasBehind the number of replicas that lack committed entries
      * @param lagEntriesMax the most entries that a replica lacks
-     * @param restarts how often the replica on this node started again as a new endpoint, including after it was moved to another node
-     * @param failures how often this process did so because the replica had stopped, or was outdated
+     * @param restarts how often the replica on this node has discarded its state and taken a new Raft identity, for example because it was
+     *     moved to another node
+     * @param failures how many of those restarts happened in this process because the replica had stopped, or its disk had been rolled back
      * @param droppedMessages the number of messages that were unreadable, or for another replica
      */
     record LogStatus(
@@ -214,10 +224,12 @@ public interface ShardLog {
         /** @return the state after the last applied command; the caller closes it */
         SnapshotScan scan();
 
-        /** @return see {@link io.rtmlocks.lock.LockTable#forgottenReplies} */
+        /** @return how many cached replies the table has dropped so far. The latest snapshot may still keep them in memory */
         long forgottenReplies();
 
-        /** Grants no lock for this time. Called before {@link #onLeader}, while clients may trust grants that this state does not know. */
+        /**
+         * Grants no lock for this time. Called before {@link #onLeader}, if clients may still rely on grants that were lost in a restart.
+         */
         default void pauseGrants(long millis) {}
 
         /** The release whose code applies the commands. */
@@ -233,7 +245,10 @@ public interface ShardLog {
             return false;
         }
 
-        /** The replica cannot go on, and keeps its files. It may start again, with {@link #install}. */
+        /**
+         * Called when the log has failed, which stops the replica but keeps its files. If the replica starts again, {@link #install} is
+         * called.
+         */
         default void onLogFailed(Throwable failure) {}
 
         /** Replaces the state with the loaded table, or with an empty table if the argument is null. */

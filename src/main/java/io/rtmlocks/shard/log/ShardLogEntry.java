@@ -31,7 +31,7 @@ public final class ShardLogEntry {
         this.bytes = bytes;
     }
 
-    /** What is stored and sent. */
+    /** The form in which an entry is stored on disk and sent to other replicas. */
     @SuppressWarnings("ArrayRecordComponent") // written, and never compared
     private record Content(Moment moment, byte[] commands) {}
 

@@ -5,9 +5,9 @@ import io.rtmlocks.lock.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt to copy the table of another replica: a follower asks its leader, a leader the other voters. A replica refuses unless its
- * table is {@linkplain io.rtmlocks.lock.SkippedCommands settled} up to a later index than the requester's. Called on the shard's context;
- * it never throws.
+ * An attempt to copy the table of another replica: a follower asks its leader, a leader the other voters. A replica needs a copy if it
+ * disagrees with the log on which failed commands are {@linkplain io.rtmlocks.lock.SkippedCommands skipped}. The other replica refuses
+ * unless its own table agrees with the log up to a later index. Called on the shard's context; it never throws.
  */
 public interface TableFetch {
 

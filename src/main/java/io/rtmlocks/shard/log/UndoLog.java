@@ -19,8 +19,8 @@ import java.util.List;
  * A snapshot of a table and the commands since then, in memory. Both are kept as bytes, which are small and cost the garbage collector
  * nothing.
  *
- * <p>It is full when the commands take as much room as the snapshot. So the cost of snapshots per command does not depend on the size
- * of the table, and neither memory nor the time of a rebuild exceeds a multiple of that size.
+ * <p>The undo log is full, and needs a new snapshot, when the commands take as much room as the current snapshot. So the cost of snapshots
+ * per command does not depend on the size of the table, and neither memory nor the time of a rebuild exceeds a multiple of that size.
  */
 final class UndoLog {
 
@@ -94,7 +94,11 @@ final class UndoLog {
         return chunks.size();
     }
 
-    /** @return an undo log with the snapshot that was begun at the mark, and the commands since then */
+    /**
+     * Returns an undo log that starts from a newer snapshot, and has only the commands after it.
+     *
+     * @param mark the result of {@link #mark} at the time when that snapshot was begun
+     */
     UndoLog rebase(EncodedSnapshot newBase, int mark) {
         UndoLog next = new UndoLog(newBase);
         next.chunks.addAll(chunks.subList(mark, mark()));

@@ -34,7 +34,8 @@ public final class UndoableTable {
     private final BiConsumer<Command, Throwable> onFailure;
     private final BooleanSupplier isReplayOfSingleNode;
 
-    // Indexes of commands in the undo log
+    // The indexes of the commands in the undo log that threw on this replica, and (below) of those that the leader has
+    // skipped.
     private final Set<Long> failed = new HashSet<>();
     private final Set<Long> confirmed = new HashSet<>();
 
@@ -42,7 +43,7 @@ public final class UndoableTable {
     private long forgottenAtSnapshot;
     private List<Effect> lastEffects = List.of();
 
-    /** {@link LockTable#apply}. A simulation replaces it by one that throws. */
+    /** Applies a command to a table. In production this is {@link LockTable#apply}; simulations substitute a function that throws. */
     @FunctionalInterface
     public interface Applier {
         List<Effect> apply(LockTable table, long index, Moment moment, Command command);
@@ -106,7 +107,7 @@ public final class UndoableTable {
      * In older formats, a single node kept the partial changes of a command that threw. Later commands in its log were acknowledged on that
      * basis, so a replay must keep them too.
      *
-     * @return false if that does not apply, or the changes leave no valid table
+     * @return whether the changes were kept; false if no such log is being replayed, or if they leave the table invalid
      */
     private boolean keepPartialChanges() {
         if (table.version() >= SkippedCommands.SINCE || !isReplayOfSingleNode.getAsBoolean()) {
@@ -115,7 +116,7 @@ public final class UndoableTable {
         try {
             table.reset(table.snapshot());
         } catch (RuntimeException e) {
-            // Expected: partial changes may be no valid state. The caller rebuilds the table.
+            // Expected: the partial changes may have left the table invalid. The caller rebuilds it.
             return false;
         }
         nextBase.cancel();

@@ -8,10 +8,10 @@ import io.microraft.model.message.RaftMessage;
 /**
  * A follower's rejection of an append request, together with its commit index.
  *
- * <p>After a rejection MicroRaft 0.9 goes back by one entry: a new replica of a log with 20,000 entries would cause
- * 20,000 rejections. Committed entries are equal on all replicas, so the leader continues from the commit index.
+ * <p>After a rejection MicroRaft 0.9 goes back by one entry: a new replica of a log with 20,000 entries would cause 20,000 rejections.
+ * Committed entries are equal on all replicas, so here the leader goes straight back to the follower's commit index.
  *
- * @param commitIndex of the follower
+ * @param commitIndex the follower's commit index
  */
 record AppendRejection(AppendEntriesFailureResponse response, long commitIndex) implements RaftMessage {
 
@@ -29,8 +29,8 @@ record AppendRejection(AppendEntriesFailureResponse response, long commitIndex) 
         boolean isCurrent = follower.onResponse(requestNumber) || requestNumber == 0;
         long previousIndex = response.getExpectedNextIndex() - 1;
         if (isCurrent && getTerm() == raft.term() && previousIndex == follower.matchIndex()) {
-            // The follower lacks an entry that it had acknowledged, so its disk was rolled back, and its release is too old to notice that.
-            // The follower must not count as up to date.
+            // The follower lacks an entry that it had acknowledged, so its disk was rolled back, and its release is too
+            // old to notice that. The follower must not count as up to date.
             follower.forgetMatch();
         }
         if (response.getExpectedNextIndex() == follower.nextIndex() && previousIndex > follower.matchIndex()) {

@@ -13,17 +13,18 @@ import java.util.function.LongSupplier;
  * delivered, two candidates split the vote again and again. A follower also starts an election while its own vote is still on the way.
  *
  * <pre>
- * state     | input                                                           | next state | effect
- * ----------+-----------------------------------------------------------------+------------+--------------------------------
- * CANDIDATE | a pre-vote request of a rival with the same log                 | CANDIDATE  | dropped
- * CANDIDATE | a vote request in the same term, from a node with a lower name  | YIELDING   | the rival can win the next term
- * any       | it votes for another replica                                    | YIELDING   |
- * YIELDING  | a response to its own pre-vote request                          | YIELDING   | dropped: MicroRaft asks again
- * YIELDING  | the heartbeat timeout passes                                    | FOLLOWER   |
+ * state     | input                                                          | next state | effect
+ * ----------+----------------------------------------------------------------+------------+------------------------------------------
+ * CANDIDATE | a pre-vote request of a rival with the same log                | CANDIDATE  | the request is dropped
+ * CANDIDATE | a vote request in the same term, from a node with a lower name | YIELDING   | the rival can win the next term
+ * any       | this replica votes for another                                 | YIELDING   |
+ * YIELDING  | a response to this replica's pre-vote request                  | YIELDING   | it is dropped; MicroRaft asks again later
+ * YIELDING  | the heartbeat timeout passes                                   | FOLLOWER   |
  * </pre>
  *
- * <p>A candidate that hears nobody cannot keep the others yielding, because {@link ScaledExecutor} soon spaces its attempts further apart
- * than that timeout. Confined to the shard's context.
+ * <p>A replica is <em>yielding</em> while it starts no election of its own, to let a rival win. A candidate that can send but not receive
+ * cannot keep the others yielding for ever, because {@link ScaledExecutor} soon spaces its attempts further apart than the heartbeat
+ * timeout. Confined to the shard's context.
  */
 final class Candidacy {
 

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
  * that the replica still knows after a power cut what it has promised.
  *
  * <p>MicroRaft tells each follower of each commit in a request of its own, which doubles the messages of an entry. Here the commit index
- * travels with the next entry or heartbeat. Only the leader replies to clients, and a new leader first commits all that it has.
+ * travels with the next entry or heartbeat. It does no harm that followers learn of commits later: only the leader replies to clients, and
+ * a new leader commits its whole log before it serves them.
  */
 final class DurableTransport implements Transport {
 
@@ -51,7 +52,7 @@ final class DurableTransport implements Transport {
         this.promises = new HeldMessages(whenDurable);
     }
 
-    /** Reports its own failures, which MicroRaft would swallow. */
+    /** Sends a message. Any exception is reported here, because MicroRaft would swallow it. */
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
         FailureScope.STREAM.run(() -> sendIfNeeded(target, message));

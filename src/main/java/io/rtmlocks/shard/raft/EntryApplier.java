@@ -20,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * table catches up.
  *
  * <pre>
- * state      | input                               | action
- * -----------+-------------------------------------+--------------------------------------------------------------------
- * up to date | an entry                            | applied at once
- * up to date | more entries than one message has   | they wait, and are applied in slices; a leader applies them at once
- * behind     | an entry                            | it waits, and two that came before it are applied
- * any        | a snapshot                          | waiting entries are dropped; another thread builds the table
- * loading    | an entry                            | it waits
- * loading    | the table is built                  | installed; the waiting entries are applied in slices
- * any        | building or applying fails          | the replica stops
+ * state      | input                                  | action
+ * -----------+----------------------------------------+-----------------------------------------------------------------------------
+ * up to date | an entry                               | apply it at once
+ * up to date | more entries than fit into one message | queue them, and apply them in short slices; a leader applies all at once
+ * behind     | an entry                               | queue it, and apply the two oldest queued entries, so that the queue shrinks
+ * any        | a snapshot                             | drop the queued entries, and build the table on another thread
+ * loading    | an entry                               | queue it
+ * loading    | the table is built                     | install the table, and apply the queued entries in short slices
+ * any        | building or applying fails             | stop the replica
  * </pre>
  *
  * <p>Confined to the shard's context.
@@ -48,7 +48,7 @@ final class EntryApplier {
         void onApplied(ShardLogEntry entry);
     }
 
-    /** @param entry null for a change of the group */
+    /** @param entry null if the log entry changes the members of the Raft group, and so has no commands */
     private record Committed(long index, @Nullable ShardLogEntry entry) {}
 
     private final RaftInternals raft;
@@ -94,7 +94,7 @@ final class EntryApplier {
         return loadingIndex != 0 || !backlog.isEmpty();
     }
 
-    /** @param entry null for a change of the group */
+    /** @param entry null if the log entry changes the members of the Raft group, and so has no commands */
     void onCommitted(long index, @Nullable ShardLogEntry entry) {
         tasks.runUnlessStopped(() -> {
             compaction.onCommitted();

@@ -8,8 +8,9 @@ import io.rtmlocks.shard.log.ShardLogEntry.Proposal;
 import java.util.List;
 
 /**
- * Collects the commands that a leader has accepted into log entries. It proposes one entry in each of the {@link ReplicationRounds}, once
- * the previous one is committed; only a full entry goes at once. Confined to the shard's context.
+ * Collects the commands that a leader has accepted into log entries. A full entry is passed to Raft at once. Any other entry waits until
+ * the previous entry is committed and the next round starts, in which all leaders on this event loop replicate together
+ * ({@link ReplicationRounds}). Confined to the shard's context.
  */
 final class EntryBatcher {
 
@@ -97,7 +98,7 @@ final class EntryBatcher {
         listener.onCompleted(proposals, isApplied);
     }
 
-    /** The replica has stopped: the other shards must not wait for it. */
+    /** Called when the replica has stopped, so that the other shards do not wait for it to finish the current replication round. */
     void stop() {
         ports.rounds().onReplicaStopped();
     }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The members of a Raft group as one replica knows them, and the plan that {@link MembershipRepair} follows while it leads. */
+/**
+ * The members of a Raft group as one replica knows them. While the replica leads, {@link MembershipRepair} changes them to match the nodes
+ * that should have a replica.
+ */
 final class GroupMembership {
 
     private final RaftInternals raft;
@@ -34,7 +37,11 @@ final class GroupMembership {
         repair.updateEndpoints(endpointsByNode);
     }
 
-    /** Sets the nodes that should have a replica. The plan applies only to the given group, and an empty set means no change. */
+    /**
+     * Sets the nodes that should have a replica. An empty set means no change.
+     *
+     * @param group the members of the Raft group from which those nodes were calculated
+     */
     void plan(ReplicaGroup group, Set<String> nodes) {
         reportedGroup = group;
         repair.plan(group, nodes);
@@ -76,8 +83,9 @@ final class GroupMembership {
     }
 
     /**
-     * Whether an uncommitted change has left this replica with a group whose majority is gone for good. It cannot be elected, and it
-     * refuses its vote to the replicas that lack the change, although they may be a majority of the committed group.
+     * Whether this replica's log has an uncommitted membership change, and the changed group has lost its majority for good. The replica
+     * can then never be elected. It also refuses to vote for replicas that lack the change, because their logs are shorter, even if they
+     * are a majority of the committed group.
      */
     boolean isStranded() {
         List<ReplicaEndpoint> effective =

@@ -4,9 +4,10 @@ package io.rtmlocks.shard.raft;
 /**
  * Lets the log grow until {@link LogCompaction} takes a snapshot.
  *
- * <p>MicroRaft 0.9 keeps the entries in a ring of a fixed size, and demands a snapshot, within one call, at each multiple of a fixed number
- * of entries. Both follow from one setting, and a large value would cost every replica megabytes. So this class replaces the ring when it
- * fills up, and keeps the next multiple out of reach. The library has no setter for either.
+ * <p>MicroRaft 0.9 keeps the entries in a ring of a fixed size, and demands a blocking snapshot whenever the log index reaches a multiple
+ * of a fixed period. Both follow from one setting, and a large value would cost every replica megabytes. So this class replaces the ring
+ * with a larger one when it fills up, and sets the period so high that the log never reaches the next multiple. The library has no setter
+ * for either.
  */
 record LogCapacity(RaftInternals raft, int uncommittedEntriesMax) {
 
@@ -20,7 +21,7 @@ record LogCapacity(RaftInternals raft, int uncommittedEntriesMax) {
         raft.setSnapshotPeriod(periodAfter(raft.snapshotIndex()));
     }
 
-    /** @return a number whose next multiple is far beyond the index */
+    /** @return a snapshot period whose next multiple is so far beyond this index that the log cannot reach it */
     static int periodAfter(long snapshotIndex) {
         int period = Integer.MAX_VALUE;
         while (period - snapshotIndex % period < UNREACHABLE_ENTRIES) {

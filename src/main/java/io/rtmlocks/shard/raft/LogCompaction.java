@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * the table has forgotten. For a large table, the snapshot is postponed until it {@linkplain SnapshotTask#isWorthwhile is worthwhile}. The
  * log keeps some entries before the snapshot for followers that are slightly behind, and goes on while the snapshot is written.
  *
- * <p>A snapshot is also due when the shard's format has been raised. One that fails, or for which the disk is not ready, is tried again
- * later: the log still has all its entries, so the replica goes on.
+ * <p>A snapshot is also due when the shard's format has been raised. A snapshot that fails, or for which the disk is not ready, is tried
+ * again later: the log still has all its entries, so the replica goes on.
  *
  * <p>This replaces the snapshots of MicroRaft 0.9, which counts entries but not their size, see {@link LogCapacity}.
  *
@@ -88,7 +88,8 @@ final class LogCompaction {
     /**
      * Starts a snapshot if one is due.
      *
-     * @param index of the last applied entry. MicroRaft must not have applied a later entry, which might have changed the group's members
+     * @param index the index of the last applied entry. MicroRaft must not have applied a later entry, which might have changed the group's
+     *     members
      */
     void startIfDue(long index) {
         appliedIndex = index;

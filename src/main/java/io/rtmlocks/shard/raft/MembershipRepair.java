@@ -19,30 +19,37 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Changes the members of the Raft group to match the plan. Each report triggers at most one step, chosen from the current members.
+ * Changes the members of a shard's Raft group, one at a time, while this replica leads. The goal is one voter on each <em>planned</em>
+ * node, that is, each node that the cluster has chosen for this shard (see {@link #plan}). MicroRaft reports its status periodically and
+ * after each change. On each such report, this class takes at most one of the steps below.
+ *
+ * <p>A replica that loses its state comes back with a new identity ({@link ReplicaEndpoint}). Its old identity is then a <em>stale</em>
+ * member of the group, and the new one is that member's <em>successor</em>.
  *
  * <pre>
- * found                                                                 | step
- * ----------------------------------------------------------------------+-----------------------------------
- * a learner that will never vote                                        | remove it
- * a planned node without a member, or with one of an earlier incarnation| add its endpoint as a learner, if there is room
- * a member of an earlier incarnation, its successor caught up           | remove the earlier one
- * a learner that has caught up and responds, no other voter on its node | promote it
- * a member on a node that is not planned, and all planned nodes vote    | remove it, or hand leadership over
+ * the group has                                                                  | step
+ * -------------------------------------------------------------------------------+-------------------------------------------------------
+ * a learner that will never vote, because it is stale or its node is not planned | remove the learner
+ * no member on a planned node, or only a stale one                               | add that node's replica as a learner, if there is room
+ * a stale member whose successor has caught up                                   | remove the stale member
+ * a learner that has caught up and responds, and no voter on the same node       | promote the learner
+ * a member on a node that is not planned, and a voter on every planned node      | remove that member; if it leads, transfer leadership
  * </pre>
  *
- * <p>The earlier endpoint stays until its successor has caught up. The leader may be wrong about which endpoint is current, and a node
- * without any endpoint in the group could never return. The exception is a node in a crash loop: its stale learners are removed at once,
- * because a group has room for only two.
+ * <p><b>Replacing a stale member on the same node.</b> The order is: add the successor, let it catch up, remove the stale member, promote
+ * the successor. The removal comes no sooner, because the leader may be wrong about which identity is current, and a node without any
+ * member in the group could never return. It comes no later, because four voters of which one is dead would not survive the loss of the
+ * successor. Stale learners, which a node in a crash loop leaves behind, are removed without waiting, because a group has room for only two
+ * learners.
  *
- * <p>The earlier endpoint of a node is removed before its successor is promoted. It is certainly dead, and a group of four voters with one
- * dead would not survive the loss of the successor. A member on another node stays until its successor votes, also if it does not respond:
- * it may only be cut off, and the group may need it. The removal follows the promotion at once.
+ * <p><b>Moving a replica to another node.</b> Here the new member is promoted first, and the old one is removed right afterwards. Until
+ * then the old member stays even if it does not respond: it may only be cut off, and the group may need its vote.
  *
- * <p>A voter is removed only while a majority of the others responds to this leader. A replica may have lost its state without the leader
- * knowing yet, and a quorum that depends on it could never form again.
+ * <p>In both cases, a voter is removed only while a majority of the other voters responds to this leader. A silent replica may have lost
+ * its state without the leader knowing yet, and a quorum that depends on it could never form again.
  *
- * <p>No member changes while leadership is transferred: MicroRaft 0.9 would wait for ever for a target that is gone, and take no commands.
+ * <p>No member changes during a leadership transfer. If the transfer's target were removed, MicroRaft 0.9 would wait for it for ever, and
+ * accept no commands.
  */
 final class MembershipRepair {
 
@@ -64,7 +71,10 @@ final class MembershipRepair {
         endpointsByNode = Map.copyOf(currentEndpoints);
     }
 
-    /** Whether a newer endpoint of the same node has replaced this member. The member may also be newer than the last known endpoint. */
+    /**
+     * Whether this member is stale: its node is known to have another endpoint now. A member that is newer than the endpoint known for its
+     * node is not stale, because that knowledge can lag.
+     */
     boolean isEarlier(ReplicaEndpoint member) {
         ReplicaEndpoint known = endpointsByNode.getOrDefault(member.node(), member);
         return !known.equals(member) && !member.isLaterThan(known);
@@ -77,8 +87,8 @@ final class MembershipRepair {
     /**
      * Sets the nodes that should have a replica.
      *
-     * @param group the group for which the plan was made. After a change of the group, the leader waits for the next plan: with an outdated
-     *     one it could add and remove replicas for ever
+     * @param group the members from which those nodes were calculated. Once the members have changed, the leader waits for the next call,
+     *     because with an outdated set of nodes it could add and remove replicas for ever
      */
     void plan(ReplicaGroup group, Set<String> nodes) {
         plannedIndex = group.index();
@@ -139,7 +149,10 @@ final class MembershipRepair {
             return members.stream().anyMatch(each -> each.node().equals(member.node()) && !each.equals(member));
         }
 
-        /** Does nothing while the group has the maximum number of learners, so that one of them is promoted first. */
+        /**
+         * Adds the replica of a planned node as a learner, if it is not a member yet. Does nothing while the group has the maximum number
+         * of learners, so that one of them is promoted first.
+         */
         private boolean addMissing() {
             if (members.size() - voters.size() >= LEARNERS_MAX) {
                 return false;
@@ -219,7 +232,8 @@ final class MembershipRepair {
         }
 
         /**
-         * Requests the membership change for the first of these endpoints. A failed change is retried with the next report.
+         * Requests the membership change for the first of these endpoints. A failed change is retried when MicroRaft next reports its
+         * status.
          *
          * @return false if there are no endpoints
          */

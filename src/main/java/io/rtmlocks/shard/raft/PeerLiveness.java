@@ -16,20 +16,23 @@ import java.util.Map;
  * messages that show it is running, count as heartbeats if its replica leads, and as responses if it follows.
  *
  * <pre>
- * the other replica, leader or follower                     | is given up
- * ----------------------------------------------------------+------------------------------------------------
- * sends nothing, and its node sends no pulses               | after the heartbeat timeout
- * sends nothing, but its node sends pulses                  | after {@link Times#BUSY_REPLICA_MILLIS}
- * last wrote in another term, as it does to ask for votes   | after the heartbeat timeout
- * leads, and its node has refused a connection              | at once
+ * the other replica, leader or follower                      | counts as failed
+ * -----------------------------------------------------------+--------------------------------------------
+ * sends nothing, and its node sends no pulses                | after the heartbeat timeout
+ * sends nothing, but its node sends pulses                   | after {@link Times#BUSY_REPLICA_MILLIS}
+ * sent its last message in another term, as a candidate does | after the heartbeat timeout, despite pulses
+ * leads, and its node has refused a connection               | at once
  * </pre>
  *
- * <p>The second limit is in real time, which includes pauses of this process. It bounds how long a leader that has been replaced can go
- * on acknowledging messages of gateways. Confined to the shard's context.
+ * <p>{@code BUSY_REPLICA_MILLIS} is measured in real time, which includes pauses of this process. It bounds how long a leader that has been
+ * replaced can go on acknowledging messages of gateways. Confined to the shard's context.
  */
 final class PeerLiveness {
 
-    /** A request number that matches no request. A pulse is recorded with it, so that the leader keeps waiting for the real response. */
+    /**
+     * A request number that matches no request. A pulse from a follower's node is passed to MicroRaft as a response with this number, so
+     * that the follower counts as alive but the leader keeps waiting for the real response.
+     */
     private static final long NO_REQUEST = -1;
 
     /** All followers notice a dead leader at about the same moment. They ask for votes this far apart, to avoid a split vote. */

@@ -74,7 +74,7 @@ final class RaftInternals {
             return state.flushedLogIndex();
         }
 
-        /** MicroRaft asks for no other flush until this is called. */
+        /** Lets MicroRaft request the next flush of the log. After requesting one, it requests no other until this method is called. */
         void onFlushStarted() {
             state.flushTaskSubmitted(false);
         }
@@ -254,7 +254,10 @@ final class RaftInternals {
         return node.state().leadershipTransferState() != null;
     }
 
-    /** The leader's entries up to this index are durable. Does nothing if its term is over. */
+    /**
+     * Tells MicroRaft that the leader's entries up to this index are durable, which may commit them. Does nothing if that leader's term is
+     * over.
+     */
     void onFlushed(Leader leader, long index) {
         if (leader.equals(asLeader()) && index > leader.flushedIndex()) {
             leader.state.flushedLogIndex(index);
@@ -285,7 +288,7 @@ final class RaftInternals {
         return node.state().committedGroupMembers().populate(MODEL.createRaftGroupMembersViewBuilder());
     }
 
-    /** Starts the change in this turn. Its outcome shows in later reports. */
+    /** Starts a membership change immediately, instead of in a queued task. MicroRaft's later status reports show the outcome. */
     void changeMembership(RaftEndpoint endpoint, MembershipChangeMode mode, long membersIndex) {
         OrderedFuture<RaftGroupMembers> outcome = new OrderedFuture<>();
         new MembershipChangeTask(node, outcome, endpoint, mode, membersIndex).run();

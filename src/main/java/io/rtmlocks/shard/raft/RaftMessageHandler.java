@@ -18,30 +18,28 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Hands messages to MicroRaft, changed or dropped where it would handle them wrongly.
+ * Passes incoming Raft messages to MicroRaft, but intercepts those that MicroRaft would handle wrongly. In the table, <em>start over</em>
+ * means that the replica deletes its state and takes a new endpoint (its identity in the Raft group).
  *
  * <pre>
- * message                                        | MicroRaft 0.9                      | here
- * -----------------------------------------------+------------------------------------+-----------------------------------
- * a pre-vote refused for its old term            | repeats it in the same term. If    | the newer term is adopted, which
- *                                                | its log is the longest, nobody     | is always safe in Raft
- *                                                | else can be elected                |
- * entries while too much waits for the disk      | terminates when a write is refused | dropped: the leader repeats them
- * a snapshot while the disk does not keep up     | queues one after another           | dropped: the leader offers it again
- * a request that builds on entries which this    | rejects it for as long as that     | the endpoint ends: its disk has gone
- *   endpoint has acknowledged, but lacks         | leader leads                       | back in time
- * an entry that removes this endpoint            | acknowledges it, then fails on the | the endpoint ends
- *                                                | uncommitted entries after it       |
- * a snapshot of a group in which this endpoint   | makes it a learner, a state that   | the endpoint ends
- *   lost its vote                                | it may fail to restore             |
- * a snapshot from a replica that does not lead   | responds to a leader that may be   | dropped: the next leader offers one
- *                                                | unknown                            |
- * a snapshot up to an entry before the commit    | never responds                     | success up to the commit index
- *   index                                        |                                    |
+ * message                                      | what MicroRaft 0.9 would do                   | what happens instead
+ * ---------------------------------------------+-----------------------------------------------+--------------------------------------
+ * the refusal of this replica's pre-vote,      | retry in the same term; if this replica's log | adopt the newer term, which is
+ *   because its term is outdated               |   is the longest, nobody can be elected       |   always safe in Raft
+ * entries, while the disk's queue is long      | terminate when a write is refused             | drop them; the leader resends them
+ * a snapshot, while the disk is behind         | queue one snapshot after another              | drop it; the leader offers it again
+ * a request that follows entries which this    | reject such requests for as long as that      | start over, because the disk was
+ *   replica has acknowledged, but now lacks    |   leader leads                                |   rolled back
+ * an entry that removes this endpoint          | acknowledge it, then fail on the uncommitted  | start over
+ *                                              |   entries after it                            |
+ * a snapshot in which this endpoint is no      | become a learner, a state that it may fail    | start over
+ *   longer a voter                             |   to restore                                  |
+ * a snapshot from a replica that does not lead | respond to the leader, which may be unknown   | drop it; the next leader offers one
+ * a snapshot that ends before the commit index | never respond                                 | report success up to the commit index
  * </pre>
  *
- * <p>Leaders send nothing to a removed endpoint. An endpoint that receives its removal has been added again before it could restart as a
- * new one. Its removal is committed then, because a group changes one member after the other.
+ * <p>Leaders send nothing to a removed endpoint. So an endpoint receives the entry that removed it only if it has since been added again. A
+ * group commits each membership change before it starts the next, so that removal is committed, and starting over is safe.
  *
  * <p>{@link AppendRejection} replaces MicroRaft's handling of rejected append requests, and {@link Candidacy} resolves split votes.
  *
@@ -59,7 +57,7 @@ record RaftMessageHandler(
         Runnable onOutdated,
         Runnable onRemoved) {
 
-    /** Called in the turn of the message, because the changes depend on the state of the replica. */
+    /** Handles a message. Call it as soon as the message arrives, because how it is handled depends on the replica's current state. */
     void handle(RaftMessage message) {
         if (message instanceof AppendEntriesRequest request) {
             handle(request);
@@ -83,7 +81,10 @@ record RaftMessageHandler(
         }
     }
 
-    /** A voter that rejects the candidate's log echoes the proposed term, which is ours plus one. Only a higher term is the voter's own. */
+    /**
+     * Whether a refused pre-vote shows that this replica's term is outdated. A voter that only rejects this replica's log echoes the
+     * proposed term, which is the current term plus one. So only a term above that proves that the voter is in a later term.
+     */
     private boolean isTermStale(PreVoteResponse response) {
         return !response.isGranted()
                 && response.getTerm() > raft.term() + 1
@@ -102,8 +103,9 @@ record RaftMessageHandler(
     }
 
     /**
-     * Until a follower has acknowledged an entry, its leader only probes: with requests that are empty and numbered. Every other request
-     * follows the last entry that the follower has acknowledged in this term.
+     * Whether the request shows that this replica has lost an entry that it had acknowledged. A request's previous entry is normally the
+     * last one that the follower has acknowledged in this term, so the follower must have it. The exception is a probe, with which a leader
+     * searches for the end of the follower's log before the first acknowledgement. Probes have no entries, but a flow control number.
      */
     private boolean lacksAcknowledgedEntry(AppendEntriesRequest request) {
         boolean mayBeProbe = request.getLogEntries().isEmpty() && request.getFlowControlSequenceNumber() != 0;
@@ -113,7 +115,10 @@ record RaftMessageHandler(
                 && (!raft.hasEntry(index) || raft.entry(index).getTerm() != request.getPreviousLogTerm());
     }
 
-    /** No other replica can succeed such a leader, unless the leader has forgotten that its group has grown. */
+    /**
+     * Whether this replica leads a group in which it is the only voter. Nobody else can be elected in such a group, so a message from
+     * another leader proves that this replica's disk was rolled back to a time before other voters joined.
+     */
     private boolean leadsAlone() {
         return raft.asLeader() != null
                 && raft.voters().size() == 1

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param clock stamps the commands of a leader
  * @param monotonicMillis drives elections and heartbeats; goes on while the process is suspended
  * @param random varies the election timeouts
- * @param rounds shared by the replicas on one event loop
+ * @param rounds lets the leaders on one event loop replicate their entries at the same time
  */
 public record RaftPorts(
         ShardExecutor executor,
@@ -58,12 +58,15 @@ public record RaftPorts(
         int version();
 
         /**
-         * See {@link NodePulses#silentMillis}, for the node of an endpoint. A replaced endpoint counts as silent even if its node is
-         * running.
+         * The time since the peer's node last sent a pulse (a heartbeat between nodes). Returns {@link NodePulses#NEVER_HEARD} if it has
+         * sent none or {@linkplain #isGone is gone}, or if a newer endpoint on that node has replaced the peer.
          */
         long silentMillis(ReplicaEndpoint peer);
 
-        /** See {@link NodePulses#isGone}, for the node of an endpoint. */
+        /**
+         * Whether the peer's node has refused a connection and sent no pulse since, so that its process has probably ended. A node that is
+         * merely silent does not count as gone.
+         */
         boolean isGone(ReplicaEndpoint peer);
     }
 }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits and periods of a {@link ReplicatedLog}, equal on all replicas of a shard.
  *
- * @param timeScale how many times faster than real time the protocol runs. MicroRaft's periods are whole seconds: 4
- *     makes one 250 ms
+ * @param timeScale how many times faster than real time the protocol runs. MicroRaft's periods are whole seconds, so a scale of 4 allows
+ *     periods of 250 ms
  * @param pendingCommandsMax accepted commands that are not applied yet; further ones are rejected
  * @param batchCommandsMax commands in one log entry
  * @param batchBytesMax the size at which a log entry is full
@@ -80,7 +80,8 @@ public record RaftSettings(
                 .setAppendEntriesRequestBatchSize(entriesPerMessageMax)
                 .setMaxPendingLogEntryCount(pendingCommandsMax)
                 .setCommitCountToTakeSnapshot(snapshotEveryEntries + storedEntries)
-                // If a replica loses its leader while it fetches snapshot chunks from followers, it never asks for the rest.
+                // Off, because if a replica loses its leader while it fetches snapshot chunks from followers, it never
+                // asks for the rest.
                 .setTransferSnapshotsFromFollowersEnabled(false)
                 .build();
     }

@@ -88,9 +88,9 @@ final class RaftStateStore implements RaftStore {
     }
 
     /**
-     * Takes the voter status from the members at the start of the log; replaying the entries repeats any promotion. The stored flag is
-     * ignored: the node may have stopped between two writes of a promotion, and MicroRaft 0.9 does not start if the flag contradicts the
-     * snapshot.
+     * Builds the state from which MicroRaft starts. Whether the replica votes is taken from the members at the start of the log; replaying
+     * the entries repeats any later promotion. The voter flag that MicroRaft stores separately is ignored: the node may have stopped
+     * between two writes of a promotion, and MicroRaft 0.9 does not start if the flag contradicts the snapshot.
      */
     private static RestoredRaftState stateOf(
             ReplicaEndpoint self,
@@ -176,8 +176,9 @@ final class RaftStateStore implements RaftStore {
     /**
      * Collects the chunks that a leader sends, and stores the snapshot when all have arrived.
      *
-     * <p>MicroRaft installs a snapshot only if the log lacks its last entry. Any entries after that index can then never be committed, so
-     * they are removed first. The entries up to that index stay until the snapshot is durable: this replica may have acknowledged them.
+     * <p>MicroRaft installs a snapshot only if the log lacks the snapshot's last entry. Any entries after that index can then never be
+     * committed, so they are removed first. The entries up to that index stay until the snapshot is durable: this replica may have
+     * acknowledged them.
      */
     @Override
     public void persistSnapshotChunk(SnapshotChunk chunk) {

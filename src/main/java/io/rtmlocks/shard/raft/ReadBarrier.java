@@ -8,7 +8,8 @@ import java.util.function.Consumer;
  * Before pending reads run, confirms with a round of heartbeats that this replica still leads (Raft's read index). That is needed only if
  * no command is pending, because a commit proves the same.
  *
- * <p>One round is under way at a time. MicroRaft would let a query join a round whose responses were sent before the query came.
+ * <p>Only one round runs at a time. Otherwise MicroRaft would let a new read join a running round, whose responses may have been sent
+ * before the read arrived and so prove nothing about it.
  */
 final class ReadBarrier {
 

@@ -4,18 +4,19 @@ package io.rtmlocks.shard.raft;
 import io.rtmlocks.shard.log.ReplicaGroup;
 
 /**
- * Concludes that a replica's group has removed it. A removed member never receives the entry that removes it, so it needs other evidence:
- * for several placement plans in a row (two arrive each second), a leader reports a newer group without it, and sends it nothing.
+ * Detects that a replica has been removed from its Raft group. A removed member never receives the entry that removes it, so it needs other
+ * evidence. Twice a second, its node passes it a placement plan with the group's members as the leader reports them. The replica counts as
+ * removed if several plans in a row have a newer group without it, and no leader has sent it a message meanwhile.
  *
- * <p>One plan is not enough, because the replica may have been added again. Nor is the report alone, because a leader of a release up to
- * 1.1.0 can report the group of an earlier bootstrap. Pure; confined to the shard's context.
+ * <p>One plan is not enough, because the replica may have been added again. The leader must also be silent, because a leader of a release
+ * up to 1.1.0 can report the members of an earlier Raft group of the same shard. Pure; confined to the shard's context.
  */
 final class RemovalDetector {
     static final int PLANS_MIN = 6;
 
     /**
-     * A report that omits this replica is considered wrong if leaders keep sending to the replica during this many plans. That is too long
-     * to be explained by delayed messages.
+     * A reported group that omits this replica is considered wrong if leaders keep sending to the replica during this many calls of
+     * {@link #onPlan}. That is too long to be explained by delayed messages.
      */
     static final int CONTRADICTIONS_MAX = 10;
 
@@ -30,7 +31,7 @@ final class RemovalDetector {
 
     /**
      * @param isLeftOut whether a leader reports this group, and it is newer than the replica's own and lacks the replica's node
-     * @param doublings how often the wait is doubled
+     * @param doublings how many times to double the number of plans that are needed, as a backoff for a replica that keeps failing
      * @return whether the replica has been removed
      */
     boolean onPlan(ReplicaGroup group, boolean isLeftOut, int doublings) {

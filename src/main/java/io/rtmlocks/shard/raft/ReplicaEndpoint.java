@@ -10,18 +10,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The identity of one replica in its Raft group: a node and an incarnation of it.
+ * The identity of one replica in its Raft group.
  *
- * <p>An endpoint may vote only while it remembers its earlier votes. A node without a disk, or with an empty one,
- * starts as a new endpoint. A node with its data folder stays the same endpoint.
+ * <p>Raft is safe only if a member remembers its votes and its log, so a replica that has lost them must join as a new endpoint. That
+ * happens when its node starts without a data folder or with an empty one, and when the replica alone discards its state, which this class
+ * calls a <em>restart</em>. A node that starts again with its data folder keeps its endpoints.
  *
  * @param node the configured name of the node, which never changes
- * @param incarnation the node's incarnation, which changes when it starts without its data, then a dot and the replica's restart count
+ * @param incarnation tells the node's successive endpoints apart. It begins with the id of the node's data folder or, without a folder, a
+ *     random id of the process; {@link #nodeIncarnation} returns that part. After a restart, a dot and the number of restarts follow
  */
 public record ReplicaEndpoint(String node, String incarnation) implements RaftEndpoint {
     private static final char DOT = '.';
 
-    /** The endpoint of the same node after this number of restarts of its replica. */
+    /** The endpoint of the same node once its replica has discarded its state this many times. */
     ReplicaEndpoint afterRestarts(int restarts) {
         return new ReplicaEndpoint(node, nodeIncarnation() + DOT + restarts);
     }
@@ -36,7 +38,9 @@ public record ReplicaEndpoint(String node, String incarnation) implements RaftEn
         return dot < 0 ? 0 : Integer.parseInt(incarnation.substring(dot + 1));
     }
 
-    /** Whether this endpoint has a higher restart count than the other one, in the same incarnation of the node. */
+    /**
+     * Whether both endpoints come from the same data folder (or, without one, the same process), and this one has the higher restart count.
+     */
     boolean isLaterThan(ReplicaEndpoint other) {
         return nodeIncarnation().equals(other.nodeIncarnation()) && restarts() > other.restarts();
     }
@@ -46,7 +50,7 @@ public record ReplicaEndpoint(String node, String incarnation) implements RaftEn
         return node + "/" + incarnation;
     }
 
-    /** @param incarnations by node name */
+    /** @param incarnations the {@link #incarnation} of each endpoint, by node name */
     static List<ReplicaEndpoint> listOf(Map<String, String> incarnations) {
         return incarnations.entrySet().stream()
                 .map(each -> new ReplicaEndpoint(each.getKey(), each.getValue()))

@@ -13,8 +13,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message between two replicas, with both endpoints and the bootstrap id. Content of one byte announces the sender's endpoint. A checksum
- * at the end keeps a damaged vote from counting. The fields are the same in every release.
+ * A message between two replicas, with their endpoints and the bootstrap id, which identifies their Raft group. Content of a single byte is
+ * not for Raft, but is one of the two notices below. A checksum at the end makes the receiver drop a corrupted message, which might
+ * otherwise count as a vote. The fields are the same in every release.
  */
 @SuppressWarnings("ArrayRecordComponent") // opened, and never compared
 record ReplicaEnvelope(String bootstrapId, ReplicaEndpoint sender, ReplicaEndpoint receiver, byte[] content) {

@@ -35,14 +35,15 @@ import org.slf4j.LoggerFactory;
  * disk. The writes of a running replica lose nothing that was committed: Raft truncates only entries that conflict with the leader's, and
  * a snapshot replaces entries and the previous snapshot only once it is durable.
  *
- * <p>The restart count is stored apart from the rest, and before it. An endpoint that has lost votes or entries is
- * never used again. One object exists for each shard in a process; {@link #attach} moves it to the shard's context.
+ * <p>An endpoint (the replica's identity in Raft) that has lost votes or entries must never be used again. So before the state is
+ * discarded, the restart count, which is part of the endpoint, is increased and stored separately. One object exists for each shard in a
+ * process; {@link #attach} moves it to the shard's context.
  */
 public final class ReplicaStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaStorage.class);
 
-    /** The identity of shard n is stored under this number plus n, above all shard numbers. */
+    /** The {@link Identity} of shard n is stored as if it were a shard with this number plus n. No real shard has such a high number. */
     private static final int IDENTITIES = 2_048;
 
     private static final int IDENTITY_KEY = 0;
@@ -50,7 +51,7 @@ public final class ReplicaStorage {
 
     /** Why the state of a replica is not needed any more. */
     public enum DiscardReason {
-        /** The group has committed its removal, so a majority of the other replicas has everything. */
+        /** The Raft group has committed the removal of this replica, so a majority of the other replicas has all committed entries. */
         REMOVED,
         /** The disk was rolled back to an earlier state. The leader whose message revealed this has everything that was committed. */
         OUTDATED,
@@ -121,7 +122,10 @@ public final class ReplicaStorage {
         }
     }
 
-    /** The encoded bootstrap of a shard in a folder that no node uses; empty if the folder has none. */
+    /**
+     * Reads a shard's encoded bootstrap (the initial configuration of its Raft group) from a backup or a stopped node's folder. Empty if
+     * the folder has none.
+     */
     public static byte[] bootstrapIn(FolderCheck folder, int shard) throws BadMessageException {
         ShardContents stored = folder.shards().get(IDENTITIES + shard);
         byte[] value = stored == null ? null : stored.state().get(IDENTITY_KEY);
@@ -157,7 +161,7 @@ public final class ReplicaStorage {
     }
 
     /**
-     * Starts to serve the replica.
+     * Binds this storage to a replica that is about to start, and stores the replica's bootstrap if it is new.
      *
      * @param newExecutor runs tasks on the shard's context
      * @throws IllegalStateException if the disk {@linkplain #hasStateOfOther has the state of another bootstrap}
@@ -170,8 +174,8 @@ public final class ReplicaStorage {
     }
 
     /**
-     * Stores a bootstrap of which this node was once the initial member. The replica joins as a new endpoint, because as the initial
-     * endpoint it would elect itself leader.
+     * Prepares to rejoin a Raft group that this node once started as its only member, but of which its disk has no record any more. The
+     * replica joins as a new endpoint, because as the initial endpoint it would take itself for the only voter, and elect itself leader.
      */
     public void rejoin(byte[] currentBootstrap) {
         if (!Arrays.equals(bootstrap, currentBootstrap)) {
@@ -181,7 +185,8 @@ public final class ReplicaStorage {
     }
 
     /**
-     * Stores the bootstrap of a shard without a replica here. Otherwise this node would bootstrap it again if it started before the others.
+     * Stores the bootstrap (the initial configuration of the Raft group) of a shard that has no replica on this node. Without it, this node
+     * would create a second group for the shard if it started before the other nodes.
      */
     public void writeBootstrap(byte[] currentBootstrap, Runnable whenDurable) {
         attach(Runnable::run, currentBootstrap);
@@ -196,7 +201,10 @@ public final class ReplicaStorage {
         new RaftStateStore(this).save(state);
     }
 
-    /** Retires the old endpoint first, so that a crash cannot leave its vote under the new bootstrap. */
+    /**
+     * Switches the storage to a new Raft group. Retires the old endpoint first, so that after a crash its stored vote cannot be mistaken
+     * for a vote in the new group.
+     */
     private void beginBootstrap(byte[] newBootstrap, int firstRestarts) {
         if (!log.isEmpty()) {
             throw new IllegalStateException("shard " + shard + " has a state that has not been set aside");
@@ -209,7 +217,7 @@ public final class ReplicaStorage {
         awaitEndpoint();
     }
 
-    /** Whether the disk has entries, or something damaged, that a replica of another bootstrap wrote. */
+    /** Whether the disk has entries, a snapshot or damaged data from a Raft group other than the one with this bootstrap. */
     public boolean hasStateOfOther(byte[] currentBootstrap) {
         return !Arrays.equals(bootstrap, currentBootstrap) && !log.isEmpty();
     }
@@ -223,7 +231,10 @@ public final class ReplicaStorage {
         discard(reason, restarts);
     }
 
-    /** @param usedRestarts the restart count of the latest endpoint that is known to have existed, which an outdated disk may not know */
+    /**
+     * @param usedRestarts the restart count of the latest endpoint that is known to have existed, which may exceed the stored count if the
+     *     disk was rolled back
+     */
     void discard(DiscardReason reason, int usedRestarts) {
         restarts = Math.max(restarts, usedRestarts);
         LogEvent.REPLICA_DISCARDED.log(LOG, "shard", shard, "why", Label.lowerCaseName(reason));
@@ -255,8 +266,8 @@ public final class ReplicaStorage {
     }
 
     /**
-     * Runs an action when the current endpoint is durable. Other replicas must not learn of it before: after a crash
-     * this node would be another endpoint, and they would wait for this one.
+     * Runs an action when the current endpoint is durable. Other replicas must not learn of the endpoint sooner: after a crash, this node
+     * would return with its previous endpoint, while they kept waiting for the new one.
      */
     void whenEndpointDurable(Runnable action) {
         if (lastDurableEndpoint == lastEndpoint) {
@@ -310,7 +321,8 @@ public final class ReplicaStorage {
                 throw new IllegalStateException(
                         String.format(Locale.ROOT, "shard %d holds the log of %s, not of %s", shard, stored, self));
             }
-            // The last process ended in the middle of a discard, or before its endpoint was complete.
+            // The previous process ended while it was deleting an old endpoint's state, or before it had stored a new
+            // endpoint completely. What is left is not needed.
             clear();
             return null;
         } catch (BadMessageException e) {

@@ -22,22 +22,24 @@ import org.slf4j.LoggerFactory;
  * Runs the replica of a shard on this node, and decides when its stored state may be deleted: only when a leader has all of it.
  *
  * <pre>
- * state   | input                                          | next state | the files
- * --------+------------------------------------------------+------------+------------------------------------------
- * (start) | the stored state is restored, or there is none | RUNNING    |
- * (start) | it is damaged, or cannot be read or decoded    | STOPPED    | stay; the start is retried with backoff
- * RUNNING | it cannot load its table, apply or store       | STOPPED    | stay
- * RUNNING | the group has removed it                       | RUNNING    | go; a new endpoint gets everything again
- * STOPPED | the group has removed it, and has a leader     | RUNNING    | the same
- * RUNNING | a leader shows that its disk went back in time | RUNNING    | the same
- * STOPPED | it had replayed its log, and no leader appears | (exit)     | stay; the node's next process loads them
+ * state   | input                                                     | next state | the replica's files
+ * --------+-----------------------------------------------------------+------------+------------------------------------------------
+ * (start) | the stored state is restored, or there is none            | RUNNING    |
+ * (start) | the stored state is damaged, or cannot be read or decoded | STOPPED    | are kept; the start is retried with backoff
+ * RUNNING | loading the table, or applying or storing an entry, fails | STOPPED    | are kept
+ * RUNNING | the group has removed the replica                         | RUNNING    | are deleted; it starts empty, as a new endpoint
+ * STOPPED | the group has removed the replica, and has a leader       | RUNNING    | are deleted, as above
+ * RUNNING | a leader's message shows that this disk was rolled back   | RUNNING    | are deleted, as above
+ * STOPPED | the replica had replayed its log, and no leader appears   | (exit)     | are kept; the node's next process loads them
  * </pre>
  *
- * <p>A stopped replica sends and answers nothing. Its node reports it, and a leader that works without it removes it from the group. A
- * fault that stops a majority therefore leaves all files as they are, and the nodes exit one after another until the shard works
- * again. A replica that stops during its replay would do so again, so its node keeps running. Confined to the shard's context.
+ * <p>A stopped replica sends and answers nothing. Its node tells the other nodes so. If the shard still has a leader, that leader removes
+ * the replica from the group. If a majority of the replicas has stopped, there is no leader, so no files are deleted. Their nodes then exit
+ * one after another, to be restarted, until the shard works again. A node does not exit if its replica stopped while replaying the stored
+ * log, because a restart would fail in the same way. Confined to the shard's context.
  *
- * <p>While a replica is damaged, the node's folder grows. A node that cannot read a segment of its log exits with status 1.
+ * <p>While a replica is damaged, the node's folder grows, because no segment of the log is deleted. A node that cannot read a segment of
+ * its log exits with status 1.
  */
 final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
@@ -262,8 +264,9 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     }
 
     /**
-     * A {@linkplain GroupMembership#isStranded stranded} replica still counts as a voter if its state is on disk. Otherwise the shard would
-     * be recovered from an older copy than this replica's.
+     * Whether this replica votes, or did when it stopped. A {@linkplain GroupMembership#isStranded stranded} replica, which can never be
+     * elected, still counts as a voter if its state is on disk. Otherwise the cluster would consider this copy of the shard lost, and
+     * recover from an older one.
      */
     @Override
     public boolean isVoter() {

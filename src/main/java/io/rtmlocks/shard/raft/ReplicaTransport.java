@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of a shard's replica on this node, and knows the latest endpoint of each node. The incarnation of an endpoint consists
- * of the node's incarnation and the number of restarts; every message carries it. Confined to the shard's context.
+ * Sends the messages of a shard's replica on this node, and knows the latest endpoint of each node. A replica gets a new
+ * {@link ReplicaEndpoint} whenever it discards its state. Every message carries its sender's endpoint, which is how the other replicas
+ * learn of the change. Confined to the shard's context.
  */
 final class ReplicaTransport implements RaftPorts.Transport {
 
@@ -44,7 +45,7 @@ final class ReplicaTransport implements RaftPorts.Transport {
     }
 
     /**
-     * Replaces the known endpoint of a node if the sender is a later one of the same node incarnation.
+     * Replaces the known endpoint of a node if the sender is its successor, that is, differs from it only by a higher restart count.
      *
      * @return whether the known endpoint was replaced
      */
@@ -57,7 +58,11 @@ final class ReplicaTransport implements RaftPorts.Transport {
         return isLater;
     }
 
-    /** @param incarnations the incarnation of every node that is up, by node name */
+    /**
+     * Updates the known endpoints to match the nodes that are up.
+     *
+     * @param incarnations by node name, the id of each node's state, which changes whenever that node starts without its data
+     */
     void onMembershipChange(Map<String, String> incarnations) {
         endpointsByNode.keySet().removeIf(node -> !incarnations.containsKey(node));
         incarnations.forEach((node, incarnation) -> {
@@ -69,7 +74,7 @@ final class ReplicaTransport implements RaftPorts.Transport {
         endpointsByNode.put(self.node(), self);
     }
 
-    /** Announces the current endpoint to other nodes, which otherwise expect the first endpoint of this node. */
+    /** Announces the current endpoint to other nodes, which otherwise assume that this replica's restart count is 0. */
     void announceTo(Predicate<String> nodes) {
         endpointsByNode.values().stream()
                 .filter(each -> !each.equals(self) && nodes.test(each.node()))

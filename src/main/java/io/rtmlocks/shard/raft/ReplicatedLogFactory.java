@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the replicated logs of a node's shards, which exchange messages over the node bus.
  *
- * @param bootstrapId id of the cluster's bootstrap; messages of another one are rejected
+ * @param bootstrapId the id of the bootstrap (the initial configuration of the Raft groups). Messages with another id are dropped
  * @param node name of this node
- * @param incarnation of this node
+ * @param incarnation the id of this node's state, which changes whenever the node starts without its data
  * @param initialMembers initial members of a shard: incarnations by node name
  * @param addressLookup bus address of a node and incarnation; null when it is not a member
  * @param storages storage of a shard; null to keep it in memory
  * @param bootstrap encoded bootstrap, stored on disk for {@link ReplicaStorage#bootstrap}
- * @param roundsByThread the rounds of each event loop, filled as logs are opened there
+ * @param roundsByThread the {@link ReplicationRounds} of each event loop, added when the first log is opened on that loop
  */
 @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
 public record ReplicatedLogFactory(

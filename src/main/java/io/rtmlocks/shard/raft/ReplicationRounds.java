@@ -25,7 +25,7 @@ final class ReplicationRounds {
     private int round;
     private int unfinished;
 
-    /** @param turn gets the number of the round, for {@link #onFinished} */
+    /** @param turn proposes the leader's entry. Its argument is the number of the round, which it must pass to {@link #onFinished} */
     private record Participant(RaftPorts.ShardExecutor executor, IntConsumer turn) {}
 
     /**

@@ -17,8 +17,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks of a replica on its shard's context, with delays divided by the time scale. MicroRaft gives periods in
- * seconds and single delays in milliseconds.
+ * Runs the tasks of a replica on its shard's context, and divides their delays by {@link RaftSettings#timeScale}, because MicroRaft's
+ * periods cannot be set below a second. A periodic task is recognized by its time unit: MicroRaft gives periods in seconds, and one-off
+ * delays in milliseconds.
  */
 final class ScaledExecutor implements RaftNodeExecutor {
 

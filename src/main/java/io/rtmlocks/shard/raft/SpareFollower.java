@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Saves a busy leader of three replicas nearly half of its messages, and one follower most of its syncs. A commit needs only the faster
- * follower, so the other one, the <i>spare</i>, gets its entries in batches, about every {@link #LAG_MILLIS}.
+ * An optimization for a busy group of three replicas, which saves nearly half of the leader's messages and most of one follower's disk
+ * syncs. A commit needs only the faster follower, so the other one, the <i>spare</i>, gets its entries in batches, about every
+ * {@link #LAG_MILLIS}.
  *
  * <p>The faster follower is the one that acknowledged first most recently. If it stalls, one commit waits until the spare has got its
  * entries, and from then on the spare is the faster one. Both followers get every request at once:
@@ -96,7 +97,7 @@ final class SpareFollower {
         }
     }
 
-    /** Whether the request must not be sent. The follower gets a new one later. */
+    /** Whether to drop this request because it is for the slower follower, which gets the entries in a later request instead. */
     boolean holdsBack(RaftEndpoint follower, AppendEntriesRequest request) {
         if (follower.equals(held)) {
             held = null;

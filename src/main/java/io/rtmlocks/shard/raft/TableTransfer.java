@@ -24,7 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both ends of a {@link TableFetch}. It runs beside Raft, so the replica that fetches goes on voting and storing entries.
+ * Copies a lock table from one replica to another, as both the sender and the receiver of a {@link TableFetch}. The transfer is independent
+ * of Raft, so the replica that fetches goes on voting and storing entries.
  *
  * <p>The receiver asks for one part after the other, and stays with the first replica that sends one. Confined to the shard's context.
  */
@@ -43,12 +44,17 @@ final class TableTransfer {
     private static final TaggedCodec<Object> MESSAGES =
             new TaggedCodec<>().with(1, PartRequest.class, REQUEST, REQUEST).with(2, Part.class, PART, PART);
 
-    /** See {@link io.rtmlocks.shard.log.ShardLog#fetchTable} for the indexes. */
+    /**
+     * Asks for the part with this number. The table must include the command at {@code indexMin}, and must agree with the log about skipped
+     * commands up to and including {@code unsettledIndex}.
+     */
     record PartRequest(long indexMin, long unsettledIndex, int number) {}
 
     /**
-     * @param progress of the sender's table
-     * @param count of all parts; 0 if the sender refuses
+     * One part of a table's snapshot, or a refusal to send the table.
+     *
+     * @param progress how far the sender's table has got
+     * @param count the total number of parts; 0 if the sender refuses
      */
     @SuppressWarnings("ArrayRecordComponent") // sent, and never compared
     record Part(Progress progress, int number, int count, byte[] bytes) {}
@@ -76,7 +82,10 @@ final class TableTransfer {
     private long partsSent;
     private @Nullable Fetch fetch;
 
-    /** @param mayRefuse false while this replica must not refuse, because a refusal counts as a vote to skip the command */
+    /**
+     * @param mayRefuse whether this replica may answer that it has no suitable table; if not, it stays silent. A new leader counts each
+     *     refusal as a vote to skip the command that has failed
+     */
     TableTransfer(RaftPorts ports, Supplier<SnapshotScan> table, BooleanSupplier mayRefuse, int partBytes) {
         this.mayRefuse = mayRefuse;
         this.ports = ports;

@@ -7,12 +7,12 @@
  * entries, so that their formats do not depend on the version of the library.
  *
  * <p><b>Timing.</b> MicroRaft's periods are whole seconds, so {@link ScaledExecutor} runs its clock four times as fast as real time. The
- * timers of all shards fire together, so the heartbeats between two nodes share a message. {@link PeerLiveness} decides when a replica
- * gives up its leader or a follower. A leader whose node refuses a connection is given up at once, and logins stop waiting for that node,
- * but the time for which its owners are protected is not shortened. A follower can win that early election only if the other follower's
- * connection was refused too. While a leader's node sends pulses, a gateway waits 3 s longer for its announcement. An election that fails
- * twice waits longer for each further attempt, up to 1.5 s, so that it ends even if votes are slow. A leader never transfers its leadership
- * to a follower that it has given up.
+ * timers of all shards fire together, so the heartbeats between two nodes share a message. {@link PeerLiveness} decides when a leader or a
+ * follower counts as failed. A leader whose node refuses a connection counts as failed at once, and logins stop waiting for that node, but
+ * clients of that node do not lose their locks any sooner. A follower can win the resulting election only if the other follower's
+ * connection was refused too. While a leader's node sends pulses (the heartbeats between nodes), a gateway waits 3 s longer for the
+ * leader's periodic announcement. An election that fails twice waits longer for each further attempt, up to 1.5 s, so that it ends even if
+ * votes are slow. A leader never transfers its leadership to a follower that counts as failed.
  *
  * <p><b>Snapshots.</b> A snapshot is due after 2 MiB of entries or 8,000 entries, but not before the log takes half as much memory as the
  * last snapshot. Entries are discarded only when the snapshot is complete. When MicroRaft installs a leader's snapshot, it asks the store

@@ -54,7 +54,7 @@ public interface Disk {
     /** Releases the folder. */
     void close();
 
-    /** The folder, for messages. */
+    /** The folder's name, for use in error messages and log lines. */
     @Override
     String toString();
 

@@ -130,7 +130,7 @@ public final class FolderDisk implements Disk {
                 return;
             }
         } catch (OverlappingFileLockException e) {
-            // Held by this process.
+            // This process already holds the lock. That is reported below, as if another process held it.
         }
         channel.close();
         throw new FolderInUseException(

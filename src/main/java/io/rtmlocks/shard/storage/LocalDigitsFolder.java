@@ -109,7 +109,10 @@ final class LocalDigitsFolder implements Disk {
         return List.copyOf(originals.keySet());
     }
 
-    /** Only valid headers get a new checksum, so damage stays visible. */
+    /**
+     * Returns the file's contents with the record checksums recomputed for its ASCII name. Only valid record headers get a new checksum, so
+     * damage stays visible.
+     */
     @Override
     public File open(String name) throws IOException {
         String original = originalOf(name);

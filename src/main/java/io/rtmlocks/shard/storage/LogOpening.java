@@ -44,7 +44,7 @@ final class LogOpening {
         found.failedReads.forEach(e -> listener.warned(disk + ": reading a snapshot failed and will be retried: " + e));
         List<Segment> segments = found.segments;
         current = found.endOfLog == 0 ? null : open(segments.get(segments.size() - 1), found.synced, found.endOfLog);
-        // This comes last: a snapshot is needed until the record that replaces it has been synced.
+        // Delete files last, because an old snapshot is needed until the record that replaces it has been synced.
         deleteUnneeded();
     }
 

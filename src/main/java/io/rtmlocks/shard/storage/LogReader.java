@@ -258,7 +258,10 @@ final class LogReader {
         /** Damage that was found after this shard's last record, and may have destroyed a later one. */
         private @Nullable String suspected;
 
-        /** Damage that is known to have destroyed a record of this shard. The shard's values are unknown until the next checkpoint. */
+        /**
+         * Damage that is known to have destroyed a record of this shard. The shard's saved values, such as its term and vote, are unknown
+         * until the next checkpoint.
+         */
         private @Nullable String missing;
 
         /** The latest value of {@link #missing}, kept after a checkpoint so that it can be reported as the cause of a missing entry. */
@@ -316,7 +319,7 @@ final class LogReader {
         private void recordsMissing(Place place) {
             missing = suspected != null ? suspected : place + ": records before this position are missing";
             lastMissing = missing;
-            // A missing record may have truncated the entries before it.
+            // Forget the entries read so far, because one of the missing records may have truncated them.
             state.clear();
         }
 

@@ -44,7 +44,7 @@ final class LogWriter {
 
     private final Map<Integer, ShardState> shards = new TreeMap<>();
 
-    /** Checkpoints omit these shards, and no segment is deleted until all of these shards have been cleared. */
+    /** The shards with damaged records. Checkpoints omit them, and no segment is deleted until all of them have been cleared. */
     private final Set<Integer> damagedShards;
 
     private final boolean hidden;
@@ -89,7 +89,10 @@ final class LogWriter {
         wake();
     }
 
-    /** As {@link #add}, but the step may wait until {@link #wake}, so that further steps can join its group. From any thread. */
+    /**
+     * As {@link #add}, but does not wake the log's thread, so that further steps can share the same sync. Call {@link #wake} afterwards.
+     * From any thread.
+     */
     void addQuietly(int shard, LogStep step) {
         synchronized (lock) {
             added.add(new ShardStep(shard, step));
@@ -155,7 +158,7 @@ final class LogWriter {
         return shards.computeIfAbsent(shard, ShardState::new);
     }
 
-    /** Adds a record to the group. */
+    /** Adds a record to the group that the next sync writes. Returns false if there is no space for it yet. */
     boolean write(LogRecord record) {
         if (!makeRoom(record.bytes())) {
             return false;

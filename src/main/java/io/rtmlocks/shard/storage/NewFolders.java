@@ -14,8 +14,8 @@ final class NewFolders {
     private NewFolders() {}
 
     /**
-     * Refuses a subfolder of a data folder whose name the node needs for a file. The node ignores subfolders, but this one would keep it
-     * from creating that file.
+     * Refuses to create a folder inside a data folder under a name that the node uses for its own files, such as {@code reserve}. The node
+     * ignores subfolders, but could no longer create the file with that name.
      *
      * @throws StorageException if the folder, or a parent that is created with it, would take such a name
      */

@@ -65,7 +65,8 @@ final class SnapshotSaver {
                 log.backgroundRetry(() -> write(snapshot));
             }
         } catch (RuntimeException e) {
-            // The shard supplied invalid pieces. That is fatal only if the snapshot had to replace its entries.
+            // The shard supplied invalid pieces. That is fatal only if the log cannot continue without this snapshot,
+            // as with one from the leader. Otherwise the previous snapshot and the entries still have everything.
             if (snapshot.replacesEntries()) {
                 throw e;
             }

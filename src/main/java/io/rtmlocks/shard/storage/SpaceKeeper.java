@@ -9,7 +9,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preallocates the next segment and a reserve file. While either is missing, the log counts as full and this class keeps retrying.
+ * Preallocates the next segment and a reserve file, which sets disk space aside. While either is missing, the log counts as full and this
+ * class keeps retrying.
  *
  * <p>On a full disk, part of the reserve is freed for a segment, and the rest for a snapshot, which lets the log delete old files. On a
  * copy-on-write file system, such as ZFS or btrfs, even a write into a preallocated segment needs space. If such a write fails, the whole

@@ -14,12 +14,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * whether the oldest of them was already the oldest at the previous check.
  *
  * <pre>
- * disk                                               | stalled
- * ---------------------------------------------------+----------------------------------------
- * a call does not return                             | after {@link #CHECKS_UNTIL_STALLED} checks
- * each call takes longer than two intervals          | after a few more checks than that
- * calls return at once, a single one takes seconds   | no
- * calls return again after a stall                   | until as many good checks have passed
+ * behaviour of the disk                                 | counts as stalled
+ * ------------------------------------------------------+-----------------------------------------------------------
+ * a call does not return                                | after {@link #CHECKS_UNTIL_STALLED} checks
+ * each call takes longer than two intervals             | after a few more checks than that
+ * one call is slow, but returns before that many checks | no
+ * calls return again after a stall                      | until the same number of checks have found no waiting call
  * </pre>
  *
  * <p>It counts checks instead of time, so a process that was suspended does not mistake the pause for a stall. Thread-safe.

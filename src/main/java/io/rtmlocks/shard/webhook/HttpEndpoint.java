@@ -17,8 +17,8 @@ import java.util.function.Consumer;
  * Signs messages and posts them to the URL of a webhook. It has connections of its own, so that a slow receiver does not delay other
  * webhooks.
  *
- * <p>Only the configuration decides where requests go. So no token can name a webhook, redirects are not followed, and a receiver's 410
- * does not turn the webhook off, although the specification suggests that.
+ * <p>Only the configuration decides where requests go. So a login token cannot name a webhook, redirects are not followed, and a receiver's
+ * 410 does not turn the webhook off, although the Standard Webhooks specification suggests that.
  */
 final class HttpEndpoint implements WebhookEndpoint {
 

@@ -20,17 +20,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each channel with undelivered entries has a <em>lane</em>, a queue that sends one entry at a time and retries it until the receiver
  * accepts it. That keeps the order within a channel, and an entry that the receiver keeps refusing blocks only its own lane. For a receiver
- * that takes batches, all channels share one lane. A gap notice is sent independently of the lanes.
+ * that takes batches, all channels share one lane. A <em>gap notice</em>, which tells the receiver that it has missed events, is sent
+ * independently of the lanes.
  *
  * <pre>
- * input                          | action
- * -------------------------------+---------------------------------------------------------------------------------
- * entries while a lane is free   | each joins the lane of its channel, or opens one
- * the receiver takes a request   | the lane sends the next one, or closes; a batch may be twice as large
- * an attempt fails               | it is repeated after a backoff, without the entries that were dropped or skipped
- *                                |   meanwhile; a batch is halved, so that a refused entry ends up alone
- * sweep                          | sends the notice of a new gap; writes to the log how far all lanes have got
- * the table is not settled       | nothing is sent: the command that added an entry may yet be taken back
+ * input                                   | action
+ * ----------------------------------------+---------------------------------------------------------------------------------------------
+ * new entries, and room for another lane  | each entry joins the lane of its channel, or opens one
+ * the receiver accepts a request          | the lane sends its next request, or closes if empty; the batch size doubles, up to its limit
+ * an attempt fails                        | it is repeated after a backoff, without the entries that were dropped or skipped
+ *                                         |   meanwhile; a batch is halved, so that a refused entry ends up alone
+ * the periodic sweep                      | sends any new gap notice, and writes to the log how far all lanes have got
+ * the table and the log disagree on which | nothing is sent, because the command that added an entry may yet be undone
+ *   failed commands are skipped           |
  * </pre>
  *
  * <p>The next leader continues from the last position in the log, so it may deliver some entries again. Confined to the shard's context.
@@ -108,7 +110,10 @@ public final class WebhookDelivery {
         }
     }
 
-    /** Updates the metric of dropped events. A new leader may count a pending gap's events again, which is better than missing them. */
+    /**
+     * Updates the metric of dropped events. A new leader may count again those of which the receiver has not been told yet, which is better
+     * than missing them.
+     */
     private void countDrops(WebhookBacklog.@Nullable Gap gap) {
         long drops = gap == null ? 0 : gap.dropped();
         if (drops > countedDrops) {

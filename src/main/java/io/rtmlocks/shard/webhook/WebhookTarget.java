@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param secret one or more secrets, see {@link WebhookSecrets}
  * @param authorization the value of the Authorization header, for a receiver that asks for one
- * @param batchSize see {@link WebhookEndpoint#batchSize}
+ * @param batchSize the maximum number of events in one request
  */
 public record WebhookTarget(
         String name, HttpUrl url, OutboundSettings outbound, Source secret, Source authorization, int batchSize) {
@@ -58,9 +58,10 @@ public record WebhookTarget(
     }
 
     /**
-     * Blocks and fails as {@link #readSecrets} does.
+     * Reads the value of the Authorization header. Blocks if it is in a file.
      *
-     * @return empty for none
+     * @return the value, or an empty string if none is configured
+     * @throws IllegalArgumentException with a reason for the user that contains no secret
      */
     public String readAuthorization() {
         String value = authorization.read().strip();
