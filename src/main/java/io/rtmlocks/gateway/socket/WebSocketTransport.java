@@ -153,13 +153,11 @@ final class WebSocketTransport implements FrameTransport {
 
     @Override
     public void pauseReading() {
-
         webSocket.pause();
     }
 
     @Override
     public void resumeReading() {
-
         webSocket.resume();
     }
 

@@ -5,6 +5,7 @@ import io.microraft.RaftEndpoint;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
@@ -13,6 +14,7 @@ import io.rtmlocks.telemetry.FailureScope;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -36,19 +38,25 @@ final class DurableTransport implements Transport {
     private final Supplier<RaftInternals> raft;
     private final Supplier<SpareFollower> spare;
     private final HeldMessages promises;
+    private final BooleanSupplier mayServe;
 
     /** The followers that were sent entries recently, and when. */
     private final Map<RaftEndpoint, Long> entriesSentMillis = new HashMap<>();
 
-    /** @param whenDurable runs an action when everything that the replica has written is durable */
+    /**
+     * @param whenDurable runs an action when everything that the replica has written is durable
+     * @param mayServe false while the replica's data may be outdated, so that it must not overwrite the log of another replica
+     */
     DurableTransport(
             RaftPorts.Transport transport,
             Supplier<RaftInternals> raft,
             Supplier<SpareFollower> spare,
-            Consumer<Runnable> whenDurable) {
+            Consumer<Runnable> whenDurable,
+            BooleanSupplier mayServe) {
         this.transport = transport;
         this.raft = raft;
         this.spare = spare;
+        this.mayServe = mayServe;
         this.promises = new HeldMessages(whenDurable);
     }
 
@@ -59,6 +67,10 @@ final class DurableTransport implements Transport {
     }
 
     private void sendIfNeeded(RaftEndpoint target, RaftMessage message) {
+        boolean isReplication = message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest;
+        if (isReplication && !mayServe.getAsBoolean()) {
+            return;
+        }
         if (message instanceof AppendEntriesRequest request
                 && (spare.get().holdsBack(target, request) || canOmit(target, request))) {
             return;

@@ -126,7 +126,8 @@ public final class ReplicatedLog {
         this.raft = new RaftInternals(settings.nodeBuilder(self, initialMembers, store, restored)
                 .setGroupId(shard)
                 .setExecutor(executor)
-                .setTransport(new DurableTransport(ports.transport(), this::raft, this::spare, this::whenDurable))
+                .setTransport(new DurableTransport(
+                        ports.transport(), this::raft, this::spare, this::whenDurable, this::mayServe))
                 .setStateMachine(entries)
                 .setRaftNodeReportListener(report -> executor.runOrHalt(() -> onReport(report)))
                 .setRandom(ports.random())
@@ -296,13 +297,16 @@ public final class ReplicatedLog {
         executor.runUnlessStopped(this::updateServing);
     }
 
+    private boolean mayServe() {
+        return mayServeAlone || raft.voters().size() > 1;
+    }
+
     private void updateServing() {
-        boolean mayServe = mayServeAlone || raft.voters().size() > 1;
-        if (state == State.ELECTED && isFirstBatchApplied && mayServe) {
+        if (state == State.ELECTED && isFirstBatchApplied && mayServe()) {
             state = State.LEADER;
             reads.reset();
             stateMachine.onLeader(term());
-        } else if (state == State.LEADER && !mayServe) {
+        } else if (state == State.LEADER && !mayServe()) {
             raft.toFollower(term());
         }
     }

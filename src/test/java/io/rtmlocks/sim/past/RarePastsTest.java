@@ -42,14 +42,21 @@ class RarePastsTest {
 
     /** The reverted node elects itself, with a higher term after each start. Next, it meets nodes that have no replica. */
     @ParameterizedTest
-    @CsvSource({"0, 0", "3, 0", "0, 2", "3, 2"})
+    @CsvSource({"0, 0, 0", "3, 0, 0", "0, 2, 0", "3, 2, 0", "0, 0, 1", "3, 0, 1"})
     void diskGoesBackToWhenItWasTheOnlyVoterAndStartsFirst_servesNobodyAndOtherCopiesPrevail(
-            int restarts, int idleNodes) {
+            int restarts, int idleNodes, int learners) {
         PastNode survivor = cluster.nodes().get(0);
         oracle.onMostDisksLost();
         loseAllDisksButTheFirst();
         oracle.await("the recovery", () -> survivor.status().group().voters().size() == 1);
+        long endMillis = cluster.scheduler.nowMillis() + PAUSE_MILLIS;
+        while (survivor.shard().log().group().learners().size() < learners
+                && cluster.scheduler.nowMillis() < endMillis) {
+            cluster.scheduler.runUntil(cluster.scheduler.nowMillis() + 1);
+        }
+        assertThat(survivor.shard().log().group().voters()).hasSize(1);
         Folder image = survivor.folder.copy();
+        cluster.scheduler.runUntil(endMillis);
         oracle.awaitHealing();
         List.of("n3", "n4").subList(0, idleNodes).forEach(name -> cluster.start(cluster.emptyFolder(name)));
         oracle.awaitHealing();
