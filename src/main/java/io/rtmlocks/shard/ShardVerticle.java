@@ -65,6 +65,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     private final ReplicaFailures failures;
     private final UsageReporter usage;
     private ShardLog log;
+    private int restartsAtStart;
     private @Nullable ShardLeader leader;
     private volatile ReplicaStatus replica = ReplicaStatus.NONE;
     private List<AlignedTimers.PeriodicTask> periodicTasks = List.of();
@@ -97,6 +98,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     @Override
     public Future<?> start() {
         log = logFactory.open(shard, vertx, context, clock, this);
+        restartsAtStart = log.status().restarts();
         bus.registerShard(shard, context, this);
         AlignedTimers timers = new AlignedTimers(vertx, clock::nanos);
         periodicTasks = List.of(
@@ -113,7 +115,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                 log.bootstrapId(),
                 log.isVoter(),
                 replicaTable.isStopped(),
-                log.status().failures() > 0,
+                log.status().restarts() > restartsAtStart,
                 leadingTerm(),
                 log.group(),
                 log.laggingVoters());

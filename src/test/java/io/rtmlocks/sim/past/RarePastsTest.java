@@ -136,6 +136,28 @@ class RarePastsTest {
         oracle.awaitHealing();
     }
 
+    /** Its disk says that it votes, but its replica never does: no leader tells it that its promotion is committed. */
+    @Test
+    void replacedNodeReturnsAndDeletesItsCopy_itDoesNotDelayARecovery() {
+        cluster.start(cluster.emptyFolder(cluster.stop(cluster.nodes().get(2)).node()));
+        oracle.await("its promotion", () -> cluster.nodes().get(2).status().isVoter());
+        Folder replaced = cluster.stop(cluster.nodes().get(2));
+        cluster.start(cluster.emptyFolder("n3"));
+        oracle.awaitHealing();
+        replaced.edit(storage ->
+                ReplicaTampering.storeGroup(storage, cluster.nodes().get(0).group()));
+
+        cluster.start(replaced);
+        oracle.await("the removal of its copy", () -> !cluster.nodes().get(2).hasCopy());
+        oracle.onMostDisksLost();
+        oracle.voters().stream()
+                .skip(1)
+                .map(cluster::stop)
+                .forEach(lost -> cluster.start(cluster.emptyFolder(lost.node())));
+
+        oracle.awaitHealing();
+    }
+
     private void loseAllDisksButTheFirst() {
         cluster.nodes().stream()
                 .skip(1)
