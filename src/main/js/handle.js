@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The handle of a page: `import { lockHandle } from "rtm-locks/handle"`. It is a store for one lock at a time. When it switches to another
- * lock, it saves its edits and releases the previous lock in the background.
+ * Implements `lockHandle` of "rtm-locks/handle". A *handle* holds one lock at a time for an editor, loads and saves the protected data, and
+ * has a state to which the UI can subscribe. When the app switches it to another lock, the handle saves its edits and releases the previous
+ * lock in the background.
  */
 import { OFF } from "./api/handle-port.js";
 import { BUSY } from "./base/errors.js";
@@ -85,7 +86,7 @@ export function lockHandle(rtm, initial) {
     release: async () => current?.editing.release("RELEASE") ?? true,
     save: async () => current?.editing.save() ?? true,
     edit(value) {
-      // A component may report its last edit while it unmounts.
+      // Fall back on the lock that is just being closed, because a component may report its last edit while it unmounts.
       const editing = current?.editing ?? [...closing.values()].at(-1);
       if (editing) editing.edit(value);
       else warnOnce("an edit was ignored, because its handle is off or its component is gone. Pass each change to edit without a delay.");

@@ -15,7 +15,10 @@ import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
  * @import { Store, StoreKind } from "./hooks/lock-stores.js"
  */
 
-/** Vue has `toValue` only since 3.3. @template T @param {Api.Source<T>} source @returns {T} */
+/**
+ * Unwraps a getter or a ref, like Vue's `toValue`, which is missing before Vue 3.3.
+ * @template T @param {Api.Source<T>} source @returns {T}
+ */
 const valueOf = (source) => (source instanceof Function ? source() : unref(source));
 
 /**

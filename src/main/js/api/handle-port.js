@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What a client offers to `rtm-locks/handle`. That module may come from another bundle than the client, so it gets the client's clock and
- * errors from here rather than importing copies of them.
+ * The *port* is the internal interface that a client offers to `rtm-locks/handle`. That module may be bundled separately from the client,
+ * so it gets the client's clock and errors through the port instead of importing copies of them.
  *
- * The two may also be of different releases. Remove nothing from the port, and give each addition a fallback in handle/port.js.
+ * The client and the handle may also be from different releases. Remove nothing from the port, and give each addition a fallback in
+ * handle/port.js.
  */
 
 /**
@@ -27,12 +28,12 @@
  * @typedef {import("../session/session.js").Session} Session
  */
 
-/** The method of `rtm.lock` that returns the port. */
+/** The key of the method of `rtm.lock` that returns the client's `HandlePort`. */
 export const HANDLE_PORT = Symbol.for("rtm-locks.handle");
 
 /**
- * The key of an option for handles whose callbacks close over the state of a render, as in React. The option is a function that returns a
- * promise while the latest `touch` has not been rendered yet.
+ * The key of an internal handle option for React, where a callback such as `save` sees an edit only after the next render. The option is a
+ * function. If the edit that `touch` has reported is not rendered yet, the function returns a promise for that render.
  */
 export const NEXT_RENDER = Symbol.for("rtm-locks.nextRender");
 

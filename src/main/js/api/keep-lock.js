@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** `keepLock`: a claim (keeper.js) that lasts until the app ends it, or until a script replaces the page. */
+/** Implements `keepLock`, which holds a lock and asks for it again after a loss, until the app stops it or a script replaces the page. */
 import { readPageClaim } from "../base/arguments.js";
 import { startTimer } from "../base/clock.js";
 import { LockLostError } from "../base/errors.js";
@@ -22,7 +22,11 @@ function watchPage() {
   return { isReplaced, isLeft: () => isReplaced() && addressNow() !== address };
 }
 
-/** Reports a bad argument later, like a refusal by the service, unless the app ends the call first. @param {() => void} report */
+/**
+ * Creates the result of a `keepLock` call with a bad argument. The error is reported asynchronously, as a refusal by the service would be,
+ * unless the app calls the returned stop function first.
+ * @param {() => void} report
+ */
 function refused(report) {
   const timer = startTimer(report, 0);
   return Object.assign(() => clearTimeout(timer), { takeOver: ignore, cancelTakeOver: ignore });
@@ -36,8 +40,8 @@ export function createKeepLock(session) {
   let timer;
 
   /**
-   * Ends the claims of pages that the user has left. It polls while any lock is kept, because no event reports that a script has replaced
-   * the page.
+   * Ends the `keepLock` calls of pages that the user has left. It polls while any lock is kept, because no event reports that a script has
+   * replaced the page.
    */
   const endLeft = () => {
     for (const { page, end } of kept) if (page.isLeft()) end(new LockLostError({ cause: "RELEASED" }));
@@ -50,7 +54,7 @@ export function createKeepLock(session) {
     const options = readPageClaim(lock);
     if (options instanceof Error) return refused(() => tell(null, options));
     const key = keyOf(options);
-    // This page replaces an earlier copy of itself, so end that copy's claim.
+    // If a script has replaced the page's content, end the `keepLock` call that the old content made for this lock.
     for (const other of kept) if (other.key === key && other.page.isReplaced()) other.end(new LockLostError({ cause: "RELEASED" }));
 
     const onError = (/** @type {RtmError | undefined} */ error) => error && kept.has(entry) && tell(null, error);

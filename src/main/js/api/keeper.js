@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Wraps a page claim (claim-policies.js), the lasting request for a lock behind `keepLock` and the handles. It logs the client in, even
- * after a logout. Its listener is called in order, each time in a separate microtask, so the listener may run the app's code.
+ * A *keeper* runs the lasting request for a lock that `keepLock` or a handle makes (a *page claim*, see claim-policies.js). Creating a
+ * keeper logs the client in, even after a logout. Events reach the listener in order, each in its own microtask, so the listener can safely
+ * run app code that calls the client.
  */
 import { readTakeOver } from "../base/arguments.js";
 import { BUSY, refusal } from "../base/errors.js";
@@ -23,7 +24,10 @@ export function createKeeper(session, options, listener) {
     if (error !== reported && !isHolding(claim)) onRefusal((reported = error));
   };
 
-  /** Set if a grant with `changedHands` ended before the listener was told of it. The next grant then gets `changedHands` instead. */
+  /**
+   * Set if a grant ended before the listener was told of it, and had `changedHands` (somebody else may have had the lock before). The next
+   * grant then gets that flag, so that the app still learns that its data may be outdated.
+   */
   let hasMissedChange = false;
   const onGrant = (/** @type {Grant} */ grant) => {
     if (hasMissedChange) grant.changedHands = true;
@@ -58,7 +62,7 @@ export function createKeeper(session, options, listener) {
 
     cancelTakeOver: () => claims.takeOver(claim, undefined),
 
-    /** Resolves when the lock is released. @param {boolean} staysReserved whether a kept lock stays reserved for the user */
+    /** Resolves when the lock is released. @param {boolean} staysReserved whether a lock with `keepSeconds` stays reserved for the user */
     end(staysReserved) {
       connection.refusalListeners.delete(onLoginRefused);
       claims.withdraw(claim, staysReserved);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The calls for locks and for the storage of channels. Each takes one object, with the lock in `lockName` or several of a channel in
- * `lockNames`, and resolves to the service's reply. The caller of `acquireLock` releases the lock; `withLock` does both.
+ * `lockNames`, and resolves to the service's reply. After `acquireLock`, the app has to release the lock itself, whereas `withLock`
+ * releases it automatically.
  */
 import { readClaim, readCommit, readReleases, readRequest, readWrite } from "../base/arguments.js";
 import { startTimer } from "../base/clock.js";
@@ -21,7 +22,7 @@ import { blockerOf, isHolding } from "../locks/lock-turns.js";
 
 /** A nested `withLock` is refused as a deadlock once it has waited this long for the outer `withLock`, whose function is awaiting it. */
 const NESTED_MS = 2000;
-/** If a call has waited this long for another call of the same client, the console warns that it may be waiting for itself. */
+/** If a call has waited this long for another call of the same client, the console warns of a possible deadlock. */
 const SUSPICIOUS_MS = 10_000;
 
 /**
@@ -44,7 +45,8 @@ class NestedPromise extends Promise {
 export function createLockApi(session) {
   const { claims, requests, writers } = session;
   /**
-   * The task whose function is on the call stack. After the function's first `await`, a browser offers no way to know that.
+   * The claim of the `withLock` or Web Locks call whose callback is running right now, which is used to detect nested calls. It is set only
+   * until the callback's first `await`, because a browser cannot trace later code back to the callback.
    * @type {Claim | undefined}
    */
   let running;
@@ -57,7 +59,7 @@ export function createLockApi(session) {
   };
 
   /**
-   * Makes a claim, and waits for its grant.
+   * Requests a lock, and waits until it is granted. Returns the grant and the claim, which is the client's record of the request.
    * @param {ClaimOptions} options
    * @param {TaskOptions & Pick<ClaimRequest, "policy">} how
    * @returns {Promise<{ claim: Claim, grant: Grant }>}
@@ -106,8 +108,8 @@ export function createLockApi(session) {
   };
 
   /**
-   * Acquires the lock when its turn comes, runs the function, and releases the lock whatever happens. A function that continues after it
-   * has lost the lock does not keep the lock.
+   * Acquires the lock, runs `work`, and releases the lock even if `work` throws. If the lock is lost meanwhile, other calls can get it
+   * without waiting for `work` to finish.
    * @param {ClaimOptions} options
    * @param {Work} work
    * @param {TaskOptions} [how]
@@ -129,9 +131,9 @@ export function createLockApi(session) {
       if (turnBegins) await turnBegins;
       signal.throwIfAborted();
       const result = await runAs(claim, () => work(grant));
-      // Wait for a pending hand-over, because the service may refuse it.
+      // If `work` has started a hand-over to another user, wait for the reply. Only then is it known whether the grant has ended.
       await requests.matching("releaseLock", grant)[0]?.promise.catch(ignore);
-      // Read `aborted` first, because that checks the clocks.
+      // Read `aborted` before `reason`: the getter of `aborted` ends the grant if it has expired, which sets `reason`.
       const end = signal.aborted && (signal.reason?.detail ?? { cause: "UNCERTAIN" });
       if (end && end.cause !== "RELEASED") throw new LockLostError(end, { result });
       return result;
@@ -170,7 +172,10 @@ export function createLockApi(session) {
     return wasQueued ? { ...reply, cancelled: true } : reply;
   };
 
-  /** Sends a message to the owner. A claim that is still queued in this client sends it as soon as it waits at the service. */
+  /**
+   * Sends a waiter's message to the lock's owner. If the acquire is still queued behind another call of this client, the message is stored,
+   * and sent together with the acquire.
+   */
   const askForLock = async (/** @type {Ref & { message: string }} */ given) => {
     const ask = readRequest("askForLock", given);
     const isOnlyHere = claims.leaveMessage(ask) && !requests.matching("acquireLock", ask).length;

@@ -8,7 +8,10 @@ import { FREE } from "../channels/channel-view.js";
 
 /** @param {import("../session/session.js").Session} session @param {string} userId @returns {Pick<LockApi, "owner" | "watchOwners">} */
 export function createOwners({ subscriptions, ownTokens, grants }, userId) {
-  /** Reports a bad argument in the same way as a subscription that the service has refused. @param {ReturnType<typeof readWatch>} ref */
+  /**
+   * Returns the channel's current state. A bad argument appears in `error`, as if the service had refused the subscription.
+   * @param {ReturnType<typeof readWatch>} ref
+   */
   const look = (ref) => (ref instanceof Error ? { locks: undefined, error: ref, isStale: false } : subscriptions.look(ref));
 
   /** @param {ReturnType<typeof readWatch>} ref @param {import("../channels/subscriptions.js").Watcher} watcher */
@@ -55,7 +58,10 @@ export function createOwners({ subscriptions, ownTokens, grants }, userId) {
     watchOwners(channel, show, onError) {
       const ref = readWatch(channel, false);
       const [tell, tellError] = [guarded(show), guarded(onError ?? console.error)];
-      /** The latest snapshot that was shown, and its users when it was last shown. @type {[unknown, string[][]]} */
+      /**
+       * The map of locks and each lock's users at the latest call of `show`, to skip calls in which nothing has changed.
+       * @type {[unknown, string[][]]}
+       */
       let shown = [undefined, []];
       /** @type {RtmError | undefined} */
       let reported;

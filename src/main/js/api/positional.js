@@ -10,7 +10,10 @@ import { isOptions } from "../base/values.js";
 /** @import { Emit } from "../base/events.js" */
 /** @import { LockAnswer, LockEvent, LockRef, RTMOptions, SubscribeOptions } from "../rtm-locks.js" */
 
-/** Any call in the object form. It resolves to a reply. @typedef {(fields: never) => Promise<import("../base/internal.js").Json>} Call */
+/**
+ * An API method that takes one options object, and resolves to a reply.
+ * @typedef {(fields: never) => Promise<import("../base/internal.js").Json>} Call
+ */
 
 /**
  * The arguments that follow the channel's name and type, for the calls where that is not just `lockName`.
@@ -29,7 +32,8 @@ const NAMES = {
 /** @param {string} method @param {Call} run */
 const inBothForms = (method, run) => async (/** @type {unknown[]} */ ...args) => {
   if (isOptions(args[0])) {
-    // Only check a second argument if it is the last, because `map` and `forEach` pass an index and an array too.
+    // Complain about an extra argument only if there is exactly one. With two, the method is probably the callback of `map` or `forEach`,
+    // which add an index and an array.
     if (args.length === 2) readStray(method, args[1], args[0]);
     return run(/** @type {never} */ (args[0]));
   }

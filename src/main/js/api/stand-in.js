@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keeps a place in the service's queue for a Web Locks writer that is waiting for readers of its own page.
+ * Keeps a place in the service's queue for an exclusive Web Locks request (the *writer*) while it waits for shared requests of its own page
+ * (the *readers*).
  *
  * The service does not let a session wait for a lock that it holds in shared mode, so readers of other pages would overtake that writer. A
  * second session of the same user, the *stand-in*, waits instead. Once the stand-in has the lock, the writer moves the lock to its own
@@ -17,8 +18,8 @@ import { createLockApi } from "./lock-api.js";
 /** @import { Session } from "../session/session.js" */
 
 /**
- * The take-over that moves the lock. The stand-in releases the lock as soon as it hears of the move, so the notice period only protects
- * another tab of the user that has got the lock meanwhile.
+ * The take-over options with which the page's own session takes the lock from the stand-in (the second session that has waited for it). The
+ * stand-in releases as soon as it is notified. The notice period matters only if another tab of the user has got the lock meanwhile.
  */
 const MOVE = { own: true, noticeSeconds: 60 };
 /** The second session logs out when it has not been needed for this long. */
@@ -35,11 +36,12 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
   /** @type {{ session: Session, runTask: import("./lock-api.js").LockApi["runTask"] } | undefined} */
   let second;
   /**
-   * One promise for each stand-in, which resolves when its wait has reached the service's queue or has ended.
+   * One promise for each acquire that the second session has just started. It resolves when the service has queued, granted or refused the
+   * acquire.
    * @type {Set<Promise<void>>}
    */
   const arrivals = new Set();
-  /** The function that ends each grant of a stand-in, by fencing token. @type {Map<number, () => void>} */
+  /** For each lock that the second session holds, the function that releases it, by fencing token. @type {Map<number, () => void>} */
   const grants = new Map();
   let places = 0;
   /** @type {Timer} */
@@ -85,7 +87,8 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
     const offer = (/** @type {Grant} */ { fencingToken, signal: ended }) => new Promise((resolve) => {
       const end = () => resolve(grants.delete(fencingToken));
       arrival.resolve();
-      // Release at once if the writer cannot start: the readers ahead of it may be waiting behind the stand-in.
+      // The second session now holds the lock on behalf of `claim`. Release it if `claim` no longer needs it, or is still behind shared
+      // requests of this page. Those requests may be waiting for this very lock at the service, so keeping it could deadlock.
       if (signal.aborted || !isQueued(claim) || blockerOf(claim)) return end();
       grants.set(fencingToken, end);
       for (const each of [signal, ended]) each.addEventListener("abort", end);
@@ -104,12 +107,13 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
   };
 
   return {
-    /** Returns a promise that resolves when all stand-ins are in the service's queue, or nothing if they already are. */
+    /** Returns a promise that resolves when the service has received all acquires of the second session, or nothing if it already has. */
     arrivals: () => (arrivals.size ? Promise.all(arrivals) : undefined),
 
     /**
-     * Starts a stand-in for the claim, if the claim is a writer that is waiting for readers of this page.
-     * @param {Claim} claim one that has begun @param {ClaimOptions} options
+     * If this is an exclusive claim that is queued behind shared claims of the same page, lets a second session (the stand-in) wait in the
+     * service's queue on its behalf, so that other pages cannot overtake it.
+     * @param {Claim} claim already passed to `claims.begin` @param {ClaimOptions} options
      * @returns {() => void} ends the stand-in; call it when the claim has the lock or has ended
      */
     keepPlace(claim, options) {

@@ -2,9 +2,9 @@
 /**
  * `rtm.locks(channel)`: the API of `navigator.locks`, for locks that work across devices.
  *
- * A steal is normally a take-over. That is not possible if this page itself has the lock or is waiting for it, or if it may remove locks
- * but not revoke them. The steal then removes the lock and immediately acquires a new one, and repeats both steps if somebody else was
- * quicker.
+ * The option `steal` is normally sent as an acquire with `takeOver`. That is not possible if this page itself has the lock or is waiting
+ * for it, or if the login token allows removing locks but not revoking them. The SDK then removes the lock and immediately acquires it
+ * again, and repeats both steps if somebody else was quicker.
  */
 import { readClaim, readRequest } from "../base/arguments.js";
 import { BUSY, FORBIDDEN, LockLostError, NO_SUCH_LOCK, codeOf, domError, requireFunction } from "../base/errors.js";
@@ -49,7 +49,7 @@ const runUntilLost = (grant, callback, mode = EXCLUSIVE) => {
  * @returns {(channel: ChannelRef) => WebLocks}
  */
 export function createWebLocks({ claims, requests, start }, { runTask }, standIn, userId) {
-  /** For each lock, the latest steal that is still waiting for its grant. @type {Map<string, AbortController>} */
+  /** For each lock, the latest request with `steal` that is still waiting for its grant. @type {Map<string, AbortController>} */
   const steals = new Map();
 
   /** @param {ClaimOptions} lock @param {Work} work @param {() => boolean} hasBegun */

@@ -29,7 +29,7 @@ function asCall(op, read) {
 }
 
 /**
- * Returns a refusal instead of throwing it, for calls that report errors to a listener.
+ * Calls `read`, and returns an `RtmError` instead of throwing it. This is for calls that report errors to a listener.
  * @template T @param {() => T} read @returns {T | RtmError}
  */
 function orRefusal(read) {
@@ -123,9 +123,10 @@ export const readRequest = (op, given) => asCall(op, () => checked(op, copyOf(op
 export const readWrite = (op, given) => asCall(op, () => {
   const options = { ...given };
   const fields = copyOf(op, options);
-  // If a grant was spread into the call, `ticket` is the grant's method and not a ticket.
+  // In a call such as `setChannelMetadata({ ...grant, data })`, `ticket` is the grant's method and not a ticket, so drop it.
   if (typeof fields.ticket === "function" && "lockName" in fields) delete fields.ticket;
-  // Keep a null, so that the check refuses it as the service would. Dropping it would remove all keys, or leave the write unguarded.
+  // Restore a null `data` or `ticket`, so that the check refuses it as the service would. Without `data`, a removal would delete all keys,
+  // and without `ticket`, no lock would protect the write.
   if (options.data === null) fields.data = null;
   if (options.ticket === null && options.lockName === undefined) fields.ticket = null;
   const write = checked(op, fields);
@@ -158,7 +159,8 @@ export const readClaim = (given, defaults) => asCall("acquireLock", () => {
 });
 
 /**
- * Reads the options of `keepLock` or a handle. `takeOver` is not checked here, because they keep waiting if the service refuses it.
+ * Reads the options of `keepLock` or a handle. `takeOver` is not checked here, because an invalid take-over must not fail the whole call:
+ * after the service has refused the take-over, the call continues as an ordinary waiter.
  * @param {Json} given
  */
 export const readPageClaim = (given) => orRefusal(() => {
@@ -190,7 +192,7 @@ export const readReleases = (given) => asCall("releaseLock", () => {
   const fields = copyOf("releaseLock", given);
   const { keep, to, lockNames, locks = lockNames && locksIn({ ...fields, lockNames: namesIn(fields) }) } = fields;
   if (Array.isArray(locks)) return locks.map((lock) => checked("releaseLock", { ...lockRefOf(withoutUnset(lock)), keep }));
-  // An event's `next` is empty if no waiter is online, and the app may pass that on as `to`.
+  // An app may hand the lock over with `to: event.next`, which is an empty string if no waiter is online.
   if (to === "") throw refusal("releaseLock", BUSY, "nobody is waiting for the lock", "NOT_WAITING");
   return [checked("releaseLock", { ...lockRefOf(fields), keep, to })];
 });

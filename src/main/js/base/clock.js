@@ -11,21 +11,27 @@
 /** @type {import("./internal.js").Runtime} */
 const runtime = globalThis;
 
-/** The fraction of a duration from the service that the client relies on, because clocks differ in speed and timers fire late. */
+/**
+ * The client relies on only this fraction of a duration that the service promises, such as a ttl. The rest is a safety margin, because
+ * clocks differ in speed and timers fire late.
+ */
 export const VALID_PART = 0.98;
 
-/** Browsers round both clocks, some to 100 ms, so a difference below this does not count as a jump. */
+/**
+ * The wall clock counts as having jumped if it moves by more than this against the monotonic clock. A smaller difference may be noise,
+ * because browsers round both clocks, some to 100 ms.
+ */
 const JUMP_MS_MIN = 200;
 
 /**
- * The longest sleep of the device that `now` can miss. It is twice the threshold, because the clocks may already have drifted apart by
- * almost `JUMP_MS_MIN` in the other direction.
+ * The longest sleep of the device that `now` can miss. It is twice the threshold for a jump, because the wall clock may already have fallen
+ * behind by almost `JUMP_MS_MIN` before the sleep moves it forward.
  */
 export const UNNOTICED_MS_MAX = 2 * JUMP_MS_MIN;
 
 /**
- * If a visible page has not read the clock for this long, a dialog is assumed to have blocked it. A client with a lock normally reads the
- * clock more often than this.
+ * If a visible page has not read the clock for this long, a dialog such as `alert` is assumed to have blocked its scripts. A client with a
+ * lock normally reads the clock more often than this.
  */
 const DIALOG_MS_MIN = 1000;
 
@@ -66,16 +72,19 @@ export function now() {
   return moment;
 }
 
-/** Milliseconds since a moment. */
+/** The milliseconds that have passed since `now()` returned this value. */
 export const since = (/** @type {number} */ moment) => now() - moment;
 
-/** The latest forward jump of the wall clock or pause for a dialog: its length in milliseconds, and the moment right after it. */
+/**
+ * The latest gap in time that `now` has noticed: the wall clock jumped forward, or a dialog such as `alert` blocked the page. `ms` is the
+ * length of the gap, and `at` is the time right after it.
+ */
 export const latestJump = () => jump;
 
 /**
  * Like `setTimeout`, except that a delay that is too long for a timer (including `Infinity`) means never, and that a negative delay causes
  * no warning in Node. It uses the browser's own timer and not the replacement from Angular's zone.js, because an Angular app counts as busy
- * while such a timer is pending.
+ * while a timer of zone.js is pending.
  * @template {unknown[]} A
  * @param {(...args: A) => unknown} run
  * @param {number} delayMs

@@ -5,7 +5,7 @@
 export const TOKEN_REFUSED = [-10005, -10009];
 export const NOT_LOGGED_IN = -10002;
 export const RATE_LIMITED = -10021;
-/** The SDK also uses this code itself, for permanent refusals and for lost locks. */
+/** The service sends this code mainly when a limit is reached. The SDK also uses it for its own permanent refusals and for lost locks. */
 export const FAILED = -14001;
 /** Another call of this client waits for the lock. */
 export const WAITS_ALREADY = -14003;
@@ -82,7 +82,10 @@ export const causeOf = (error) => error?.detail?.cause ?? "";
 /** The code of a refusal; 0 for anything else that was thrown. @param {unknown} error */
 export const codeOf = (error) => (error instanceof RtmError ? error.errorCode : 0);
 
-/** Whether `changeWait` found no wait: it has ended, or its acquire has not arrived. @param {Api.RtmError} error */
+/**
+ * Whether `changeWait` failed because the acquire to change is not in the lock's queue: it has ended, or has not arrived yet.
+ * @param {Api.RtmError} error
+ */
 export const isNotWaiting = (error) => causeOf(error) === "NOT_WAITING" || error.errorCode === NO_SUCH_LOCK;
 
 export const requireFunction = (/** @type {unknown} */ value) => {

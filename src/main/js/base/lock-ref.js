@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How a lock and a channel are named, whether the name comes from the app, a reply, an event or a grant. */
+/** Functions that extract and compare the names of locks and channels in options, replies, events and grants. */
 /** @import { ChannelRef, LockMode, LockRef } from "../rtm-locks.js" */
 /** @import { Acquired, AcquireReply, GrantRef, Ref } from "./internal.js" */
 
 /**
- * The fields that name a lock and one grant of it. For a list, it uses the first of `lockNames`.
+ * Picks the fields that identify a lock and its grant. If `from` names several locks, the first of `lockNames` is used.
  * @template {Partial<Ref>} T
  * @param {T} from
  */

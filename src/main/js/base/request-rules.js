@@ -5,7 +5,7 @@ import { digitsOf } from "./values.js";
 const NAME_BYTES_MAX = 256;
 const SHOWN_LENGTH_MAX = 40;
 
-/** Why a request is refused: the fields of the reply that depend on the reason. */
+/** Thrown when a request is refused. It holds the fields that describe the error in the reply. */
 export class Refusal {
   /**
    * @param {number} errorCode @param {string} reason @param {object} [detail] @param {string} [lockName] which of several locks it concerns
@@ -65,7 +65,7 @@ export const OPERATOR = "_admin";
 const faultOfName = (text) => {
   if (!text) return "is empty";
   if (text === OPERATOR) return "is reserved";
-  // Not every runtime has Unicode property escapes.
+  // Find a control character or an unpaired surrogate. The ranges are spelled out, because not every runtime supports `\p{…}`.
   const found = /[^ -~\xa0-\ud7ff\ue000-\u{10ffff}]/u.exec(text);
   const number = found && found[0].charCodeAt(0);
   const code = number?.toString(16).toUpperCase().padStart(4, "0");
@@ -164,7 +164,10 @@ const group = (outline, members) => (value, field) => {
 /** @param {string} field @param {unknown} [value] */
 const noItems = (field, value) => mismatch(`'${field}' must be a list of at least one item {key, value, revision?}`, value);
 
-/** A key or value of the wrong type is reported before one that is missing. @type {(mayBeEmpty: boolean, members: Check[]) => Type} */
+/**
+ * The type of a list of storage items. If an item has several faults, a key or value of the wrong type is reported before a missing one.
+ * @type {(mayBeEmpty: boolean, members: Check[]) => Type}
+ */
 const items = (mayBeEmpty, members) =>
   Object.assign(/** @type {Type} */ ((value, list) => {
     if (!Array.isArray(value) || !(value.length || mayBeEmpty)) throw noItems(list, value);

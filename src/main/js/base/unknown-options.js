@@ -3,7 +3,8 @@
  * Decides whether an unknown option is ignored, causes a warning, or makes the call fail.
  *
  * Apps spread grants, replies and their own objects into calls, and a newer service may have more fields, so such an option usually gets a
- * warning at most. It is refused if it seems to be meant as a *guard* that the call lacks: an option without which data can be lost.
+ * warning at most. The exception is an option that looks like a misnamed *guard*, which is an option that protects against data loss, such
+ * as `fencingToken`. The call then fails, unless it has the correctly named guard too.
  */
 import { CHECKS, malformed } from "./request-rules.js";
 import { isOptions, withoutUnset } from "./values.js";
@@ -51,7 +52,10 @@ export const GUARDS = {
   takeOver: ["noticeSeconds", "own"],
 };
 
-/** Other names that people try for a guard, in lower case and without separators. @type {Record<string, RegExp | undefined>} */
+/**
+ * Wrong names that developers are likely to use for the options in `GUARDS`, in lower case and without separators.
+ * @type {Record<string, RegExp | undefined>}
+ */
 const SYNONYMS = {
   lockName: /^(if|under|requires?)?lock(id|key|ref)?$|^(grant|guard|options)$/,
   fencingToken: /^fenc|^(lock)?token$/,
@@ -78,10 +82,11 @@ const isWithin = (a, b, typos) => {
 /** @param {string} guard @param {string} name @param {Record<string, Json>} options */
 function isMeantAs(guard, name, options) {
   const value = options[name];
-  // These names also occur in a reply or in the options of a client, which the app may have spread into the call.
+  // These names also occur in a reply or in the options of a client, which the app may have spread into the call. They are then no mistake.
   if (name === "metadata" && "totalCount" in options) return false;
   if ((name === "userId" && "url" in options) || (name === "token" && typeof value === "string" && !/^\d+$/.test(value))) return false;
-  // Without `data`, a removal removes every key. Even `key: undefined` shows that the caller did not mean that.
+  // Without `data`, `removeChannelMetadata` removes every key. So treat any option that may have been meant to select keys as a misnamed
+  // `data`, even `key: undefined`.
   if (guard === "data") {
     const mayNameKeys = !KNOWN.has(name) || /^(metadata|storage|only)$/.test(name) || (name === "name" && !options.lockName);
     return mayNameKeys && typeof value !== "boolean" && typeof value !== "function";
@@ -93,14 +98,15 @@ function isMeantAs(guard, name, options) {
 }
 
 /**
- * The guards that a call accepts but was not given. `lockName` and `ticket` are alternatives, so either counts for both.
+ * The options that protect against data loss (`GUARDS`) which a call accepts but was not given. `lockName` and `ticket` are alternatives,
+ * so either counts for both.
  * @param {string} call @param {Json} options
  */
 const missingGuards = (call, options) => (GUARDS[call] ?? []).filter((guard) =>
   (guard === "lockName" || guard === "ticket" ? (options.lockName ?? options.ticket) : options[guard]) === undefined);
 
 /**
- * Warns of unknown options, or throws a `Refusal`.
+ * Warns of unknown options. Throws a `Refusal` if one looks like a wrong name for an option that protects against data loss.
  * @param {string} call @param {Json} given @param {(string | undefined)[]} [taken] the options that this call accepts
  */
 export function reviewOptions(call, given, taken = []) {

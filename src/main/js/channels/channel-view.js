@@ -20,8 +20,8 @@ import { startTimer } from "../base/clock.js";
  */
 
 /**
- * How long a change that may be transient is held back. It exceeds the 200 ms by which the service may delay the event about the next
- * owner.
+ * How long to delay showing a change that may be transient, such as a lock being free between two owners. This is longer than the 200 ms by
+ * which the service may delay the event about the next owner.
  */
 const SETTLE_MS = 250;
 
@@ -56,7 +56,8 @@ export function createChannelView(channel, self, onChange) {
   const viewOf = (lock) => {
     const before = latest(lock.lockName);
     const { lockName, owner = "", fencingToken = 0, mode, profile, expiresInMs, waiters = before.waiters } = lock;
-    // The event of a shared lock lists its owners only when the first 100 have changed.
+    // An event of a shared lock has `holders` only if the first 100 owners have changed. Without that list, the previous view still
+    // applies.
     if (mode && owner && !lock.holders) return before;
     const holders = holdersOf(lockName, lock.holders ?? (owner ? [{ userId: owner, fencingToken }] : []));
     const [{ note = lock.note, online = lock.ownerOnline ?? !expiresInMs } = {}] = lock.holders ?? [];
@@ -124,11 +125,14 @@ export function createChannelView(channel, self, onChange) {
       } else if (event.eventType === "REMOVED") {
         stopSettling(lockName);
         if (shown.delete(lockName)) onChange(lockName);
-        // For an existing lock, SET reports only the settings.
+        // Ignore SET for a lock that is already known, because the event then reports only the lock's settings and not its owner.
       } else if (event.eventType !== "SET" || !shown.has(lockName)) change(lockName, viewOf({ ...event, mode: event.mode }));
     },
 
-    /** Marks a grant as this tab's own, if its event arrived before its reply. @param {GrantRef} grant */
+    /**
+     * Marks a grant as this tab's own. This is needed if the channel's event about the grant arrived before the reply to the acquire.
+     * @param {GrantRef} grant
+     */
     onOwnGrant({ lockName, fencingToken }) {
       const view = latest(lockName);
       if (view.holders.some((holder) => holder.fencingToken === fencingToken))

@@ -7,9 +7,10 @@
  * | --- | --- |
  * | somebody | `subscribe`, whenever the options differ from those that the service has; retried after a temporary refusal |
  * | nobody, since the app has unsubscribed | `unsubscribe` |
- * | nobody, since the last watch has ended | `unsubscribe`; but while the client has or wants a lock there, `subscribe` to nothing |
+ * | nobody, since the last watch has ended | `unsubscribe`; but while the client has or wants a lock there, `subscribe` to no events |
  *
- * An unsubscribe ends the session's waits in the channel and starts the ttl of its locks, so only the app's own call may do that.
+ * An unsubscribe ends the session's waits in the channel and starts the ttl of its locks, so the SDK never unsubscribes on its own while
+ * the client has or wants a lock there.
  */
 import { startTimer } from "../base/clock.js";
 import { causeOf } from "../base/errors.js";
@@ -65,7 +66,11 @@ const textOf = ({ withLock = true, withStorage = false, withQueue = false }) => 
 export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedIn, isEnded, revive }) {
   /** @type {Map<string, Channel>} */
   const channels = new Map();
-  /** The channels that stay subscribed, but to no events, until the client has no locks left in them. @type {Set<Channel>} */
+  /**
+   * The channels that nobody watches any more, but in which the client has or wants a lock. They stay subscribed with all events turned
+   * off, because an unsubscribe would end the waits and start the ttl of the locks.
+   * @type {Set<Channel>}
+   */
   const muted = new Set();
 
   /** @param {Channel} channel @param {string} [lockName] */
@@ -152,7 +157,8 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     const wanted = optionsOf(channel, own);
     muted.delete(channel);
     if (!wanted && !(sent && isLoggedIn())) return void (channels.get(channelKeyOf(ref)) === channel && channels.delete(channelKeyOf(ref)));
-    // Only a watcher makes the client connect. If just the app's own `subscribe` uses the channel, wait for the next login.
+    // Only a watcher (`owner` or `watchOwners`) makes the client connect. If just the app's own `subscribe` uses the channel, wait for the
+    // next login.
     if (isEnded() || !(watchers.size || isLoggedIn())) return;
     const finish = (/** @type {Promise<Reply>} */ request) => void request.then(() => sync(channel), (e) => onFailure(channel, e));
     if (!wanted && !hasLocksIn(ref)) return finish(unsubscribe(channel, false));
@@ -184,7 +190,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     },
 
     /**
-     * Adds a watcher. Changes to the watchers are sent together, a microtask later.
+     * Adds a watcher. The subscription is updated a microtask later, so that one request covers all watchers that are added together.
      * @param {ChannelRef} ref
      * @param {Watcher} watcher
      * @returns {() => void} ends the watch
@@ -233,7 +239,8 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
     onDisconnect: () => channels.forEach((channel) => tell(Object.assign(channel, { isStale: true }))),
 
     /**
-     * The subscription has ended because a new token does not allow it. Retry for the watchers, which may need fewer rights than the app.
+     * Called when the service has ended a subscription because a new login token does not allow it. If the channel has watchers, this
+     * subscribes again with only their options, which may need fewer rights than the app's own subscription.
      * @param {ChannelRef} ref
      */
     onEnded(ref) {

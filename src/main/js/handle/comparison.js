@@ -22,8 +22,8 @@ const parseTrimmed = (json = "null") =>
   JSON.parse(json, (_key, value) => (typeof value === "string" ? value.replaceAll("\r\n", "\n").trim() : value));
 
 /**
- * Whether the stored data is the result of a save that got no answer. Its strings may be trimmed. Fields that the save did not change,
- * such as a timestamp, may differ only if a version counter shows that there was no other write.
+ * Whether the stored data is the result of a save that got no answer. The comparison allows for a backend that trims strings. Fields that
+ * the save did not change, such as a timestamp, may differ only if a version counter shows that there was no other write.
  * @param {string | undefined} sentJson
  * @param {{ json?: string, version: unknown }} base what the save was based on
  * @param {{ json?: string, version: unknown }} stored
@@ -65,9 +65,9 @@ const lettersOf = (value) =>
   `${JSON.stringify(value, sortKeys)}`.toLowerCase().replace(/\\[nrt]|<[^<>]*>|&#?\w+;|[^\p{L}\p{N}]/gu, "");
 
 /**
- * Whether the document in a response lacks the changes that a save sent: a changed field still has its old value, or its text differs from
- * what was sent. Different text is ignored after a redirect to another path (`hasMoved`), because the response then most likely answers the
- * save itself.
+ * Whether the document in the response to a redirected save lacks the changes that were sent. That is the case if a changed field still has
+ * its old value, or has other text than was sent. After a redirect to another path (`hasMoved`), only the old value counts: the save has
+ * most likely arrived at that path, and the backend may have rewritten the text.
  * @param {{ body?: unknown, hasMoved?: boolean }} response @param {string | undefined} baseJson @param {string | undefined} sentJson
  */
 export function lacksChanges({ body, hasMoved }, baseJson, sentJson) {

@@ -2,8 +2,9 @@
 /**
  * The unsaved edits of one user to one document, in the tab's `sessionStorage`. Handles and `<rtm-lock>` both keep them here.
  *
- * An editor *backs up* its edits after each change. The backup becomes *drafts* when the editor gives the edits up, or when its page is
- * unloaded. A draft stays until it is removed or expires. If the storage refuses a write, the entries stay in memory as long as the client.
+ * An *editor* (a handle or an `<rtm-lock>`) *backs up* its edits after each change. When it stops trying to save them, or its page is
+ * unloaded, the backup becomes *drafts*, which the app can offer to restore. A draft stays until it is removed or expires. Entries that the
+ * storage refuses are kept in memory for the lifetime of the client.
  *
  * In `localStorage`, drafts would outlive the tab. But they would also stay on the disk of a shared computer, and a tab could not tell
  * whether another tab is still working on its edits or has abandoned them.
@@ -13,7 +14,7 @@ import { keyOf, lockOfKey } from "../base/lock-ref.js";
 import { keysIn, tryTo } from "../base/storage.js";
 
 /**
- * A draft, or one value of an editor's backup.
+ * A stored value: either the backup of edits that are still in progress, or a draft, which holds edits that were left unsaved.
  * @typedef {object} Entry
  * @property {string} json
  * @property {string} [base] the stored value on which it was based, as JSON
@@ -34,7 +35,7 @@ let editors = 0;
 let unstoredByClient = new WeakMap();
 let clearings = 0;
 
-/** Called when the app has deleted drafts, which any handle may be showing. @type {Set<() => void>} */
+/** Listeners that are called when the app has deleted drafts, so that every handle can stop showing them. @type {Set<() => void>} */
 export const clearingListeners = new Set();
 
 export const notifyOfClearing = () => forEachListener(clearingListeners, (listener) => listener());
@@ -44,7 +45,10 @@ const isAlive = (/** @type {Entry} */ entry) => !isDraft(entry) || Date.now() < 
 
 const storedKeys = () => tryTo(() => keysIn(sessionStorage))?.filter((key) => key.startsWith(PREFIX));
 
-/** Deletes the expired drafts of all users and locks. Sets the current time on this page's backups, and on entries that have none. */
+/**
+ * Deletes the expired drafts of all users and locks. Also sets `at`, from which an entry's lifetime counts, to the current time for this
+ * page's edits in progress and for entries without `at`.
+ */
 function sweep() {
   for (const key of storedKeys() ?? []) tryTo(() => {
     /** @type {Entry[]} */
@@ -58,8 +62,8 @@ function sweep() {
 const withoutBases = (/** @type {Entry[]} */ entries) => JSON.stringify(entries.map(({ base, ...entry }) => entry));
 
 /**
- * Calls `store`. If the storage is full, removes the `base` of every draft and tries again, because the user's own text matters more. If
- * that fails too, the bases are restored.
+ * Calls `store`. If the storage is full, removes every draft's `base` (its copy of the document before the edits) and tries again, because
+ * the user's own text matters more. If that fails too, the bases are restored.
  * @param {() => boolean | undefined} store
  */
 function storeWithoutBases(store) {
@@ -86,7 +90,8 @@ export function clearDrafts() {
 }
 
 /**
- * One editor's access to the drafts and to its own backup. All values are JSON texts.
+ * Gives one editor (a handle or an `<rtm-lock>`) access to a document's drafts, and to the backup of its current edits. All values are JSON
+ * texts.
  * @param {{ userId: string }} client
  * @param {"value" | "field"} kind whether a draft holds the value of a handle or a field of a form
  * @param {import("../rtm-locks.js").LockRef} lock
@@ -103,7 +108,8 @@ export function createDrafts(client, kind, lock) {
   /** @type {Entry[]} */
   let entries = [];
   /**
-   * The latest backup, those of its values that `clearDrafts` has deleted, and how often `clearDrafts` had been called by then.
+   * The latest call of `backUp`: `all` has its values, `cleared` has those that must not be stored again because `clearDrafts` has deleted
+   * them, and `clearings` is the number of `clearDrafts` calls at that time.
    * @type {{ all: string[], cleared: string[], clearings: number }}
    */
   let backup = { all: [], cleared: [], clearings };
@@ -157,7 +163,7 @@ export function createDrafts(client, kind, lock) {
       write([...read().filter((entry) => entry.editor !== editor), ...own]);
     },
 
-    /** Turns this editor's backup into drafts. */
+    /** Turns the backup of this editor's edits into drafts that the app can offer to restore, because the edits will not be saved. */
     giveUp: () => write(read().map((entry) => (entry.editor === editor ? { json: entry.json, base: entry.base, at: Date.now() } : entry))),
 
     remove: (/** @type {string} */ json) => write(read().filter((entry) => entry.json !== json || !isDraft(entry))),

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state machine of a handle for one lock. It decides when the handle asks for the lock, loads, saves and releases it.
+ * The state machine of a handle for one lock. It decides when the handle asks for the lock, loads, saves and releases it. The *claim* is
+ * the handle's request for the lock (shared-claims.js), and the *working copy* is its copy of the protected data. A *refresh* brings that
+ * copy up to date with the app's `isCurrent` or `load`.
  *
  * | state | what happens | next state | function |
  * | --- | --- | --- | --- |
@@ -115,9 +117,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   let isGiving = false;
 
   // Work that is scheduled.
-  /** Calls `advance` when the next thing is due. @type {Timer} */
+  /** Calls `advance` when the next save, retry, warning or time limit is due. @type {Timer} */
   let advanceTimer;
-  /** Reports that the options are invalid. @type {Timer} */
+  /** The timer that tells the app about invalid options, after its call has returned. @type {Timer} */
   let refusalTimer;
   let isAwaitingTurn = false;
 
@@ -140,17 +142,20 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   const holding = () => (state.name === "HOLDING" ? state : undefined);
   const isWaiting = () => state.name !== "IDLE" && (state.claim.state.position > 0 || state.claim.state.isQueued);
-  /** Whether the handle will leave its claim even if the last save fails. */
+  /** Whether the handle will give up the lock even if the last save fails. */
   const isReleasing = () => departure?.reason === "RELEASE" || departure?.reason === "CLOSE";
   const isNearLatestEnd = () => state.name === "HOLDING" && state.timetable.isLastSaveDue();
 
   const { isUnsaved } = edits;
   const maySave = () => !!options().save && (options().autosave !== false || saveRequests.exist());
   const owesSave = () => isUnsaved() && maySave();
-  /** If the app keeps the text and also saves it by itself, the handle cannot know whether the edits are saved. */
+  /**
+   * Whether edits are known to be unsaved. If the app uses neither `edit` nor the option `save`, it may have saved them without the handle
+   * knowing.
+   */
   const isSurelyUnsaved = () => isUnsaved() && (!!options().save || copy.hasEditedValue());
 
-  /** The app sees no grant while `load` replaces its text, or once the grant's signal has aborted. */
+  /** The grant to show in the handle's state. It is hidden while `load` replaces the text in the app's editor, and after it has ended. */
   const shownGrant = () => (state.name === "HOLDING" && !copy.replacingUnder() && !state.grant.signal.reason ? state.grant : undefined);
 
   /** @returns {LockStatus} */
@@ -177,7 +182,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   // Transitions
 
-  /** IDLE → ASKING */
+  /** IDLE → ASKING: requests the lock, or joins the request that another handle of this client has made for it. */
   const joinClaim = () => {
     listen("add");
     state = { name: "ASKING", claim: joinSharedClaim(port, member) };
@@ -192,7 +197,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     edits.forgetFailures();
   };
 
-  /** LOADING → HOLDING @param {Loading} from */
+  /** LOADING → HOLDING: the data is up to date, so the user may edit. @param {Loading} from */
   const hold = ({ claim, grant }) => {
     copy.verify(grant);
     if (isUnsaved()) grantTickets?.renewSpare();
@@ -207,7 +212,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   };
 
   /**
-   * Any state → IDLE. This also ends a departure.
+   * Any state → IDLE: gives up the lock or the place in the queue, and ends any wait for the last save (`departure`).
    * @param {boolean} staysReserved whether a grant with `keepSeconds` stays reserved for the user
    * @returns {boolean} whether edits are given up that the app has not been told about
    */
@@ -220,8 +225,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     departure = undefined;
     isTakingOver = false;
     const costsEdits = !keepsEdits && abandonEdits();
-    // Without `load`, the app is responsible for keeping the data current after a release with everything saved, and always with
-    // `wait: false`. Forget the last grant, so that another owner in between does not cause a conflict.
+    // An app without `load` has to keep its data current by itself if it uses `wait: false`, or has released the lock with everything
+    // saved. So forget the last grant. Otherwise the next grant could report a conflict just because somebody else had the lock in between.
     if (!options().load && (!waits() || (finished?.reason === "RELEASE" && isSaved))) copy.forget();
     listen("delete");
     const released = claim?.leave(member, staysReserved);
@@ -234,7 +239,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   // Wanting the lock, and stopping
 
-  /** Cancels a departure that would give up the lock, and joins the claim if the handle is idle. */
+  /**
+   * Requests the lock if the handle is idle. If the handle was about to give up the lock after its last save, it keeps the lock instead.
+   */
   const requestLock = () => {
     listeners.authorized.delete(want);
     if (departure && departure.reason !== "SAVE") stay();
@@ -255,7 +262,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (settings.error() && state.name === "IDLE") stop(settings.error());
   };
 
-  /** Leaves the claim without a last save, and tells the app why. @param {RtmError} [error] */
+  /** Gives up the lock or the place in the queue without a last save, and tells the app why. @param {RtmError} [error] */
   const stop = (error) => {
     const costsEdits = leaveClaim(true);
     if (costsEdits) error ??= notSaved();
@@ -268,8 +275,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   };
 
   /**
-   * Gives up on saving the edits for now. An edited value becomes a draft. Text that the app keeps still counts as unsaved, unless the
-   * handle has `wait: false`.
+   * Stops trying to save the edits. A value that was passed to `edit` becomes a draft. Edits that were reported with `touch` are still in
+   * the app's editor, so they continue to count as unsaved, unless the handle has `wait: false`.
    * @returns whether there are edits that the app has not been told about
    */
   const abandonEdits = () => {
@@ -294,7 +301,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       const isOver = !waits() || (!!lost.detail.to && !!options().manual);
       const hadGrant = loseGrant();
       problems.replaceWithLoss(lost);
-      // Other code of the app has ended the grant, for example with `commitLock`.
+      // Other code of the app has ended the grant, for example with `commitLock`, and may have changed the data.
       if (lost.detail.cause === "RELEASED" && !lost.detail.to) writers.noteWrite(lock);
       const costsEdits = isOver && leaveClaim(true);
       if (costsEdits || (hadGrant && !lost.detail.to)) problems.tellLost(lost, costsEdits);
@@ -330,7 +337,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   const onLeaving = () => state.grant && grantTickets?.onLeaving();
 
-  /** The logout waits for the returned promise. */
+  /** Saves pending edits before a logout, which waits for the returned promise. */
   const onLogout = () => (state.name === "HOLDING" && (owesSave() || edits.isSaving()) ? depart("SAVE") : undefined);
 
   /** @param {"add" | "delete"} change */
@@ -373,8 +380,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   // Loading and saving
 
   /**
-   * Whether the first load has reported a conflict. Retries of the load must keep that error, because it tells the user that their text was
-   * replaced.
+   * Whether the handle is still loading after a grant, and its current error is a conflict. Retries of the load must keep that error,
+   * because it tells the user that their text was replaced.
    */
   const showsConflict = () => state.name === "LOADING" && Object(problems.error()).detail?.cause === "CONFLICT";
 
@@ -391,8 +398,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       const error = /** @type {RtmError} */ (thrown);
       if (state.grant !== grant) return;
       const isRetried = state.name === "LOADING" ? isTemporary(error) && now() < state.until : !!options().load || isTemporary(error);
-      // A failure after the signal has aborted does not stop the handle. Either the grant ends, which `onLoss` handles, or it proves to be
-      // valid and the refresh is retried.
+      // Do not stop the handle if the grant's signal has aborted, which may have caused the failure. Either the grant is lost, which
+      // `onLoss` handles, or the service confirms the grant and the refresh is retried.
       if (!isRetried && !grant.signal.aborted) return stop(error);
       if (state.name === "HOLDING" || !(grant.signal.aborted || showsConflict())) problems.setError(error);
       saveRequests.failAll();
@@ -499,7 +506,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /** @param {Departure} departure */
   const mustWait = ({ reason, until, hasConflict }) => {
     const { name, grant } = state;
-    // A refresh may find that the app has saved the value by itself.
+    // Wait for a pending reload of the data too: it may show that the app has saved the edits by itself, so that nothing is lost.
     const maySettle = owesSave() || (isSurelyUnsaved() && !!grant && copy.needsRefresh(grant));
     const canSave = maySettle && edits.hasTriesLeft() && !isWaiting() && (name === "HOLDING" || isReleasing());
     const needsTicket = reason === "CLOSE" && name === "HOLDING" && !options().save && tickets.isInGrace();
@@ -546,7 +553,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   // Doing what is due
 
-  /** Updates the timetable, and acts on it. @param {Holding} held @returns {number[]} the moments at which `advance` must run again */
+  /**
+   * Recomputes when to warn the user, make the last save and release an idle lock for a waiter, and starts whichever is due.
+   * @param {Holding} held @returns {number[]} the moments at which `advance` must run again
+   */
   const followTimetable = ({ claim, grant, timetable }) => {
     const end = port.grants.endOf(grant);
     const isWanted = claim.state.waiters.some(({ online }) => online);
@@ -580,7 +590,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       acquiring?.resolve(holding()?.grant ?? null);
       acquiring = undefined;
     }
-    // The first load may find that a draft was saved after all, so the drafts stay hidden while it is expected.
+    // Hide the drafts until the first `load` has finished, because the loaded data may show that a draft was saved after all.
     if (!options().load || !["connecting", "loading"].includes(phase())) draftList.show();
     if (draftList.isShown() && options().onDraft) queueMicrotask(draftList.report);
     reportUnsaved(unsaved);
@@ -588,8 +598,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   };
 
   /**
-   * Does whatever is due. It runs after every change. Several steps call the app, which may call the handle and thereby this function, so
-   * each step reads `state` and `departure` again.
+   * Runs the state machine after every change: makes the transitions, loads and saves that are due, and sets the timer for the next ones.
+   * Several steps call the app, which may re-enter this function through the handle, so each step reads `state` and `departure` again.
    */
   function advance() {
     const startedAt = now();

@@ -5,7 +5,10 @@ import { isTemporary } from "./results.js";
 /** The pause after a failure, doubled after each further one. */
 const RETRY_MS = 1000;
 const RETRY_MS_MAX = 30_000;
-/** The longest pause if the handle will soon give up. It is short, so that a backend that recovers before then still gets a retry. */
+/**
+ * The longest pause while the retries have a time limit, as for the first load and the last save. It is short, so that a backend that
+ * recovers within that limit still gets a retry.
+ */
 const URGENT_RETRY_MS_MAX = 4000;
 /** How often the last save before a release is tried. Temporary failures do not count. */
 const SAVE_TRIES = 3;
@@ -58,7 +61,7 @@ export function createEdits(now, hasTimeLimit) {
       return isNews;
     },
 
-    /** @param {() => Promise<boolean>} store resolves to whether it has stored the edits made until now; if not, they are due again */
+    /** @param {() => Promise<boolean>} store saves the edits made so far; if it resolves to false, another save is due at once */
     async save(store) {
       const covered = made;
       isSaving = true;

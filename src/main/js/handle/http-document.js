@@ -8,7 +8,10 @@ const TICKET_HEADER = "Lock-Ticket";
 /** The HTTP statuses that report a version conflict: Conflict and Precondition Failed. */
 const CONFLICTS = [409, 412];
 const EXPLANATION_LENGTH_MAX = 300;
-/** Browsers allow a page 64 KiB for all unfinished requests that may outlive it. Some of that is left for beacons. */
+/**
+ * How many bytes of saves may be in flight with `keepalive`, which lets a request outlive its page. Browsers allow 64 KiB in total, and the
+ * rest is left for `sendBeacon`.
+ */
 const KEEPALIVE_BYTES_MAX = 60_000;
 
 let keepaliveBytes = 0;
@@ -63,7 +66,8 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     const storedVersion = response.headers.get(VERSION_HEADER);
     if (ok && storedVersion !== null) return { text, version: storedVersion };
 
-    // The status 200 is not enough: a sign-in page has it too, as does a development server's fallback page for unknown paths.
+    // A response without the version header is a failure even with status 200. It may be a sign-in page, or a development server's fallback
+    // page for unknown paths.
     const problem = ok
       ? `returned no ${VERSION_HEADER} header: check the URL, and that a backend on another origin exposes the header`
       : `failed with status ${status}${explanationIn(response, text)}`;

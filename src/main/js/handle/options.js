@@ -45,7 +45,8 @@ export function createLatestSettings(first) {
     const { acquire } = next;
     options = next.options;
     if (!(acquire instanceof Error)) [claimOptions, error] = [acquire, undefined];
-    // A component passes its options with each render, so an equal error must not change the state.
+    // Keep the old error object if the reason is the same. A component passes its options with each render, and a new object would change
+    // the state and cause another render.
     else if (acquire.reason !== error?.reason) error = acquire;
   };
   update(first);
@@ -58,7 +59,7 @@ export function createLatestSettings(first) {
     /** Why the present options of the acquire request are invalid, if they are. */
     error: () => error,
     waits: () => options.wait !== false,
-    /** A promise for the render that shows the latest `touch`, if that render is still to come. */
+    /** In React, returns a promise for the next render if the edit that `touch` has reported is not rendered yet. */
     nextRender: () => /** @type {Promise<void> | undefined} */ (Reflect.get(options, NEXT_RENDER)?.()),
   };
 }

@@ -13,7 +13,10 @@ const RETRY_MS_MAX = 30_000;
  * @param {{ options: () => HandleOptions, problems: import("./problems.js").Problems, onChange: () => void }} handle
  */
 export function createPreviews(preview, { options, problems, onChange }) {
-  /** The latest preview of this wait. The results of earlier ones are ignored. @type {{ position: number } | undefined} */
+  /**
+   * Identifies the latest call of `preview`, so that the results of earlier calls can be ignored.
+   * @type {{ position: number } | undefined}
+   */
   let latest;
   /** @type {import("../base/internal.js").Timer} */
   let retryTimer;

@@ -12,8 +12,8 @@ export function createProblems(options, hasEditedValue) {
   let isTellingConflict = false;
 
   /**
-   * Calls `onLost`. An app without that callback finds the reason in the state. Lost edits that leave no draft must not go unnoticed,
-   * however, so such an app then gets a warning and a call of `onConflict`.
+   * Calls the app's `onLost`. If there is no such callback, the reason normally appears only in the state. But if edits are lost
+   * (`costsEdits`) and no draft preserves them, this logs a warning and calls `onConflict`, so that the loss is noticed.
    * @param {RtmError} reason
    */
   const tellLost = (reason, costsEdits = false) => {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The handles of a client that want the same lock in the same mode share one claim, with one grant and one place in the queue. */
+/**
+ * The handles of a client that want the same lock in the same mode share one claim (a request for the lock), with one grant and one place
+ * in the queue. These handles are the claim's *members*.
+ */
 import { startTimer } from "../base/clock.js";
 import { identityOf } from "../base/values.js";
 /** @import { HandlePort } from "../api/handle-port.js" */
@@ -37,7 +40,11 @@ function createSharedClaim(port, first, onOver) {
     tell((member) => member.onChange());
   };
 
-  /** Merges the members' options. The member that joined last wins, but the claim waits if any member waits. @returns {ClaimOptions} */
+  /**
+   * Merges the options of the handles that share this claim. The handle that joined last wins, except that `retry` is set if any handle
+   * sets it.
+   * @returns {ClaimOptions}
+   */
   const options = () => {
     const all = [...members].map((member) => member.options());
     const stated = all.flatMap((each) => Object.entries(each)).filter(([, value]) => value !== undefined);
@@ -81,8 +88,8 @@ function createSharedClaim(port, first, onOver) {
     /** Whether the claim is queued behind another claim of the same client. */
     isQueued: !!blocker,
     /**
-     * The error that tells the app that it is waiting for its own client. It is set immediately if the blocking claim belongs to a handle
-     * or to `keepLock`.
+     * The error that tells the app that other code of the same client is blocking the lock. It is set at once if that code is a handle or
+     * `keepLock`, which may hold the lock indefinitely, and otherwise after `OWN_CALL_MS`.
      */
     obstacle: blocker?.policy.isStanding ? port.waitsForItself(options()) : undefined,
   };
@@ -106,13 +113,13 @@ function createSharedClaim(port, first, onOver) {
     add(/** @type {Member} */ member) {
       members.add(member);
       update();
-      // Another member may be turned off in this same task, and only begins to leave a microtask later. The new member waits two
-      // microtasks, so that it does not load before that member's last save.
+      // The app may be replacing another handle of this lock with the new one. The old handle starts to close only a microtask later, so
+      // the new one waits two microtasks. Otherwise it could load the data before the old handle's last save.
       arriving.add(member);
       queueMicrotask(() => queueMicrotask(() => arriving.delete(member) && set({})));
     },
 
-    /** Whether this member must wait before it takes the grant, because another member may still make its last save. */
+    /** Whether this handle must wait before it uses the grant, because another handle of the same lock may still make its last save. */
     isAwaitingLastSave: (/** @type {Member} */ member) =>
       arriving.has(member) || [...members].some((other) => other !== member && other.isLeaving()),
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The tickets of a handle. Each call of `ticket()` normally asks the service. That is impossible while the page is being left, and in the
- * last seconds of a grant. A handle that saves therefore keeps its latest ticket as a *spare* for those moments.
+ * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. Each call of `ticket()` normally asks the
+ * service. That is impossible while the page is being left, and in the last seconds of a grant. A handle that saves therefore keeps its
+ * latest ticket as a *spare* for those moments.
  *
  * An app that passes no `save` may make its last save by itself while the handle closes. If it asks for a ticket, the handle delays the
  * release by a short grace period, so that the app can still use the ticket.
@@ -11,7 +12,10 @@ import { NO_TICKET_MS } from "./timetable.js";
 /** @import { Grant } from "../rtm-locks.js" */
 
 const GRACE_MS = 1000;
-/** While the user edits, the spare ticket is renewed once it is this old. With the default ttl, it is still valid at that age. */
+/**
+ * While the user edits, the spare ticket (kept for a last save, when the service cannot be asked) is renewed once it is this old. With the
+ * default ttl, the ticket is still valid at that age.
+ */
 const SPARE_AGE_MS_MAX = 5000;
 
 /**
@@ -56,7 +60,10 @@ export function createTickets({ now, grants }, { saves, onChange }) {
         }
       },
 
-      /** @param {boolean} [isNeeded] by default, only an app that has asked for a ticket gets a spare */
+      /**
+       * Fetches a ticket in advance for a last save, unless one was requested recently.
+       * @param {boolean} [isNeeded] by default, only an app that has asked for a ticket gets a spare
+       */
       renewSpare(isNeeded = areUsed()) {
         const canAsk = grant.mode !== "shared" && !grant.signal.reason;
         if (saves() && isNeeded && canAsk && now() - askedAt > SPARE_AGE_MS_MAX) ask().catch(ignore);

@@ -8,7 +8,7 @@ import { clearingListeners, createDrafts, storedDocuments } from "./drafts.js";
 /** @import { UnsavedEdits } from "../handle.js" */
 
 /**
- * A handle, or the drafts that an earlier page of the tab has left for one document.
+ * Something that can have unsaved edits: a handle, or the drafts that an earlier page of the tab has left for one document.
  * @typedef {object} Source
  * @property {() => UnsavedEdits | undefined} describe what it has not saved, if anything
  * @property {() => Promise<unknown>} [save] makes the save that is due, if there is one
@@ -37,7 +37,7 @@ export function reportUnsaved(source) {
 }
 
 /**
- * Called after a successful save. Stops listing the document's earlier edits that were given up without a draft.
+ * Called after a successful save. If earlier edits to this document were lost and left no draft, `unsavedEdits` stops reporting them.
  * @param {UnsavedEdits["lock"]} lock
  */
 export function reportSaved(lock) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A handle's copy of the protected data, and the owner of its edits. It calls the app's `isCurrent`, `load` and `save`, at the times
- * that editing.js chooses.
+ * A handle's copy of the protected data, and the owner of its edits. It calls the app's `isCurrent`, `load` and `save`, at the times that
+ * editing.js chooses. A *refresh* brings the copy up to date with `isCurrent` or `load`.
  *
  * | the copy is | what happens | next state |
  * | --- | --- | --- |
@@ -13,11 +13,13 @@
  * | dirty | a refresh finds the edited value | clean |
  * | dirty | a refresh finds anything else, or the handle ends | clean: the edits are a draft |
  *
- * A copy needs a refresh when anything else may have written: another owner, another page of the tab, another handle or a task. It also
- * needs one after a conflict or such a redirect. If that refresh finds no change, the backend has refused the save, which is a failure.
+ * The copy needs a refresh whenever something else may have written the data: another owner, another page of the tab, another handle or a
+ * `withLock` call. It also needs one after a save that answered "conflict" or was redirected without proof of success. If the refresh after
+ * such a save finds the data unchanged, the backend has refused the save, and the save counts as failed.
  *
- * With `touch`, the app keeps the text, and its `load` replaces it. The copy then has no value to compare or to keep as a draft. If
- * there are unsaved edits, a refresh therefore reports a conflict before it loads, unless `isCurrent` says that the data is unchanged.
+ * An app that reports edits with `touch` instead of `edit` keeps the text in its own editor, where its `load` overwrites it. The copy then
+ * has no value to compare or to keep as a draft. If there are unsaved edits, a refresh therefore reports a conflict before it loads, unless
+ * `isCurrent` says that the data is unchanged.
  *
  * Each handle has its own copy, because two handles of one lock may show different data. They share only the drafts and writers.js.
  */
@@ -54,13 +56,22 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   let base = {};
   /** @type {unknown} */
   let version;
-  /** The latest value that was passed to `edit`. Without one, the app keeps the text. @type {Content | undefined} */
+  /**
+   * The latest value that was passed to `edit`. It stays undefined if the app only calls `touch`, and keeps the text in its own editor.
+   * @type {Content | undefined}
+   */
   let edited;
-  /** The values of the unsaved edits that a save may have stored. @type {Set<string | undefined>} */
+  /**
+   * The JSON of each value that was sent in a save and may have been stored, although no confirmation has arrived.
+   * @type {Set<string | undefined>}
+   */
   const sent = new Set();
   /** The values in `sent` whose save was neither confirmed nor refused. @type {Set<string | undefined>} */
   const unanswered = new Set();
-  /** The latest grant under which the copy was current. @type {{ token: number, otherPages: number } | undefined} */
+  /**
+   * The fencing token of the latest grant under which the copy was known to be up to date, and `writers.otherPages()` at that time.
+   * @type {{ token: number, otherPages: number } | undefined}
+   */
   let verified;
   /**
    * The value of `writers.stampOf(lock)` when the copy was last current. It differs once other code in the page has written.
@@ -72,7 +83,10 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
    * @type {{ under: Grant, response?: object } | undefined}
    */
   let refused;
-  /** Whether a refused save has been repeated at once, because only the version had changed. */
+  /**
+   * Whether a refused save has already been retried because the backend had a new version with the same data. A second such refusal counts
+   * as a failure.
+   */
   let hasRepeated = false;
   /** The latest `load` has returned something of an unexpected shape. */
   let isLoadMisshapen = false;
@@ -81,7 +95,10 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
    * @type {{ under: Grant } | undefined}
    */
   let loading;
-  /** The latest option `value`. `isNew` is true until the copy has adopted or replaced it. @type {Content & { isNew?: boolean }} */
+  /**
+   * The latest `value` in the handle's options. `isNew` is true until this value or newer data has become `base`.
+   * @type {Content & { isNew?: boolean }}
+   */
   let offered = {};
   let limitMs = CALLBACK_MS;
 
@@ -170,8 +187,11 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   };
 
   /**
-   * Bases the copy on the stored data, and decides what becomes of the unsaved edits.
-   * @param {unknown} result of `load` @param {Grant} under @returns {Error | undefined} the failure, if nothing explains a refused save
+   * Makes the loaded data the new `base`. Unsaved edits are dropped if they turn out to be stored, given up as a conflict if somebody else
+   * has changed the data, and otherwise kept.
+   * @param {unknown} result of `load`
+   * @param {Grant} under
+   * @returns {Error | undefined} an error if the backend refused the last save although nobody had changed the data
    */
   const compare = (result, under) => {
     const stored = { ...contentOf(fieldOf(result, "value")), version: fieldOf(result, "version") };
@@ -180,10 +200,12 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     const landed = landedSaves(stored, under);
     if (isUnsaved() && edited) {
       const isStored = isSameJson(stored.json, edited.json) || (landed.length === 1 && landed[0] === edited.json);
-      // As long as the version is unchanged, the backend may still apply a save that was sent earlier.
+      // The edits equal the stored data, so they need no save. The exception is an unconfirmed save with the version still unchanged: the
+      // backend may yet apply that save, and overwrite the data.
       if (isStored && !(isSameVersion && sent.size)) edits.drop();
       else if (!isUnchanged && !isStored) {
-        // If several saves could be the stored one, they must all lead to the same value.
+        // The stored data has changed. If one of this handle's own saves (`landed`) explains that, merge the backend's changes into the
+        // edits. It is a conflict if no save matches, the merge fails, or several matching saves give different results.
         const [carried, ...others] = landed.map((json) => carryOver(json, stored.json, edited?.value));
         if (carried === undefined || others.some((other) => !isSameValue(other, carried))) conflict(under);
         else edited = contentOf(carried);
@@ -219,8 +241,9 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
   };
 
   /**
-   * Whether a refresh must check a redirected save. The response may be that of a sign-in page, or of a GET of the document. It confirms
-   * the save only if it has a new version that no earlier save can have caused, and does not show the document without the edits.
+   * Whether the data must be loaded again to find out if a redirected save was stored. The redirect may have led to a sign-in page, or to a
+   * GET of the document. The response is trusted only if it has a new version that no earlier save can have caused, and if any document in
+   * its body includes the edits.
    * @param {Content} saved @param {unknown} nextVersion @param {{ body?: unknown, hasMoved?: boolean }} [response]
    */
   const mustCheckRedirect = (saved, nextVersion, response = {}) => {
@@ -274,7 +297,7 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     hasValue,
     value: () => content().value,
     version: () => version,
-    /** Whether the unsaved edits can become a draft. */
+    /** Whether the app has passed a value to `edit`. Only then does the handle have something to keep as a draft. */
     hasEditedValue: () => !!edited,
     /** If a running `load` may replace the text in the app's editor, returns the grant that was passed to that `load`. */
     replacingUnder: () => (edited ? undefined : loading?.under),
@@ -282,10 +305,16 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
     /** Forgets under which grant the copy was current, because the app keeps the data up to date by itself until the next grant. */
     forget: () => void (verified = undefined),
 
-    /** Prevents the page's own writes so far from causing a refresh. An app that keeps and saves its text by itself already knows them. */
+    /**
+     * Marks all writes by other code in this page as seen, so that they cause no reload. This is for an app that keeps and saves its text
+     * by itself, and so already knows what it has written.
+     */
     acceptWrites: () => void (seenStamp = writers.stampOf(lock)),
 
-    /** Notes that the app may be saving the edited value by itself, so that finding it in a refresh is not a conflict. */
+    /**
+     * Notes that the app may be saving the edited value by itself. If the next `load` returns that value, it is then not mistaken for
+     * somebody else's change.
+     */
     expectWrite: () => void (isUnsaved() && sent.add(edited?.json)),
 
     touch() {
@@ -356,7 +385,11 @@ export function createWorkingCopy({ now, refusal, writers }, drafts, { lock, opt
       if (failure) throw failure;
     },
 
-    /** @param {Grant} under @param {(error?: Error) => void} onOutcome is not called if a refresh has to decide the outcome */
+    /**
+     * @param {Grant} under
+     * @param {(error?: Error) => void} onOutcome is not called after a conflict or a doubtful redirect, where only the next load can tell
+     *   the outcome
+     */
     async save(under, onOutcome) {
       const stamp = writers.stampOf(lock);
       // A promise can be rejected without a reason, which must not look like a success.

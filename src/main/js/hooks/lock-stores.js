@@ -28,13 +28,13 @@ import { lockHandle } from "../handle.js";
  */
 
 /**
- * Renders the component again, in the same batch as the changes that it has just made to its own state. The hook then passes `mark` to
- * `setOptions` with the options of that render, so that the store can recognize the render.
+ * Makes the component render again, in the same batch as the changes that it has just made to its own state. `mark` is a unique object,
+ * which the hook passes back to `setOptions` after that render. This tells the store that the render has happened.
  * @typedef {(mark: object) => void} Rerender
  */
 
 /**
- * A kind of store.
+ * Describes the stores of one hook. The hook calls `create` again whenever its client or the `key` of its options changes.
  * @template State, Options
  * @typedef {object} StoreKind
  * @property {(options: Options) => string} key
@@ -225,9 +225,9 @@ export function lockStore(rtm, firstOptions, rerender) {
   const repeats = new Set();
 
   /**
-   * Runs an action, even if the component is not subscribed: `autoFocus` and the effects of children can call it earlier. Before the first
-   * subscription, this starts the handle early. After an unsubscribe, the component may be gone for good, so the action is repeated only if
-   * it subscribes again right away.
+   * Runs an action of the handle, even if the component is not subscribed to this store. Before the first subscription, as with `autoFocus`
+   * or a child's effect, this starts the handle early. After an unsubscribe, the handle is off and the component may be gone for good, so
+   * the action is repeated only if the component subscribes again right away.
    * @template T @param {() => T} action
    */
   const run = (action) => {
@@ -239,7 +239,10 @@ export function lockStore(rtm, firstOptions, rerender) {
     return Promise.resolve().then(() => (repeats.delete(repeat), result));
   };
 
-  /** The callbacks of the current render do not see the edit yet, so the handle has to wait for the next render before it calls them. */
+  /**
+   * Reports an edit. In React, `save` and `onConflict` still see the state from before the edit, so this requests a render, and the handle
+   * waits for it before calling them.
+   */
   const touch = () => {
     if (rerender && subscribers && (options.save || options.onConflict)) {
       rendered ??= deferred();
@@ -260,7 +263,8 @@ export function lockStore(rtm, firstOptions, rerender) {
     edit: (value) => void run(() => handle.edit(value)),
     touch,
     takeOver: (how) => void run(() => handle.takeOver(how)),
-    // Repeat a release only if it follows another action that will be repeated. A release on its own comes from the cleanup of an effect.
+    // When StrictMode resubscribes the component, `run` repeats the actions that were called in between. Include a release only if it
+    // follows such an action. A release on its own comes from an effect's cleanup, and must not release the remounted component's lock.
     release: async () => (repeats.size ? run(release) : release()),
     save,
     cancelTakeOver,

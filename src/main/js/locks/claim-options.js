@@ -3,7 +3,10 @@
 /** @import { ClaimOptions, Fields } from "../base/internal.js" */
 /** @import { Claim } from "./lock-turns.js" */
 
-/** Serializes a claim's time limits. They come first in its `terms`, so comparing that prefix shows whether only the note has changed. */
+/**
+ * Serializes the time limits in the options. The string `terms` (below) is this text followed by the note, so comparing its prefix shows
+ * whether the limits have changed or only the note.
+ */
 export const timesOf = (/** @type {ClaimOptions} */ { maxHoldSeconds, keepSeconds, minHoldSeconds }) =>
   `${[maxHoldSeconds, keepSeconds, minHoldSeconds]} `;
 

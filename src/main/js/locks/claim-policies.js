@@ -19,7 +19,7 @@ import { NO_SUCH_LOCK, WAITS_ALREADY, causeOf, inUse } from "../base/errors.js";
  * @property {boolean} isManaged the claim takes turns with the client's other claims, and the SDK releases its grant
  * @property {boolean} isStanding the claim outlasts its grants, and lasts until the app ends it, logs out or reaches a deadline. The
  * app can change its options meanwhile, and a grant with `keepSeconds` can stay reserved for the user after it has ended
- * @property {boolean} admitsGuests tasks of the same client may use its grant
+ * @property {boolean} admitsGuests `withLock` calls of the same client may use its grant
  * @property {(options: ClaimOptions, isShared: boolean) => Pick<ClaimRequest, "takeOver" | "readerKey">} requestOf
  * @property {(claim: Claim, options: ClaimOptions) => Fields & { renew?: false }} fieldsOf overrides fields of the request
  * @property {(grant: Grant, options: ClaimOptions) => boolean} isLastGrant whether the claim ends when this grant's time is up
@@ -45,7 +45,7 @@ const inUseIfWaiting = ({ waits }, error) => (!waits && error.errorCode === WAIT
 
 /**
  * A key that is equal for readers (claims in shared mode) that can share one acquire request. Only readers of the same lock are compared,
- * so the key leaves out the lock's name. A reader that listens to the queue gets no key, because it needs its own request.
+ * so the key leaves out the lock's name. A reader with `onWaiting` or `onWanted` gets no key, because it needs its own request.
  * @param {ClaimOptions} options
  */
 const readerKeyOf = ({ channel, channelType, lockName, signal, onWaiting, onWanted, ...fields }) => {
@@ -72,7 +72,7 @@ export const TASK = {
   isStanding: false,
   admitsGuests: false,
   requestOf: (options, isShared) => ({ readerKey: isShared ? readerKeyOf(options) : undefined }),
-  // Readers share a grant, so a new reader must not restart the grant's time limits.
+  // All shared-mode calls of a client use one grant, so a further call must not restart that grant's time limits.
   fieldsOf: (claim, options) => ({ ...(claim.isShared && { renew: false }), ...(claim.takeOver && takeOverFieldsOf(claim, options)) }),
   isLastGrant: () => false,
   afterLoss: () => "REMOVE",
@@ -90,7 +90,7 @@ export const PAGE = {
   isStanding: true,
   admitsGuests: true,
   requestOf: ({ takeOver }) => ({ takeOver }),
-  // If the session already has the grant, asking again must not restart its time limits. Only the app does that.
+  // If the session already has the grant, asking again must not restart its time limits. They restart only if the app changes them.
   fieldsOf: (claim, options) => ({ renew: false, ...takeOverFieldsOf(claim, options) }),
   isLastGrant: (grant, options) => grant.renewable === false || !!options.keepSeconds,
   afterLoss({ waits, isLast }, cause) {

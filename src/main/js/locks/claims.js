@@ -21,7 +21,8 @@ import { createReleases } from "./releases.js";
 /** @import { Claim, ClaimRequest } from "./lock-turns.js" */
 
 /**
- * The data of a claim that the state machine does not need.
+ * The options, listener and timers of a claim (one request of the app for a lock). They are kept apart from the `Claim`, because the state
+ * machine does not need them.
  * @typedef {object} Claimant
  * @property {ClaimOptions} options
  * @property {ClaimListener} listener
@@ -155,7 +156,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   // Acquire
 
   /**
-   * The rest of `timeoutMs`, which covers both the wait in this client and the wait at the service. Page claims have no timeout.
+   * The rest of `timeoutMs`, which covers both the wait in this client and the wait at the service. `keepLock` and handles have no timeout.
    * @param {Claim} claim
    */
   const timeLeftMs = (claim) => {
@@ -188,7 +189,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   }
 
   /**
-   * Gives up an acquire. It counts as in flight until the lock is granted after all, or the cancellation is answered.
+   * Gives up an acquire. If it has to be cancelled at the service, later requests for its locks are held back until the cancellation is
+   * answered or the lock is granted after all.
    * @param {Claim} claim @param {Request} request
    */
   const abandon = (claim, request) => {
@@ -200,7 +202,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /**
-   * Records the reply to an acquire. Whichever claim sent the request, it may have changed the time at which a grant must end.
+   * Records the fencing tokens and time limits in the reply to an acquire. This is needed for every reply, because acquiring a lock that
+   * the session already holds can change when the existing grant ends.
    * @param {AcquireReply} reply @param {Request} request
    */
   const recordReply = (reply, { sentAt = 0 }) => {
@@ -225,7 +228,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /**
-   * Turns one lock of a reply into a grant. If the app must not get it, this throws and lets the machine release the lock.
+   * Turns one lock of a reply into a grant. Throws and lets the state machine release the lock if the request was abandoned, was granted in
+   * the wrong mode, or has raced with a release.
    * @param {Acquired} lock @param {Request} request
    */
   const accept = (lock, request, keep = false) => {
@@ -259,7 +263,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     listener.onGrant(grant);
   }
 
-  // Changes to a page claim
+  // Changes to a running `keepLock` or handle
 
   /** @param {Claim} claim @param {Parameters<typeof machine.onChanged>[1]} sent @param {() => Request} send */
   const change = async (claim, sent, send) => {
@@ -281,7 +285,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /**
-   * Changes the terms of a grant by acquiring the lock again. If the lock was lost meanwhile, the reply may be a new grant.
+   * Changes the time limits or the note of a grant by acquiring the lock again. If the lock was lost meanwhile, the reply may be a new
+   * grant.
    * @param {Claim} claim @param {Claimant} claimant
    */
   const changeTerms = (claim, { options }) => {
@@ -315,15 +320,16 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /**
-   * A release that the app has requested. Several locks are released one by one, because the service refuses a whole list if one of its
-   * grants has ended.
+   * Performs a release that the app has requested. Several locks are released one by one, because the service refuses a whole list if one
+   * of its grants has ended.
    * @param {(Ref & ReleaseOptions)[]} locks
    * @returns {Promise<Reply>}
    */
   const release = async (locks) => (await input(() => Promise.all(locks.map(releaseOne)))())[0];
 
   /**
-   * Sends a commit. The app's grants end even if it fails, so a failed commit is followed by a release.
+   * Sends `commitLock`. The app's grants end at once, whatever the outcome. If the commit fails, the session may still own the locks, so
+   * they are then released.
    * @param {Ref & CommitOptions} fields
    */
   const commit = (fields) => {
@@ -348,7 +354,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
   };
 
   /**
-   * Calls `tell` for each of these claims that is a page claim and holds a grant.
+   * Calls `tell` for each of these claims that belongs to `keepLock` or a handle, and holds a grant.
    * @param {Iterable<Claim>} claims @param {(claim: Claim) => void} tell
    */
   const forHoldingPages = (claims, tell) => [...claims].filter((claim) => claim.policy.isStanding && isHolding(claim)).forEach(tell);
@@ -362,7 +368,7 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     isHandingOver: releases.isHandingOver,
 
     /**
-     * Creates a claim. It does nothing until it is passed to `begin`.
+     * Creates a claim, the client's record of one request for a lock. It does nothing until it is passed to `begin`.
      * @param {ClaimOptions} options
      * @param {Pick<ClaimRequest, "policy" | "mayJoin" | "steals">} how
      * @param {ClaimListener} listener
@@ -376,7 +382,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
     },
 
     /**
-     * Starts a claim. A page claim sends its request a microtask later, so that it includes any changes that the app makes until then.
+     * Starts a claim. The claim of `keepLock` or a handle sends its request a microtask later, so that it includes any changes that the app
+     * makes until then.
      * @param {Claim} claim
      */
     begin(claim) {
@@ -405,23 +412,30 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
       for (const lock of grant.locks ?? [grant]) if (machine.tokenOf(lock) === lock.fencingToken) machine.onUnclaimedGrant(lock, true);
     }),
 
-    /** @param {Claim} claim a page claim @param {ClaimOptions} options for the same lock and mode */
+    /** @param {Claim} claim of `keepLock` or a handle @param {ClaimOptions} options for the same lock and mode */
     update(claim, options) {
       claimantOf(claim).options = options;
       input(machine.update)(claim, changeablePartOf(options));
     },
 
-    /** @param {Claim} claim a page claim @param {TakeOver} [takeOver] if omitted, the claim returns to its original place in the queue */
+    /**
+     * @param {Claim} claim of `keepLock` or a handle
+     * @param {TakeOver} [takeOver] if omitted, the claim returns to its original place in the queue
+     */
     takeOver: (claim, takeOver) => input(machine.update)(claim, { takeOver }),
 
-    /** @param {Claim} claim of a task @param {Pick<ClaimRequest, "isPostponed" | "takeOver">} changes */
+    /**
+     * Updates a Web Locks claim for which a second session is waiting at the service (stand-in.js). The claim is postponed during that
+     * wait, and then takes the lock over from that session.
+     * @param {Claim} claim @param {Pick<ClaimRequest, "isPostponed" | "takeOver">} changes
+     */
     followStandIn: (claim, changes) => input(machine.update)(claim, changes),
 
     cancel: input(machine.cancel),
 
     /**
-     * Stores a message for the owner in the claims that are queued in this client.
-     * @param {Ref & { message: string }} ask @returns whether there are any
+     * Stores the message of `askForLock` in the lock's claims that have not sent their acquire yet. They send it together with the acquire.
+     * @param {Ref & { message: string }} ask @returns whether there are such claims
      */
     leaveMessage(ask) {
       const queued = machine.claimsOf(ask).filter(isQueued).map(claimantOf);

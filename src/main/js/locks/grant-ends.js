@@ -2,8 +2,9 @@
 /**
  * Tracks the *latest end* of each grant: the time by which its maximum hold time or the notice period of a take-over will end it.
  *
- * Each reply or event that states an end gives a bound on the local clock, and the earliest bound applies. A reply may be a cached copy of
- * an old one, so it replaces only the bounds that were known before its request was first sent. A bound may arrive before its grant.
+ * Each reply or event that reports the remaining time is converted to a *bound*, a local time after which the grant may be over. The
+ * earliest bound applies. A reply to a retry may come from the service's cache, so a reply replaces only the bounds that were known before
+ * its request was first sent. A bound may arrive before its grant.
  */
 import { UNNOTICED_MS_MAX, VALID_PART, now } from "../base/clock.js";
 import { keyOf, lockRefOf } from "../base/lock-ref.js";
@@ -32,7 +33,7 @@ export const boundOf = (madeAt, endsInMs) => madeAt + VALID_PART * endsInMs - UN
 
 /** @param {() => number} roundTripMs a recent round-trip time */
 export function createGrantEnds(roundTripMs) {
-  /** The end of each lock's latest grant, by lock. @type {Map<string, End>} */
+  /** What is known about the time limit of each lock's most recent grant, by lock. @type {Map<string, End>} */
   const ends = new Map();
 
   const find = (/** @type {GrantRef} */ lock) => {
@@ -43,9 +44,9 @@ export function createGrantEnds(roundTripMs) {
   const endsAt = (/** @type {GrantRef} */ lock) => Math.min(...(find(lock)?.bounds ?? []).map(({ at }) => at));
 
   /**
-   * @param {StatedGrant} lock as the service states it
+   * @param {StatedGrant} lock from a reply or an event, with the remaining time in `endsInMs`
    * @param {number} madeAt the earliest time at which the service can have created the reply or event
-   * @param {number} askedAt the bounds that were known by this time are replaced
+   * @param {number} askedAt estimates of the grant's end that were recorded up to this time are replaced
    */
   const learn = (lock, madeAt, askedAt = madeAt) => {
     const { fencingToken, endsInMs } = lock;
@@ -63,11 +64,15 @@ export function createGrantEnds(roundTripMs) {
     learn,
     /** The local time at which a grant ends, or `Infinity` if no end is known. */
     endsAt,
-    /** When the end was last updated. The reply to a query that is sent at this moment or later replaces all bounds. */
+    /**
+     * When the service last reported the grant's end. Only the reply to a query that is sent at this time or later replaces all earlier
+     * estimates.
+     */
     learnedAt: (/** @type {GrantRef} */ lock) => find(lock)?.learnedAt ?? -Infinity,
 
     /**
-     * The cause to report when the grant reaches its end. A cancelled take-over still limits the grant until the shard confirms a new end.
+     * The cause to report when the grant reaches its end. It is `UNCERTAIN` if that end stems from a take-over that has been cancelled, and
+     * the shard has not confirmed a later end yet.
      * @param {GrantRef} lock
      * @returns {{ cause: string } & Partial<Revocation>}
      */
@@ -85,8 +90,8 @@ export function createGrantEnds(roundTripMs) {
       boundOf(now(), lock.endsInMs ?? Infinity) - endsAt(lock) > Math.max(SLACK_MS_MAX, SLACK_PART * (lock.endsInMs ?? 0)),
 
     /**
-     * Handles `LOCK_ENDING` and `LOCK_KEPT`. The client cannot know how long an event was delayed, so the end that it states replaces no
-     * bound.
+     * Handles `LOCK_ENDING` and `LOCK_KEPT`. The client cannot know how long an event was delayed, so a remaining time in the event can
+     * bring the grant's end forward, but never postpone it.
      * @param {StatedGrant} event
      */
     onEvent(event) {

@@ -10,11 +10,11 @@
  * | state | what happens | next state |
  * | --- | --- | --- |
  * | (none) | an acquire is answered, and its base leaves enough validity | VALID |
- * | (none) | an acquire is answered, its base is nearly as old as the ttl, or its end is vague | UNPROVEN: the shard is asked first |
+ * | (none) | an acquire is answered, but little validity is left, or its latest end is imprecise | UNPROVEN: the shard is asked first |
  * | UNPROVEN | the shard has answered | VALID |
- * | VALID | the session is resumed, and the lock's shard has not confirmed the grant | DOUBTED: heartbeats prove nothing |
+ * | VALID | the session is resumed, and the lock's shard has not confirmed the grant | DOUBTED: heartbeats do not extend it |
  * | DOUBTED | the shard confirms the grant | VALID |
- * | VALID | the wall clock jumps beyond the validity, or a dialog is open for longer | SUSPECT for `ANSWER_MS`: the shard is asked |
+ * | VALID | the validity runs out during a jump of the wall clock or a blocking dialog | SUSPECT for `ANSWER_MS`: the shard is asked |
  * | SUSPECT | the app reads the signal | SUSPECT: `aborted` is true, its listeners are not told yet |
  * | SUSPECT | the shard confirms the grant | VALID |
  * | any | the app hands the lock over | LEAVING: the signal is aborted, its listeners are not told yet |
@@ -49,7 +49,10 @@ const ENOUGH_HEARTBEATS = 1.5;
 const CHECK_MS = 500;
 const ANSWER_MS = 2000;
 
-/** Returns the controller's signal, modified so that reading `aborted` checks the clocks. */
+/**
+ * Returns the controller's signal, modified so that reading `aborted` calls `isOver`. An expired grant thus appears as aborted even before
+ * any timer has fired.
+ */
 export const askingSignal = (/** @type {AbortController} */ { signal }, /** @type {() => boolean} */ isOver) => {
   Object.defineProperty(signal, "aborted", { get: isOver, configurable: true });
   signal.throwIfAborted = () => {
@@ -62,14 +65,14 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @typedef {object} Grant
  * @property {GrantRef} lock
  * @property {number} validMs
- * @property {number} base
+ * @property {number} base the time from which `validMs` counts
  * @property {number} receivedAt
  * @property {number} awayUntil when the reconnect window after a node's shutdown ends, or 0; the service keeps the lock until then
  * @property {number} onlineAt when the latest query was sent to which the shard replied that the ttl is not running
  * @property {boolean} hasDeadline
  * @property {boolean} isStated whether the service reports the grant's latest end; earlier releases do not
- * @property {boolean} isUnproven
- * @property {boolean} isDoubted
+ * @property {boolean} isUnproven the shard is being asked to confirm the grant before the app gets it
+ * @property {boolean} isDoubted the shard has not confirmed the grant since the session was resumed
  * @property {AbortController} controller
  * @property {Set<(event: Api.LockWantedEvent) => void>} listeners are told who is waiting for the lock
  * @property {() => void} [onEndChange] called when the service has reported on the grant's latest end
@@ -90,15 +93,21 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   const ends = createGrantEnds(roundTripMs);
   /** @type {Map<string, Grant>} */
   const held = new Map();
-  /** The highest fencing token known to have ended, by lock: the loss may arrive before the grant. @type {Map<string, number>} */
+  /**
+   * The highest fencing token known to have ended, by lock. It is needed because `LOCK_LOST` may arrive before the reply that grants the
+   * lock.
+   * @type {Map<string, number>}
+   */
   const endedTokens = new Map();
   /**
-   * The latest `LOCK_WANTED` of each lock. After a reload, it arrives before the app asks for its grant.
+   * The latest `LOCK_WANTED` event of each lock, for `onWanted` listeners that are added later. After a reload, the event arrives before
+   * the app has acquired the lock again.
    * @type {Map<string, Api.LockWantedEvent>}
    */
   const wanted = new Map();
   /**
-   * The channels that are or may be unsubscribed, each with the latest moment at which that can have happened.
+   * The channels that are or may be unsubscribed, each with the latest moment at which that can have happened. An unsubscribe starts the
+   * ttl of the channel's locks, so heartbeats alone no longer extend their grants.
    * @type {Map<string, number>}
    */
   const unsubscribed = new Map();
@@ -106,7 +115,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   /** Whether a shard was down at every login of this page so far. If so, the next login may list more locks of the previous page. */
   let mayInheritMore = false;
   let checkedJumpAt = -Infinity;
-  /** When the timer fires. No grant ends before then. */
+  /** When `timer` next checks for expired grants. No grant expires before then. */
   let checkAt = Infinity;
   /** @type {Timer} */
   let timer;
@@ -122,8 +131,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   };
 
   /**
-   * Returns, by lock, the earliest time at which an unanswered acquire with `maxHoldSeconds` could end the grant. An owner that acquires
-   * again may shorten its maximum hold time before the reply arrives.
+   * Returns, by lock, the earliest time at which an unanswered acquire with `maxHoldSeconds` could end the grant. If the owner acquires its
+   * lock again with a shorter limit, the service applies that limit before the client gets the reply.
    */
   const pendingCaps = () => {
     /** @type {Map<string, number>} */
@@ -156,7 +165,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     const ms = Math.min(provenUntil, endsAt) - now();
     if (grant.isUnproven) return { validMs: 0, checkInMs: CHECK_MS };
     if (ms > 0) return { validMs: ms, checkInMs: ms };
-    // If the validity ran out only because the clock jumped or a dialog was open, give the shard time to confirm it.
+    // If the validity ran out only because the clock jumped or a dialog was open, give the shard time to confirm the grant.
     const { at, ms: jumpMs } = latestJump();
     const suspectMs = Math.min(provenUntil + jumpMs, endsAt <= at ? endsAt + jumpMs : endsAt, at + ANSWER_MS) - now();
     if (suspectMs > 0 && grant.receivedAt < at) return { validMs: 0, checkInMs: suspectMs };
@@ -204,7 +213,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   const isTtlStopped = (/** @type {Grant} */ { lock, onlineAt }) => onlineAt > (unsubscribed.get(channelKeyOf(lock)) ?? -Infinity);
 
   /**
-   * Restarts the validity of these grants from `base`, a time at or after which the service is known to have held them for this session.
+   * Restarts the validity of these grants from `base`, the time at which the client sent a frame whose answer shows that it still holds
+   * them.
    */
   const extend = (/** @type {StatedGrant[]} */ locks, /** @type {number} */ base) => {
     for (const lock of locks) {
@@ -231,8 +241,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   };
 
   /**
-   * Marks the grants whose time limits the service reports. Older releases do not, and send no `mode` either. An upgrade of the service can
-   * change this during a grant.
+   * Sets `isStated` on the grants whose time limits the service reports. Older releases of the service do not report them, and are
+   * recognized by the missing `mode`. Each reply is checked, because the service may be upgraded while a grant is held.
    */
   const noteStated = (/** @type {StatedGrant[]} */ locks) => {
     for (const lock of locks) {
@@ -278,8 +288,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
   };
 
   /**
-   * The earliest time at which any grant has only this fraction of its validity left. Ignores grants that moving to another node would not
-   * extend.
+   * The earliest time at which any grant has only this fraction of its validity left. The client uses this to decide when to fail over, so
+   * grants that another node's heartbeats would not extend are ignored.
    */
   const firstWithValidityLeft = (/** @type {number} */ part) => [...held.values()]
     .filter((grant) => !grant.isUnproven && isTtlStopped(grant))
@@ -301,7 +311,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     hasEnded: ({ signal }) => signal.aborted && !!signal.reason,
 
     /**
-     * Forgets everything about the locks that are neither held nor listed, and about their channels.
+     * Forgets everything about the locks that are neither held nor in `keys`, and about their channels.
      * @param {string[]} keys of the locks that the session may have or get
      */
     retain(keys) {
@@ -341,7 +351,7 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     /**
      * Handles the reply to an acquire, even if nobody is waiting for it any more, because it may have changed the end of a grant.
      * @param {Acquired[]} locks each with the fields of the reply
-     * @param {number} sentAt 0 for a wait of an earlier page; all that is known about such a wait is that it ended after this page loaded
+     * @param {number} sentAt when the acquire was sent, or 0 (the time of this page's load) if an earlier page of the tab sent it
      */
     onAcquired(locks, sentAt) {
       noteStated(locks);
@@ -411,8 +421,9 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     },
 
     /**
-     * The session has been resumed, and `held` lists its locks. The list lacks the locks of shards that did not answer in time or no longer
-     * know the session. An earlier page may have unsubscribed from any channel.
+     * Called when a login has resumed the session. The grants in `held` are confirmed. The others stay in doubt, because the list lacks the
+     * locks of shards that did not answer in time or no longer know the session. A new page also treats the channels in `held` as
+     * unsubscribed, because the previous page may have unsubscribed, which starts the ttl of their locks.
      * @param {Api.LoginReply} reply
      * @param {number} sentAt
      * @param {boolean} isNewPage

@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tracks the locks and waits that this page has inherited by resuming the previous page's session, and gives up those that it does not use.
+ * A *wait* is an acquire request that is still in the service's queue. This page *claims* an inherited lock or wait by asking for the same
+ * lock. Until then, the lock or wait is UNCLAIMED.
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
- * | UNCLAIMED | the app gets the grant of a lock that is held | claimed |
+ * | UNCLAIMED | the app acquires a lock that the session already holds | claimed |
  * | UNCLAIMED | the app asks for the locks of a wait, in its mode | claimed: keeps its place; a take-over only if this page asks for one |
- * | UNCLAIMED | the app asks for a lock of a wait in another way | given back: out of the queue |
+ * | UNCLAIMED | the app asks for a lock of a wait in another mode, in another list or without `retry` | given back: out of the queue |
  * | UNCLAIMED | after a reload, the app reads `held` or `waiting` of the login reply | claimed: the app is responsible for all of them |
  * | UNCLAIMED | `RELOAD_CLAIM_MS` after a reload, `VISIT_CLAIM_MS` on another page | given back: released, or out of the queue |
  *
- * This keeps a lock from being carried along unnoticed when the user follows a link to another page of the site. A later login may list
- * locks that the client does not know, for example because their shard was down at the first login. They are treated like the locks of
- * another page.
+ * The time limit keeps a lock from being carried along unnoticed when the user follows a link to another page of the site. A later login
+ * may list locks that the client does not know, for example because their shard was down at the first login. The app has `VISIT_CLAIM_MS`
+ * to claim those.
  */
 import { startTimer } from "../base/clock.js";
 import { isNotWaiting } from "../base/errors.js";
@@ -20,10 +22,14 @@ import { channelKeyIn, channelKeyOf, keyOf, lockRefOf, locksIn, modeOf, repliesI
 /** @import { AcquireReply, Fields, Ref, StatedGrant, StatedWait, Timer } from "../base/internal.js" */
 /** @import { ChannelRef, LoginReply, TakeOver } from "../rtm-locks.js" */
 
-/** How long a reloaded page has to claim its inherited locks. It equals the default ttl, for which an offline page would keep them. */
+/**
+ * After a reload, the locks from before are released unless the app acquires them again within this time. It equals the default ttl, for
+ * which an offline page would keep them.
+ */
 const RELOAD_CLAIM_MS = 10_000;
 /**
- * How long another page of the site has to claim the inherited locks. By default, the service keeps the locks of a closed tab equally long.
+ * After a navigation to another page of the site, the previous page's locks are released unless the new page acquires them within this
+ * time. By default, the service keeps the locks of a closed tab equally long.
  */
 const VISIT_CLAIM_MS = 2000;
 
@@ -36,10 +42,15 @@ const isWait = (entry) => !!entry && "requestId" in entry;
  * @param {(lock: StatedGrant, keep: boolean) => void} options.releaseUnclaimed releases the lock, unless the app has it or gets it
  */
 export function createInheritedLocks({ requests, releaseUnclaimed }) {
-  /** The entries of `held` and `waiting` in the login reply, by lock. @type {Map<string, StatedGrant | StatedWait>} */
+  /**
+   * The locks that the tab's previous page held or waited for, and that this page has not asked for yet. The values are the entries of
+   * `held` and `waiting` in the login reply.
+   * @type {Map<string, StatedGrant | StatedWait>}
+   */
   const unclaimed = new Map();
   /**
-   * The lock keys of each wait that this page has not claimed, by request id. An entry stays until the wait is known to have ended.
+   * The acquire requests that the previous page left in the service's queue: the keys of their locks, by request id. An entry is removed
+   * when this page continues the request with an acquire of its own, or learns that the request has ended.
    * @type {Map<number, string[]>}
    */
   const waits = new Map();
@@ -58,11 +69,12 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     return keys;
   };
 
-  /** Cancels a wait or releases a lock. A kept lock stays reserved for the user. @param {StatedGrant | StatedWait} entry */
+  /** Cancels a wait or releases a lock. A lock with `keepSeconds` stays reserved for the user. @param {StatedGrant | StatedWait} entry */
   const giveUp = (entry) => (isWait(entry) ? requests.cancel(entry, entry.requestId) : releaseUnclaimed(entry, true));
 
   /**
-   * Records that a wait has ended. The locks that it got are released if the wait had already been given up.
+   * Records that an acquire of the previous page has ended. If it was granted, this page can still acquire the locks, unless it has already
+   * cancelled the request. In that case they are released.
    * @param {number} id @param {StatedGrant[]} granted
    */
   const endWait = (id, granted) => {
@@ -71,7 +83,12 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     for (const lock of granted) isGivenUp ? giveUp(lock) : unclaimed.set(keyOf(lock), lock);
   };
 
-  /** @param {StatedGrant[]} held @param {StatedWait[]} waiting @param {number} claimMs @returns the timer that gives them back */
+  /**
+   * @param {StatedGrant[]} held
+   * @param {StatedWait[]} waiting
+   * @param {number} claimMs
+   * @returns the timer that releases or cancels whatever the app has not asked for within `claimMs`
+   */
   const add = (held, waiting, claimMs) => {
     const entries = [...held, ...waiting];
     if (!entries.length) return undefined;
@@ -90,8 +107,8 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
   };
 
   /**
-   * Changes an inherited wait into the take-over that this page asks for, or into a plain wait. If the service refuses the change, the
-   * acquire fails with that error.
+   * Changes the previous page's waiting acquire into the take-over that this page asks for, or into a plain wait. If the service refuses
+   * the change, the acquire fails with that error.
    * @param {StatedWait} wait
    * @param {TakeOver} [takeOver]
    */
@@ -103,7 +120,8 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
       });
 
   /**
-   * Ends the inherited waits whose locks the session now has. The reply to such a wait may have been lost, and nobody repeats its request.
+   * Treats the previous page's acquires as granted if the session now holds their locks. Their replies may have been lost, and would never
+   * come again, because this page does not retry those requests.
    * @param {StatedGrant[]} held
    */
   const onHeld = (held = []) => {
@@ -171,7 +189,8 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     },
 
     /**
-     * Handles each login of this page after the first.
+     * Handles each login of this page after the first. Locks and waits in the reply that the client does not know are given up, unless the
+     * app asks for them within `VISIT_CLAIM_MS`.
      * @param {LoginReply} reply
      * @param {(lock: StatedGrant) => boolean} isKnown
      */

@@ -3,9 +3,11 @@
  * The state machine of a client's locks. For each lock, it knows what the app wants (a list of claims) and what the service has, and
  * decides what to send so that the two agree. It sends only one modifying request for a lock at a time; lock-turns.js lists the exceptions.
  *
- * The machine is pure: inputs change its state, `next` returns the steps to take, and claims.js performs them. claim-policies.js describes
- * the three kinds of claim: basic calls, tasks and page claims ("pages" in the table). lock-turns.js decides whose turn it is, and defines
- * readers, guests and lists.
+ * The machine is pure: inputs change its state, `next` returns the steps to take, and claims.js performs them. A *claim* is one request of
+ * the app for a lock. It is a *call* (`acquireLock`), a *task* (`withLock` or Web Locks) or a *page* claim (`keepLock` or a handle);
+ * claim-policies.js has their differences. A *reader* is a claim in shared mode, a *list* is a claim for several locks, and a *guest* is a
+ * task that uses the grant of a page claim. A QUEUED claim waits inside the client until lock-turns.js gives it its turn, and an ASKING
+ * claim has sent its acquire.
  *
  * | a claim that is | what happens | next state |
  * | --- | --- | --- |
@@ -19,7 +21,7 @@
  * | ASKING | a page is refused temporarily | PAUSED |
  * | ASKING | any other refusal | DONE |
  * | ASKING | a page's take-over differs from what the service has | ASKING: the wait is changed |
- * | HOLDING | a page's terms differ from what the service has | HOLDING: they are sent |
+ * | HOLDING | a page's time limits or note differ from what the service has | HOLDING: they are sent |
  * | HOLDING | a page can no longer trust a grant that the service may still have | QUEUED, in its place |
  * | HOLDING | a page's grant reaches its deadline | DONE |
  * | HOLDING | a page's grant ends in another way | PAUSED |
@@ -49,7 +51,10 @@ import { isEarlierRelease, isTakeOverRefused, mayChangeLater } from "./refusals.
  *   | { type: "END", claim: Claim, error?: RtmError }} Step
  */
 
-/** Creates a claim. A page claim starts paused, so that the app can still change it. @param {ClaimRequest} request @returns {Claim} */
+/**
+ * Creates a claim. The claim of `keepLock` or a handle starts paused, so that the app can change its options before the acquire is sent.
+ * @param {ClaimRequest} request @returns {Claim}
+ */
 export const claimOf = (request) => ({ ...request, phase: request.policy.isStanding ? "PAUSED" : "QUEUED", locks: [], arrival: 0 });
 
 export function createLockMachine() {
@@ -99,8 +104,8 @@ export function createLockMachine() {
       changed.add(lock);
       if (phase === "ASKING" || phase === "HOLDING") lock.users.add(claim);
       else lock.users.delete(claim);
-      // A queued claim for several locks may be overtaken once it has to wait for this claim. Its other locks may therefore have a claim
-      // that can start now, so mark them as changed.
+      // A queued claim for several locks lets later claims go first while it waits for an earlier claim, such as this one. A claim on one
+      // of its other locks may therefore be able to start now, so mark those locks as changed.
       if (phase === "ASKING") for (const list of lock.claims.filter(isWaitingList)) list.locks.forEach((other) => changed.add(other));
     }
     if (phase === "PAUSED") orders.push({ type: "PAUSE", claim });
@@ -138,7 +143,7 @@ export function createLockMachine() {
     remove(claim, staysReserved);
   };
 
-  /** Ends a page claim that has reached its deadline. @param {Claim} claim */
+  /** Ends the claim of `keepLock` or a handle whose grant has reached a time limit that cannot be renewed. @param {Claim} claim */
   const expire = (claim) => {
     withdraw(claim, false);
     end(claim, new LockLostError({ cause: "DEADLINE" }));
@@ -149,7 +154,7 @@ export function createLockMachine() {
     switch (claim.policy.afterLoss(claim, cause)) {
       case "LEAVE_LOCK":
         leave(claim, lock);
-        // Forget the grant of a hidden page. If the session still has it, the next login reply lists it.
+        // Forget the grant when the user leaves the page. If the session still has it, the next login reply lists it.
         if (cause === "PAGE_HIDDEN") return setGrant(lock);
         // Leave the release to the app only if it knows the session's current grant. An abandoned acquire may have received a newer grant,
         // which the SDK has to release.
@@ -175,8 +180,8 @@ export function createLockMachine() {
   };
 
   /**
-   * Moves a claim that must not wait ahead of the queued claims for several locks. Those claims allow overtaking only at certain times (see
-   * lock-turns.js). If this claim stayed behind them, they could block it again before its request is sent.
+   * Moves a claim without `retry` ahead of the queued claims for several locks. They let it pass at the moment, but may stop doing so
+   * before its acquire is sent (see lock-turns.js). It would then have to wait, which a claim without `retry` must not do.
    * @param {Claim} claim
    */
   const moveAheadOfLists = (claim) => {
@@ -205,7 +210,8 @@ export function createLockMachine() {
       return { type: "JOIN", claim, grant };
     }
     move(claim, "ASKING");
-    // All readers that have yielded to other clients become ready again together.
+    // This shared claim had stepped back to let other clients have the lock. Now that it asks again, the other claims that stepped back may
+    // share the lock with it.
     if (claim.isYielding) for (const other of claims) other.isYielding = false;
     claim.riders = claims.filter((other) => claim.readerKey && other.readerKey === claim.readerKey && isQueued(other));
     claim.isReplacing = claim.isDeadlocked = false;
@@ -232,8 +238,8 @@ export function createLockMachine() {
   };
 
   /**
-   * Avoids a deadlock between a claim for several locks and a task that it is waiting for. Returns a step that cancels the claim's wait, or
-   * that lets others overtake it after a delay, if either is needed.
+   * Avoids a deadlock in which a claim for locks A and B waits for a `withLock` call that holds A, while that call is queued behind the
+   * claim for B. If needed, returns a step that cancels the claim's wait at the service, or lets others overtake the claim after a delay.
    * @param {Lock} lock @returns {Step | undefined}
    */
   const stepOfList = (lock) => {
@@ -328,17 +334,21 @@ export function createLockMachine() {
 
     // Inputs from the service
 
-    /** @param {Claim} claim one that is asking */
+    /** @param {Claim} claim a claim whose waiting acquire the service has found in a deadlock */
     onDeadlock(claim) {
       claim.isDeadlocked = true;
       for (const lock of claim.locks) changed.add(lock);
     },
 
-    /** A reply has granted the lock to a claim. The claim gets the grant once it is known to be valid. @param {StatedGrant} grant */
+    /**
+     * Records the fencing token as soon as an acquire is answered. `onGrant` follows once the grant is known to be valid.
+     * @param {StatedGrant} grant
+     */
     onAnswer: (grant) => setGrant(open(grant), grant),
 
     /**
-     * The session has a grant that no claim has asked for, or whose claim is no longer waiting.
+     * Records a grant of the session that no claim is waiting for, such as a late reply to a cancelled acquire. The lock is then released,
+     * unless a claim holds it or is asking for it.
      * @param {StatedGrant} grant @param {boolean} [keep]
      */
     onUnclaimedGrant(grant, keep) {
@@ -349,13 +359,14 @@ export function createLockMachine() {
       if (!lock.claims.some(isHolding)) lock.staysReserved = keep;
     },
 
-    /** @param {Claim} claim one that is asking @param {Grant & { wanted?: boolean }} grant @param {boolean} [isLast] */
+    /** @param {Claim} claim in the phase ASKING @param {Grant & { wanted?: boolean }} grant @param {boolean} [isLast] */
     onGrant(claim, grant, isLast) {
       const isProlonging = (/** @type {Lock} */ { isUsed, claims }) => isUsed || claims.some(isHolding);
       const isReader = claim.isShared && claim.policy.isManaged && !claim.hasGrant;
       const riders = ridersOf(claim);
       if (isReader && grant.wanted && claim.locks.some(isProlonging)) return [claim, ...riders].forEach(yieldToOthers);
-      // One release frees a lock however often it was acquired, so `acquireLock` needs no claim on a lock that is already held.
+      // If `acquireLock` got a lock that this client already holds, do not track it a second time. One release frees the lock, however
+      // often it was acquired.
       for (const lock of claim.locks) if (!claim.policy.isManaged && lock.claims.some(isHolding)) leave(claim, lock);
       if (!claim.locks.length) return;
       for (const each of [claim, ...riders]) {
@@ -370,7 +381,7 @@ export function createLockMachine() {
       }
     },
 
-    /** @param {Claim} claim one that is asking @param {RtmError} error */
+    /** @param {Claim} claim in the phase ASKING @param {RtmError} error */
     onRefusal(claim, error) {
       const { policy, isReplacing, askedTakeOver } = claim;
       if (isReplacing && causeOf(error) === "CANCELLED") return claim.locks.length > 1 ? queueAgain(claim) : move(claim, "QUEUED");
@@ -390,14 +401,14 @@ export function createLockMachine() {
       }
       if (next === "PAUSE") return move(claim, "PAUSED");
       const reason = policy.errorOf(claim, error);
-      // The readers that share this request fail with it, except after a timeout, because each has its own time limit.
+      // Other shared claims that were relying on this acquire fail with it, except after a timeout, because each has its own time limit.
       const riders = causeOf(error) === "TIMEOUT" ? [] : ridersOf(claim);
       for (const each of [claim, ...riders]) end(each, reason);
     },
 
     /**
-     * Takes the outcome of `CHANGE_WAIT` or `CHANGE_TERMS`. A change that may succeed later is sent again at once, so the caller must pause
-     * before it reports such a refusal.
+     * Takes the outcome of `CHANGE_WAIT` or `CHANGE_TERMS`. After a temporary error, the machine repeats the step at once. To avoid a busy
+     * loop, the caller must wait a while before it reports such an error.
      * @param {Claim} claim
      * @param {Pick<ClaimRequest, "takeOver"> | Pick<ClaimRequest, "terms">} sent
      * @param {RtmError} [error]
@@ -418,7 +429,8 @@ export function createLockMachine() {
     },
 
     /**
-     * The client no longer trusts its grant of a lock.
+     * Called when a grant has ended in this client, although the service may still have it. The policy of each claim that held the grant
+     * decides whether that claim ends or asks again.
      * @param {LockRef} ref
      * @param {string} cause
      * @param {Claim} [only] the only claim to update, if the grant ended before that claim got it
@@ -439,7 +451,8 @@ export function createLockMachine() {
       const { fencingToken = Infinity, cause } = grant;
       const lock = open(grant);
       if ((lock.token ?? 0) <= fencingToken) setGrant(lock);
-      // A deadline can be set on a lock that is already held. The claim's `isLast` is then false, so end the claim here.
+      // `keepLock` and handles must not ask again after a deadline. They normally know that from the grant (`isLast`), but not if the
+      // deadline was set while they already held the lock, so end their claims here.
       if (cause === "DEADLINE") lock.claims.filter(({ policy, token }) => policy.isStanding && token === fencingToken).forEach(expire);
     },
 
@@ -458,7 +471,10 @@ export function createLockMachine() {
       if (!lock.token) Object.assign(lock, { token, isLeftToApp: true });
     },
 
-    /** A new session has begun, without any grants. The waits are sent again in their original form. */
+    /**
+     * A new session has begun, without any grants. Pending acquires are sent again as they were first sent, so the service no longer has
+     * any later change to their take-over.
+     */
     onNewSession() {
       for (const lock of all()) {
         setGrant(open(lock.ref));
@@ -466,7 +482,10 @@ export function createLockMachine() {
       }
     },
 
-    /** Ends all page claims and forgets all grants, because the client has logged out or another page has taken its session. */
+    /**
+     * Ends the claims of `keepLock` and handles, and forgets all grants, because the client has logged out or another page has taken its
+     * session.
+     */
     onClientEnd() {
       for (const lock of all()) {
         for (const claim of lock.claims) if (claim.policy.isStanding) end(claim);

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Decides whose turn it is among the claims of one client. The service sees a client as a single owner, so the client itself has to keep
- * its claims apart. A *reader* is a claim for one lock in shared mode, and a *writer* is an exclusive claim.
+ * Decides whose turn it is among the *claims* of one client, which are the app's requests for locks. The service sees a client as a single
+ * owner, so the client itself has to keep its claims apart. A *reader* is a claim for one lock in shared mode, and a *writer* is an
+ * exclusive claim. A *basic call* comes from `acquireLock`, a *task* from `withLock` or Web Locks, and a *page claim* from `keepLock` or a
+ * handle. A *steal* is a Web Locks request with `steal`.
  *
  * | a claim | starts |
  * | --- | --- |
@@ -23,7 +25,7 @@
  * the client cannot tell an acquire that is about to be answered from one that is queued. The first kind is basic calls. They promise the
  * service's own answer and keep their order among other requests, and a release in a `pagehide` listener is sent at once or never. The
  * second is a steal, which has to end this client's own grant or wait. The third is a reader that does not wait, because the lock may be
- * free for both readers. releases.js makes it safe for these requests to cross a release.
+ * free for both readers. releases.js makes it safe for these requests to race with a release.
  */
 /** @import { Grant, LockRef, TakeOver } from "../rtm-locks.js" */
 /** @import { ClaimPolicy } from "./claim-policies.js" */
@@ -35,7 +37,7 @@
  * @property {Claim[]} claims in the order of their turns
  * @property {Set<Claim>} users the claims that are asking or holding
  * @property {number} [token] the fencing token of the grant that the service has, or may have, for this session; `Infinity` if unknown
- * @property {Grant} [grant] the grant that guests get
+ * @property {Grant} [grant] the grant of `keepLock` or a handle, which `withLock` calls may share as its *guests*
  * @property {Set<unknown>} inFlight the releases, cancellations and changes that have no outcome yet; an acquire is a claim that is ASKING
  * @property {boolean} [isReserved] the grant outlives its session
  * @property {boolean} [staysReserved] the lock stays reserved for the user after its release
@@ -52,7 +54,7 @@
  * @property {boolean} [mayJoin] it may use the grant of a page claim, as a guest
  * @property {boolean} [steals]
  * @property {TakeOver} [takeOver] set on a page claim or on a task with a stand-in, until the claim has the lock
- * @property {boolean} [isPostponed] its stand-in is still waiting
+ * @property {boolean} [isPostponed] a second session (its stand-in, see stand-in.js) is still waiting at the service on its behalf
  * @property {string} [terms] the options of a page claim that can change while it has the lock, as text
  * @property {string} [readerKey] equal for shared tasks that can use the same acquire request
  *
@@ -61,8 +63,8 @@
  * @property {"QUEUED" | "ASKING" | "HOLDING" | "PAUSED" | "DONE"} phase
  * @property {Lock[]} locks
  * @property {number} arrival a sequence number, assigned when the claim joins the queues
- * @property {Claim[]} [awaited] the later claims that were in the way of this list when it opened again
- * @property {boolean} [opensLater] a timer is running that will reopen this list
+ * @property {Claim[]} [awaited] for a claim for several locks: the claims that were using its locks when it last allowed overtaking again
+ * @property {boolean} [opensLater] a timer is running after which others may overtake this claim for several locks again
  * @property {boolean} [isDeadlocked] the service has found its wait in a deadlock
  * @property {boolean} [hasGivenWay] it has cancelled a deadlocked wait, to let the claims behind it go first
  * @property {boolean} [hasGrant] it has the lock's grant, is about to join it, or is a page claim that has lost it and wants it back
@@ -71,7 +73,7 @@
  * @property {Claim[]} [riders] the readers with the same `readerKey` that were queued when it asked
  * @property {boolean} [isGuest]
  * @property {boolean} [isYielding] a reader that lets other clients go first
- * @property {boolean} [hasCleared] it has released the part of its list that the session owned
+ * @property {boolean} [hasCleared] it has released those of its locks that the session already owned, to ask for all of them together
  * @property {boolean} [isLast] this page claim does not ask again when this grant reaches its latest end
  * @property {TakeOver} [askedTakeOver] the take-over that its acquire asked for
  * @property {TakeOver} [sentTakeOver] the take-over that the service has now
@@ -106,9 +108,10 @@ const isOpenList = (claim) =>
 export const firstOf = ({ claims }) => claims.find((claim) => isQueued(claim) && !claim.isGuest && !isOpenList(claim));
 
 /**
- * Finds a deadlocked list (a claim for several locks) that should cancel its wait. The deadlock may run through a task of this client that
- * wants another lock of the list. The service would let that task overtake the list, but it cannot see claims that are queued in the
- * client. Lists that have already given way do not give way to each other.
+ * Finds a claim for several locks that should cancel its wait, because the service has reported it in a deadlock. The cause may be a
+ * `withLock` call of this client that holds one lock, and is queued behind that claim for another. The service would let the call go first,
+ * but cannot see the client's own queue. A claim does not cancel for the sake of claims that have already done so themselves
+ * (`hasGivenWay`).
  * @param {Lock} lock
  */
 export const listInTheWayOf = ({ users, claims }) =>
@@ -137,7 +140,8 @@ export function blockerOf(claim) {
 export const isQuiet = ({ inFlight, claims }) => !inFlight.size && !claims.some(isAsking);
 
 /**
- * The claim whose acquire may be queued at the service. The client cannot be sure, because a wait is not acknowledged.
+ * The claim whose acquire may be queued at the service. The client cannot be sure, because the service sends no reply when it queues a
+ * request.
  * @param {Lock} lock
  */
 const waiterOf = ({ claims }) => (claims.some(isHolding) ? undefined : claims.find((claim) => isAsking(claim) && claim.waits));
@@ -155,7 +159,10 @@ export function nextInTurn(lock) {
   return [...calls, guest, ...tries, isReady ? first : undefined].find((claim) => claim && !blockerOf(claim));
 }
 
-/** The readers that share the outcome of a claim's acquire. @param {Claim} claim */
+/**
+ * The queued claims in shared mode that use the reply to this claim's acquire, instead of sending an identical request.
+ * @param {Claim} claim
+ */
 export const ridersOf = ({ riders = [] }) => riders.filter((rider) => isQueued(rider) && !rider.isGuest && !blockerOf(rider));
 
 /**
@@ -171,8 +178,8 @@ export function admitGuests({ claims }) {
 
 /**
  * Whether the session has a grant that no claim wants. A claim with an unanswered acquire counts as wanting it, because the reply may be
- * this very grant. The exception is an `acquireLock` once the claim that held the grant has ended: a call made inside `withLock` must not
- * prevent the release.
+ * this very grant. However, a pending `acquireLock` does not count once the grant's holder has finished (`isUsed`). Otherwise, calling
+ * `acquireLock` inside `withLock` would keep `withLock` from releasing the lock.
  * @param {Lock} lock
  */
 export const isUnwanted = ({ token, isLeftToApp, isUsed, claims }) =>

@@ -5,7 +5,9 @@ import { keyOf } from "../base/lock-ref.js";
 
 /** @typedef {[key: string, { token: number, isUnbroken: boolean, isLost?: boolean }][]} StoredTokens */
 
-/** How many locks are remembered. A lock that has been forgotten counts as having changed hands. */
+/**
+ * How many locks are remembered. The next grant of a forgotten lock has `changedHands`, as if somebody else had held the lock in between.
+ */
 const LOCKS_MAX = 200;
 
 /** @param {(grant: GrantRef) => void} onChange */
@@ -27,7 +29,10 @@ export function createOwnTokens(onChange) {
       onChange(grant);
     },
 
-    /** Records that the app has received this grant. @param {GrantRef} grant @returns whether the lock has changed hands */
+    /**
+     * Records that the app has received this grant.
+     * @param {GrantRef} grant @returns whether somebody else may have had the lock since the app last had it
+     */
     show(grant) {
       const known = latest.get(keyOf(grant));
       if (known?.token !== grant.fencingToken) return true;

@@ -56,8 +56,8 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       reportLost(grants.missingIn(channel, owned).filter(({ lockName }) => lockName === (only ?? lockName)));
     };
     const { promise } = asked ?? requests.start("getLock", { ...channel, only }, { onReply, isPatient: true });
-    // A login token may allow acquiring locks but not listing them, so fall back on a ticket. Skip that if the client
-    // has failed, because `getTicket` would log it in again.
+    // A login token may allow acquiring locks but not listing them, so fall back on `getTicket`, whose success also proves ownership. Skip
+    // that if the client has stopped connecting, because `getTicket` would log it in again.
     return promise.catch((error) => (connection.isOff() ? Promise.reject(error) : getTicket(lock)));
   };
 

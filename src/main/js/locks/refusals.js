@@ -18,7 +18,8 @@ export const isTakeOverRefused = ({ askedTakeOver }, error) => {
 };
 
 /**
- * Whether a refused change of a wait or of terms may succeed later. For example, the acquire may not have arrived yet.
+ * Whether a refused change to a waiting acquire, or to a grant's time limits or note, may succeed if it is sent again. For example, the
+ * acquire may not have arrived yet.
  * @param {RtmError} error
  */
 export const mayChangeLater = (error) =>

@@ -2,9 +2,9 @@
 /**
  * Sends releases, and detects acquires that race with them. An acquire *crosses* a release if the two may take effect in either order.
  *
- * A release names the latest acquire to which it applies. Older versions of the service ignore that, so there a repeated release can end a
- * later grant. An acquire that crosses a release of its lock therefore never becomes a grant for the app, and the lock that it got is
- * released.
+ * A release has an `acquireId`, so that it does not affect later acquires. Older versions of the service ignore that field, so with them a
+ * retried release can end a later grant. An acquire that crosses a release of its lock therefore never becomes a grant for the app, and the
+ * lock that it got is released.
  */
 import { keyOf, lockRefOf } from "../base/lock-ref.js";
 /** @import { GrantRef, Ref } from "../base/internal.js" */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tracks whether other code in this tab may have written the data that a lock protects. Fencing tokens do not show that, because the
- * handles and tasks of a page share one grant, and the pages of a tab share one session.
+ * handles and tasks (`withLock` calls) of a page share one grant, and the pages of a tab share one session.
  *
- * Loads, saves and tasks that use the same grant take turns. Each save and each task gives its lock a new stamp, so a handle knows that its
- * data is current as long as the stamp has not changed.
+ * Loads, saves and tasks that use the same grant take turns. Each save and each task gives its lock a new *stamp* (a sequence number), so a
+ * handle knows that its data is current as long as the stamp has not changed.
  */
 import { keyOf } from "../base/lock-ref.js";
 import { deferred } from "../base/promises.js";
@@ -13,8 +13,8 @@ import { deferred } from "../base/promises.js";
 /**
  * A handle that has or wants the lock.
  * @typedef {object} Watcher
- * @property {() => void} onWrite the stamp has changed
- * @property {() => void} onTask a task is about to take its turn; a turn that the handle requests now comes before it
+ * @property {() => void} onWrite code in this page may have written the lock's data
+ * @property {() => void} onTask a `withLock` callback is about to run; a save that the handle queues now runs before that callback
  *
  * @typedef {{ stamp: number, handles: number, watchers: Set<Watcher>, lastTurn?: Promise<void> }} Entry
  */
@@ -47,7 +47,7 @@ export function createWriters() {
   };
 
   /**
-   * Runs the work after the lock's earlier turns, or at once if there are none.
+   * Runs `work` after all work that was queued earlier for this lock has finished, or at once if there is none.
    * @param {LockRef} lock @param {() => Promise<unknown>} work
    */
   const inTurn = async (lock, work) => {
@@ -70,7 +70,7 @@ export function createWriters() {
     stampOf: (/** @type {LockRef} */ lock) => open(lock).stamp,
     watchersOf: (/** @type {LockRef} */ lock) => open(lock).watchers,
 
-    /** Remembers the lock of a handle. @param {LockRef} lock @returns {() => void} call it when the handle has closed */
+    /** Starts tracking the writes under a handle's lock. @param {LockRef} lock @returns {() => void} call it when the handle has closed */
     register(lock) {
       const entry = open(lock);
       entry.handles++;

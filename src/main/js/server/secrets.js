@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Reads a secret as a node does (`Secret` and `TextFile` in the service), so that both get the same secret from one file. */
+/**
+ * Decodes and trims a secret in the same way as the service (`Secret` and `TextFile` in Java), so that the app's backend and the service
+ * get the same secret from the same file.
+ */
 
 /** What Java's `String.strip` removes. Unlike `trim`, it keeps non-breaking spaces. */
 const SPACE = "[\\t-\\r\\x1c-\\x20\\u1680\\u2000-\\u2006\\u2008-\\u200a\\u2028\\u2029\\u205f\\u3000]+";

@@ -50,7 +50,7 @@ function createKeyFinder(urls) {
         failure = error;
       }
     }
-    // The message names no address, because backends pass it on to pages.
+    // The message names no address, because backends often send error messages to the browser, which should not see internal URLs.
     const message = "could not fetch the keys of the lock service: check that it is running, and the option 'url' of createBackend";
     throw new VerificationError("SERVICE_UNAVAILABLE", message, new Error(`no keys at ${urls.join(", ")}`, { cause: failure }));
   };

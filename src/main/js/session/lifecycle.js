@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Follows the lifecycle of the page. It decides which page owns the session, when the page is gone, and which locks stay.
+ * Follows the lifecycle of the page. It decides which page owns the session, when the page is gone, and which locks stay. A page *passes
+ * on* its session by marking it as free in `sessionStorage`, and the tab's next page then *adopts* it. The *cache* is the browser's
+ * back/forward cache.
  *
  * | state | what happens | next | stored session | connection | locks |
  * | --- | --- | --- | --- | --- | --- |
@@ -19,9 +21,10 @@
  * A session therefore has one owner: the client that logged in on the newest page of its tab. A tab that is copied, duplicated or opened by
  * `window.open` begins its own session; stored-session.js explains how such a tab is recognized.
  *
- * The grace period of a page that leaves is `leaveGraceMs` or its `reloadMs`, whichever is longer, and `reloadMs` counts for at most 30 s.
- * `reloadMs` is one and a half times the time from the start of loading to the login, without time spent waiting for the user. A page on
- * the HTTP fallback adds 3 s to `reloadMs`, because its next page would try a WebSocket first.
+ * After a page has left, the service keeps its locks for the setting `leaveGraceMs` or the `reloadMs` of the page's login, whichever is
+ * longer, and `reloadMs` counts for at most 30 s. `reloadMs` is one and a half times the time from the start of loading to the login,
+ * without time spent waiting for the user. A page on the HTTP fallback adds 3 s to `reloadMs`, because its next page would try a WebSocket
+ * first.
  *
  * The SDK announces on `pagehide` that the page is leaving. It does so after the app's own `pagehide` listeners, if those were added before
  * the latest login or heartbeat. A page that leaves unannounced counts as offline, so its locks stay for their ttl.
@@ -41,7 +44,7 @@ const { addEventListener, removeEventListener } = globalThis;
 
 /** A login that comes later than this is not counted as part of loading the page. */
 const LOADING_MS_MAX = 20_000;
-/** A safety factor, because the next load may be slower than this one. */
+/** The measured loading time is multiplied by this factor, because the next load may be slower than this one. */
 const SLOWER_LOAD = 1.5;
 
 /** If the page is still running this long after it began to unload, the navigation was cancelled. */
@@ -54,8 +57,8 @@ let idleMs = 0;
 
 const { navigator } = globalThis;
 /**
- * The flag that tells whether the user has caused the login. Chromium carries `hasBeenActive` over from the previous page, so if that is
- * already set, only a recent action counts.
+ * Which property of `navigator.userActivation` shows that the login followed a user's action. Normally that is `hasBeenActive`. But
+ * Chromium carries it over from the previous page, so if it is set from the start, use `isActive`, which covers only recent actions.
  */
 const userSign = navigator?.userActivation?.hasBeenActive ? "isActive" : "hasBeenActive";
 
@@ -103,8 +106,8 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
   };
 
   /**
-   * A cross-site frame has to pass its session on before it unloads, because Firefox discards whatever it stores later. The navigation may
-   * still be cancelled, in which case the frame takes the session back.
+   * Marks the stored session as free for the next page already at `beforeunload`, because Firefox discards whatever a cross-site frame
+   * stores later. If the navigation is cancelled, the frame takes the session back.
    */
   const onBeforeUnload = () => {
     storedSession.passOn();
@@ -152,7 +155,8 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
     enter(wasPrerendered) {
       if (state === "OUT" && (wasPrerendered || navigator?.userActivation?.[userSign])) idleMs = performance.now() - scriptAtMs;
       if (state === "OUT" && wasPrerendered) onBack();
-      // After a freeze, a timer may log in before the `resume` event arrives.
+      // A frozen page has offered its session to the tab's next page. Take it back here too, because a timer may call `login` before the
+      // `resume` event arrives.
       if (state === "FROZEN") storedSession.takeBack();
       if (state !== "HIDDEN") state = "ACTIVE";
       watchPage(addEventListener);

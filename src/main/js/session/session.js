@@ -4,9 +4,9 @@
  * subscriptions.
  *
  * After each login, in this order: expired grants end, what the service has is compared with what the client knows, subscriptions are
- * renewed, and requests without a reply are sent again. When the service could not resume the session, its locks are reported as lost,
- * and requests that may have had an effect get -14002.
- * connection.js has the states of the connection, lifecycle.js those of the client in its page.
+ * renewed, and requests without a reply are sent again. When the service could not resume the session, its locks are reported as lost, and
+ * requests that may have had an effect fail with -14002 (outcome unknown). connection.js has the states of the connection, lifecycle.js
+ * those of the client in its page.
  */
 import { activation, startTimer } from "../base/clock.js";
 import { FAILED, NOT_LOGGED_IN, RtmError, UNAVAILABLE, refusal } from "../base/errors.js";
@@ -182,7 +182,10 @@ export function createSession(options, emit) {
     return { id, op: "login", userId, token: token.forLogin(), ...resume, ...page };
   }
 
-  /** @returns {boolean} whether the client must reconnect soon, because something of its session could expire or a caller is waiting */
+  /**
+   * @returns {boolean} whether the client must reconnect soon, because a lock or the previous page's session could expire, or a caller is
+   *   waiting
+   */
   function isUrgent() {
     const isReturning = !loginReply && storedSession.resumeToken();
     return !!(loginWait || isReturning || grants.isHolding() || requests.all().length);
@@ -285,7 +288,10 @@ export function createSession(options, emit) {
     emit("linkState", { currentState, previousState, reason, ...(error && { errorCode: error.errorCode }), timestamp: Date.now() });
   }
 
-  /** Fails the longest request after a frame was too large. Sending it again would close every new connection. */
+  /**
+   * Called when the connection was closed because a frame was too large. Fails the longest pending request, the likely cause, because
+   * sending it again would close every new connection too.
+   */
   const refuseLongest = (/** @type {string} */ reason) => {
     const [longest] = requests.all().sort((a, b) => b.text.length - a.text.length);
     if (longest) requests.abandon(longest, refusal(longest.op, FAILED, reason), true);
@@ -369,7 +375,8 @@ export function createSession(options, emit) {
   function start(op, fields, more) {
     const isReleaseForLater = connection.state() === "FAILED" && loginReply && op === "releaseLock";
     if (isEnded) throw refusal(op, NOT_LOGGED_IN, "logged out: call login()");
-    // A login can fail before the request exists, as it does in a runtime without WebSocket.
+    // Connect on demand. If the login fails before `request` is created, as in a runtime without WebSocket, `onState` cannot fail the
+    // request, so do that here.
     if (connection.isOff() && !isReleaseForLater) login().catch((error) => connection.isOff() && requests.abandon(request, error));
     const request = requests.start(op, fields, more);
     if (isReleaseForLater || connection.state() === "SUSPENDED") requests.abandon(request, "no connection");
@@ -396,7 +403,7 @@ export function createSession(options, emit) {
 
   /**
    * Allows the next request to connect again after a logout, and then calls `run`. If a logout is in progress, it waits for that first.
-   * This is for callers that log in by themselves.
+   * `keepLock`, handles and watchers use this, because they work without a call of `login`.
    * @param {() => void} run
    */
   function revive(run) {

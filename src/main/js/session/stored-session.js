@@ -7,8 +7,9 @@
  * browsers copy `sessionStorage` into duplicated tabs and into tabs that `window.open` creates. If the original page is still running, the
  * copy has no code. If a code is copied, only the first tab can redeem it, because redeemed codes are recorded in `localStorage`.
  *
- * Each client of a page has its own slot, so a second client of the same user does not adopt the first one's session. A client that a hot
- * reload has recreated takes the slot of the client that it replaces. Frames have their own slots too, separate from those of the top page.
+ * Each client of a page has its own *slot* (a key in `sessionStorage`), so a second client of the same user does not adopt the first one's
+ * session. A client that a hot reload has recreated takes the slot of the client that it replaces. Frames have their own slots too,
+ * separate from those of the top page.
  */
 import { startTimer } from "../base/clock.js";
 import { isInFrame, keysIn, tryTo } from "../base/storage.js";
@@ -18,7 +19,7 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
  * @typedef {object} Stored
  * @property {string} [resumeToken]
  * @property {number} [attempts]
- * @property {string} [ticket] the transfer code
+ * @property {string} [ticket] the one-time transfer code that lets the next page adopt the session
  * @property {number} [savedAt]
  * @property {number} nextId
  * @property {string} [address]
@@ -27,7 +28,10 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
  */
 
 const REDEEMED = "rtm-locks:redeemed";
-/** How many redeemed transfer codes to remember. It exceeds the number of tabs that could have a copy. */
+/**
+ * How many used transfer codes (one-time codes for adopting a session) to remember, so that a duplicated tab cannot use one again. The
+ * limit exceeds the number of tabs that could have a copy.
+ */
 const REDEEMED_MAX = 100;
 /** Request ids start at the time of the page's load in microseconds, so they are higher than those of all earlier pages. */
 const IDS_PER_MS = 1000;
@@ -43,10 +47,13 @@ const LEAVING_MS_MAX = 1000;
 
 const SECOND_CLIENT = "rtm-locks: this page has created two clients";
 
-/** The clients of this page, by their slot. @type {Map<string, { modules: Map<string, string>, onReplaced: () => void }>} */
+/**
+ * The clients of this page, by their slot: the key under which each stores its session in `sessionStorage`.
+ * @type {Map<string, { modules: Map<string, string>, onReplaced: () => void }>}
+ */
 const slots = new Map();
 
-/** Redeems a transfer code. Returns false if another page has already done so. */
+/** Marks the one-time code for adopting a stored session as used. Returns false if another page has already used it. */
 const redeem = (/** @type {string} */ ticket) => {
   /** @type {string[]} */
   const redeemed = tryTo(() => JSON.parse(localStorage.getItem(REDEEMED) ?? "[]")) ?? [];
@@ -75,7 +82,8 @@ const randomId = () => crypto.getRandomValues(new Uint32Array(4)).join();
 const pageAddress = () => globalThis.location?.href;
 
 /**
- * Whether the page that stored this session is gone. A tab that the browser has discarded had no chance to add a transfer code.
+ * Whether the page that stored this session is gone. A page normally shows that by adding `ticket` when it unloads, but cannot do so if the
+ * browser discards its tab.
  * @param {Stored} stored
  */
 const isLeft = ({ ticket }) => !!ticket || !!(/** @type {Runtime} */ (globalThis).document?.wasDiscarded);
@@ -83,12 +91,13 @@ const isLeft = ({ ticket }) => !!ticket || !!(/** @type {Runtime} */ (globalThis
 /** @param {Storage | undefined} storage @param {string} slot @returns {Stored | null | undefined} */
 const readSlot = (storage, slot) => tryTo(() => JSON.parse(storage?.getItem(slot) ?? "null"));
 
-/** The prefix of this frame's slots, by client name. @type {Map<string, string>} */
+/** The prefix of this iframe's keys in `sessionStorage`, by client name. @type {Map<string, string>} */
 const framePrefixes = new Map();
 
 /**
- * Chooses the prefix of this frame's slots. A frame that a script has recreated has no identity that links it to its predecessor. It
- * therefore takes the slots left by a frame with the same address, or else the most recent slots left by any frame.
+ * Chooses the prefix of the keys under which this iframe stores its sessions. Nothing links a recreated iframe to its predecessor, so it
+ * takes the prefix of an unloaded iframe with the same URL, or else of the one that was unloaded last. If there is none, it gets a random
+ * prefix.
  * @param {Storage | undefined} storage @param {string} name
  */
 function prefixInFrame(storage, name) {
@@ -206,7 +215,9 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
       save();
     },
 
-    /** Frees the slot for another client of this page, and leaves the session in it. */
+    /**
+     * Gives up this client's storage key without deleting the stored session, so that another client of this page can adopt the session.
+     */
     leaveSlot,
 
     /**

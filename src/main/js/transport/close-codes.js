@@ -7,7 +7,7 @@ export const BROKEN = 1006;
 export const TOO_LARGE = 1009;
 export const OVERLOADED = 1013;
 export const COMES_BACK = 4000;
-/** The locks are released after `leaveGraceMs`, unless the session is resumed before. */
+/** The user has left the page. The service releases its locks after `leaveGraceMs`, unless the next page resumes the session first. */
 export const PAGE_LEFT = 4001;
 export const BAD_FRAMES = 4400;
 export const TOKEN_EXPIRED = 4401;

@@ -12,7 +12,7 @@
  * | CONNECTING              | WebSockets are blocked, but HTTP works                   | DISCONNECTED, then over HTTP      |
  * | CONNECTING, CONNECTED   | `pause`                                                  | DISCONNECTED, until `open`        |
  * | DISCONNECTED, SUSPENDED | the delay is over, or `open`                             | CONNECTING, at another URL        |
- * | CONNECTED               | close 1013 after a partial login: a shard is back        | CONNECTING, at the same URL       |
+ * | CONNECTED               | close 1013: a shard that was down at the login is back   | CONNECTING, at the same URL       |
  * | any                     | `suspendAfterMs` without a connection                    | SUSPENDED at the next failure     |
  * | any                     | a permanent refusal: close 4400, 4403, 4409, or 4401 without `getToken` | FAILED |
  * | any                     | `close`                                                  | IDLE or FAILED                    |
@@ -49,7 +49,10 @@ const RETRY_MS = 500;
 const RETRY_MS_MAX = 10_000;
 /** The maximum while the client has locks or pending calls. It is lower because the service keeps the locks only for their ttl. */
 const URGENT_RETRY_MS_MAX = 2000;
-/** If a connection breaks after it has lasted this long, its node may have died. */
+/**
+ * If a connection breaks after it has lasted this long, the client assumes that the node has died, and tries another one without the usual
+ * backoff.
+ */
 const STEADY_MS = 1000;
 /**
  * When its node may have died, a client without locks or pending calls lets the others reconnect first: it waits between half of this time
@@ -61,7 +64,10 @@ const OUTAGE_MS = 5000;
 const OUTAGE_RETRY_MS_MIN = 1000;
 /** If the first login has no reply after this time, the client checks whether WebSockets get through at all. */
 const SILENT_MS = 1500;
-/** How long the next page may spend trying a WebSocket before it falls back to HTTP. Firefox delays the retry of a failed WebSocket. */
+/**
+ * Added to the page's estimated reload time while it uses HTTP, because after a reload it may spend this long trying a WebSocket first.
+ * Firefox delays the retry of a failed WebSocket.
+ */
 const SEARCH_MS_MAX = 3000;
 /** While WebSockets fail to open, the client diagnoses the cause (see `explore`) once in this many attempts. */
 const ATTEMPTS_PER_CAUSE = 4;
@@ -80,7 +86,8 @@ let SubstituteSocket;
  * @property {() => Promise<void>} prepareLogin
  * @property {() => { reloadMs?: number }} loginFrame the first frame of each socket
  * @property {(reply: WireLoginReply, sentAt: number) => void} onLogin
- * @property {{ discard: () => boolean, isFresh: () => boolean }} token if a fresh token is refused, fetching another at once would not help
+ * @property {{ discard: () => boolean, isFresh: () => boolean }} token the login token; it is *fresh* if it has just come from `getToken`,
+ *   so that fetching another at once would not help
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
  * @property {import("./failover.js").Stakes} stakes
  * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
@@ -124,7 +131,10 @@ export function createConnection(options, hooks) {
   let lastRefusal = "";
   /** Set if the latest attempt to connect failed because `getToken` threw. @type {RtmError | undefined} */
   let tokenError;
-  /** The first refusal of a fresh token since the latest login. @type {RtmError | undefined} */
+  /**
+   * The error with which the service first refused a token that had just come from `getToken`. A successful login clears it.
+   * @type {RtmError | undefined}
+   */
   let tokenRefusal;
   /**
    * The first refusal of the page's origin since the latest login. It is reused, so that listeners can ignore repeats.
@@ -132,7 +142,8 @@ export function createConnection(options, hooks) {
    */
   let originRefusal;
   /**
-   * These listeners get `tokenRefusal` whenever another fresh token is refused, and `originRefusal` whenever the page's origin is refused.
+   * These listeners learn of login failures that retries are unlikely to fix: the service has repeatedly refused new tokens from `getToken`
+   * (`tokenRefusal`), or refuses the page's origin (`originRefusal`).
    * @type {Set<(error: RtmError) => void>}
    */
   const refusalListeners = new Set();
@@ -188,7 +199,8 @@ export function createConnection(options, hooks) {
 
   /** @param {number} code @param {string} reason @param {Cause} [cause] */
   const lose = (code, reason, cause = code) => {
-    // The session was taken over by this client's own login on the spare socket, so treat the close as a move to another node.
+    // The session was taken over by this client's own login on the second socket that it opened for failover, so treat the close as a move
+    // to another node.
     if (code === TAKEN_OVER && failover.isCommitted()) [code, reason, cause] = [BROKEN, MOVING, BROKEN];
     if (spare?.hasSentLogin && !FINAL.includes(code)) return switchToSpare(reason || MOVING, cause);
     if (isLoggedIn) disconnectedAt = now();
@@ -224,7 +236,7 @@ export function createConnection(options, hooks) {
     if (code === TOKEN_EXPIRED ? !hooks.token.isFresh() : code === GOING_AWAY && isLoggedIn) return 0;
     if (code === OVERLOADED || code === RATE_IGNORED) failures += FAILURES_OF_OVERLOAD;
     const isUrgent = code !== RATE_IGNORED && hooks.isUrgent();
-    // Full jitter: the clients of a lost node do not come back together.
+    // Pick a random delay between zero and the backoff limit, so that the clients of a failed node do not all reconnect at once.
     const ms = Math.random() * Math.min(isUrgent ? URGENT_RETRY_MS_MAX : RETRY_MS_MAX, RETRY_MS * 2 ** failures++);
     return since(failingSince) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;
   };
@@ -305,7 +317,7 @@ export function createConnection(options, hooks) {
     knownCause = `: ${cause}`;
     if (isChosen || SubstituteSocket || cause !== module.ONLY_HTTP) return;
     SubstituteSocket = /** @type {SocketClass} */ (/** @type {unknown} */ (module.SubstituteSocket));
-    // End the current attempt, even if it began while the check was running.
+    // Switch to HTTP now: end any WebSocket attempt in progress, even one that began while `explore` was running.
     if (socket && !isLoggedIn) lose(COMES_BACK, cause);
     // If another attempt is scheduled, make it now.
     if (!socket && timer) connect();
@@ -378,8 +390,8 @@ export function createConnection(options, hooks) {
       if (!isLoggedIn) return onLoginReply(frame, sentAt, url);
       listenForSilence();
       failover.onFrame(frame);
-      // The login on the spare socket may have moved the session without the old node knowing. Strip that node's heartbeats, so that they
-      // do not extend any grant.
+      // If the client has sent a login to another node, the session may have moved without this node knowing. Keep only the number of this
+      // node's heartbeats, so that they are still answered but extend no grant.
       if (frame.event === "heartbeat" && failover.isCommitted()) return hooks.onMessage({ event: frame.event, n: frame.n });
       for (const message of unpack(frame)) if (mine === socket) hooks.onMessage(message);
     });
@@ -408,7 +420,10 @@ export function createConnection(options, hooks) {
 
   const loseSilent = () => lose(BROKEN, "silent");
 
-  /** After a page was paused, the browser runs due timers before it delivers the frames that arrived meanwhile, so wait for those first. */
+  /**
+   * Drops a connection that has been silent for too long. If the page has just been paused, this waits a little longer, because the browser
+   * runs due timers before it delivers the frames that arrived during the pause.
+   */
   const onSilence = () => (now() - latestJump().at < BACKLOG_MS ? setTimer(BACKLOG_MS, loseSilent) : loseSilent());
 
   const listenForSilence = () => setTimer(offlineAfterMs, onSilence);
@@ -477,13 +492,15 @@ export function createConnection(options, hooks) {
     pause: (/** @type {string} */ reason) => stop("DISCONNECTED", reason, undefined),
 
     /**
-     * Tells the service that the page is leaving. By then, Firefox has closed the WebSocket with 1001, and only a beacon outlives a page.
-     * If there is no connection, a single HTTP request therefore resumes the session and closes it with `PAGE_LEFT`.
-     * @param {boolean} mayResume whether that request is safe to send. It is safe if the service is recent enough to refuse this login once
+     * Tells the service that the page is leaving, normally by closing the socket with `PAGE_LEFT`. There may be no open socket, for example
+     * because Firefox closes it before `pagehide`. In that case a beacon, which outlives the page, resumes the session over HTTP and closes
+     * it with `PAGE_LEFT`.
+     * @param {boolean} mayResume whether the beacon is safe to send. It is safe if the service is recent enough to refuse this login once
      *   the next page has logged in.
      */
     leave(mayResume) {
-      // Send no beacon for a paused connection, which has no timer: the page may already have passed its session on.
+      // A beacon is needed if the socket has closed, or the client is still connecting (`timer` is set). A frozen page has no timer and
+      // sends none, because its session may already belong to another page.
       const isUnheard = isLoggedIn ? socket?.readyState !== OPEN : !!timer;
       // Send the beacon first. Firefox may abort this script when it ends the page's process, and closing a socket that
       // is still connecting is slow.

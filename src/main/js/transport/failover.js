@@ -5,25 +5,26 @@
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
- * | SERVED | a grant has half of its validity left, or the node has not served the session for too long | OVERDUE: a spare opens |
+ * | SERVED | a grant has half of its validity left, or the node has been silent or without quorum too long | OVERDUE: a spare opens |
  * | OVERDUE | the node catches up | SERVED: the spare closes |
  * | OVERDUE | the spare has been open for `GRACE_MS` | COMMITTED: it logs in |
  * | OVERDUE, COMMITTED | the spare fails, or takes too long | the same, with another spare |
  * | any | a login is answered | SERVED |
  *
- * COMMITTED cannot be undone: once a login has been sent, it can move the session at any time until a later login has succeeded.
+ * COMMITTED cannot be undone: a login that has been sent may still arrive and move the session to the other node, until a later login has
+ * succeeded.
  */
 import { now, since, startTimer } from "../base/clock.js";
 /** @import { Json, Timer, WireLoginReply } from "../base/internal.js" */
 
 /**
- * How late a heartbeat may be for a client that has or wants a lock. It is also the minimum time that any client stays at a node after its
- * login.
+ * A client that has or wants a lock tries another node once a heartbeat is this late. It is also the minimum time that any client stays at
+ * a node after its login.
  */
 const LATE_MS = 2500;
 /**
- * How long an open spare waits before it logs in. A node that recovers from a stall accepts the spare and catches up at the same moment,
- * which makes the login unnecessary.
+ * How long the spare (the second socket, opened for failover) waits before it logs in. If the current node had only stalled, its delayed
+ * frames may arrive just as the spare opens, and the session then need not move.
  */
 const GRACE_MS = 250;
 /** The time between two attempts: the minimum, the maximum on a slow network or at a busy node, and the maximum during a long outage. */
@@ -35,7 +36,10 @@ const MOVE_MS = 5000;
 const STEPS_PER_LOGIN = 4;
 /** The round trips that an attempt needs for the name lookup, TCP, TLS and the upgrade. */
 const ROUND_TRIPS_PER_STEP = 5;
-/** A frame can change the grants, so they are checked this long after it. One check covers all frames that arrive in that time. */
+/**
+ * How long after a frame the client recomputes when to fail over, because the frame may have changed its grants. One check covers all
+ * frames that arrive in that time.
+ */
 const REVIEW_MS = 1000;
 
 /**
@@ -56,7 +60,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   /** A random delay of up to `spreadMs`. A client without locks waits this much longer, so that owners and waiters move first. */
   let yieldMs = 0;
   let hasQuorum = true;
-  /** The time of the latest heartbeat with a quorum, or of the login. */
+  /** The time of the latest heartbeat in which the node reported a quorum, or of the login. */
   let quorumAt = 0;
   /** Like `quorumAt`, but any later frame counts too. On a slow network, the next heartbeat may be queued behind many other frames. */
   let servedAt = 0;
@@ -67,7 +71,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   /** The longest time that a socket of the current failover has spent opening without success, or 0 if none has hung. */
   let hungMs = 0;
   let nextAttemptAt = 0;
-  /** Sends the login of the open spare. @type {(() => void) | undefined} */
+  /** Set while the spare socket is open and waiting to log in. Calling it sends the login. @type {(() => void) | undefined} */
   let logIn;
   let reviewAt = Infinity;
   /** @type {Timer} */
@@ -89,9 +93,9 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   };
 
   /**
-   * The minimum time for an attempt after a socket has hung. The network may be slower than the client has measured, so the time grows. But
-   * the socket may also have reached a dead node, so only the first long attempt may use more than half of the time that is left until a
-   * grant ends or the session goes offline.
+   * The minimum time to allow for opening a socket after an earlier one has hung, or 0 if none has. It starts at `SLOW_STEP_MS` and then
+   * doubles, because the network may be slower than measured. The doubled time is capped at half of the time until a grant ends or the
+   * session goes offline, which leaves time for another attempt if this one reaches a dead node.
    */
   const grownMs = () => {
     if (hungMs < SLOW_STEP_MS) return hungMs && SLOW_STEP_MS;
@@ -146,10 +150,15 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     stop,
     reviewSoon,
     spreadMs: () => spreadMs,
-    /** Whether a spare has sent a login while the current connection is still logged in. */
+    /**
+     * Whether a login has been sent on a second socket while the current one is still logged in, so that the session may move at any time.
+     */
     isCommitted: () => isCommitted && isLoggedIn(),
 
-    /** A socket begins to open. With a single URL, it is likely to reach the failed node again, so it gets less time. */
+    /**
+     * Called when a socket begins to open, and schedules the next attempt. With a single URL, that attempt comes sooner, because this
+     * socket is likely to reach the failed node again.
+     */
     onAttempt() {
       attemptAt = now();
       isOpening = true;
@@ -157,7 +166,8 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     },
 
     /**
-     * A socket has opened. Its login may have to wait for a token, and another socket would not get that any sooner, so allow a long time.
+     * Called when a socket has opened. Postpones the next attempt generously, because the login may have to wait for the app's `getToken`,
+     * and another socket would not speed that up.
      */
     onOpen() {
       isOpening = false;
@@ -170,8 +180,8 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     },
 
     /**
-     * The spare is ready to log in. Query the old node first: after a stall or an election, its reply can extend the grants sooner than its
-     * heartbeats would.
+     * Called when the spare socket is ready to log in. First asks the current node to confirm the grants. If that node has just recovered
+     * from a stall or an election, its reply extends them sooner than a heartbeat would, and the session need not move.
      */
     onSpareReady(/** @type {() => void} */ sendLogin) {
       if (isLoggedIn()) askForProofs();

@@ -37,7 +37,10 @@ const POLL_PAUSE_MS = 500;
 const POLLING_MS = 300_000;
 /** The longest expected time between a click on a link and the unloading of the page. */
 const LEAVING_MS_MAX = 30_000;
-/** The worker sends a pong after the page has sent nothing for this many heartbeat intervals. */
+/**
+ * While a dialog blocks the page, a web worker keeps the connection alive with pongs. It sends one whenever the page has sent nothing for
+ * this many heartbeat intervals.
+ */
 const PONG_HEARTBEATS = 1.25;
 
 /** The script of the worker. The page posts a message whenever it has sent something itself, which postpones the next pong. */
@@ -54,9 +57,9 @@ let workerUrl;
 let isBuffered = false;
 
 /**
- * For each URL, whether cross-origin requests carry cookies, as a WebSocket does. They cannot always do so, because a browser then rejects
- * any response that allows every origin. Earlier releases send such responses, and so does a node that tells a page that it may not
- * connect.
+ * For each URL, whether to send cookies with cross-origin requests, as a WebSocket does. A proxy may need them. But with cookies, a browser
+ * rejects any response that has `Access-Control-Allow-Origin: *`. Earlier releases of the service send that header, and so does a node that
+ * tells a page that it may not connect.
  * @type {Map<string, { withCookies: boolean, isCertain: boolean }>}
  */
 export const cookieUse = new Map();
@@ -142,8 +145,8 @@ export const createHttpSocket = (url) => {
   };
 
   /**
-   * Tells the service that the page has left, although the socket seemed broken. WebKit fails a page's requests as soon as the next page
-   * begins to load, while the service still has the connection.
+   * Called if the page unloads soon after the socket broke, to tell the service that the page has left. WebKit fails a page's requests as
+   * soon as the next page begins to load, so the connection may look broken here while it is still open at the service.
    */
   const onLeftAfterAll = () => {
     closeCode = PAGE_LEFT;
@@ -308,7 +311,7 @@ export const createHttpSocket = (url) => {
     close(code = 1000) {
       if (socket.readyState === CLOSED) return;
       closeCode = code;
-      // The service cannot be told before the response to the first request has brought the connection's id.
+      // Sending the close code requires the connection's id. If the id has not arrived yet, `onNamed` sends the code later.
       if (connectionId) tellCloseCode();
       end(code, "");
     },

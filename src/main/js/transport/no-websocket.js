@@ -16,7 +16,10 @@ const LOCAL_NETWORK = ["local-network-access", "local-network", "loopback-networ
 const BAD_REQUEST = 400;
 const NEEDS_SIGN_IN = [401, 403];
 
-/** A working WebSocket answers within this time or, on a slow network, within the round trips for TCP, TLS, the upgrade and one frame. */
+/**
+ * A WebSocket counts as blocked if it does not answer within this time, or within `ROUND_TRIPS` round trips (for TCP, TLS, the upgrade and
+ * one frame) if that is longer.
+ */
 const ANSWERS_WITHIN_MS = 1000;
 const ROUND_TRIPS = 5;
 
@@ -76,7 +79,8 @@ const findCause = async (/** @type {string} */ url) => {
   const withinMs = Math.max(ANSWERS_WITHIN_MS, ROUND_TRIPS * roundTripMs);
   if (reply?.status === BAD_REQUEST) return (await doesWebSocketAnswer(url, withinMs)) ? "" : ONLY_HTTP;
   if (reply) return `the server is not an rtm-locks node (HTTP status ${reply.status})`;
-  // Check the permission last, because a cross-site frame never has it, and does not need it for most nodes.
+  // Check the permission for local network access last. It is always denied in a cross-site frame, although most nodes do not require it,
+  // so checking it earlier would hide the real cause.
   for (const name of document ? LOCAL_NETWORK : []) {
     const permission = await navigator.permissions?.query({ name: /** @type {PermissionName} */ (name) }).catch(ignore);
     if (permission?.state === "denied") return "the browser blocks this page's access to the local network: check the site settings";

@@ -4,7 +4,7 @@
 /** @typedef {Record<string, import("../base/internal.js").Json>} Frame */
 
 /**
- * Objects that have the same fields.
+ * Objects that have the same fields, stored column by column.
  *
  * @typedef {object} Group
  * @property {number} count
@@ -19,7 +19,8 @@
  */
 
 /**
- * The first character of a text cell is a digit in this base. It gives the length of the prefix that the text shares with the previous one.
+ * A packed string omits the prefix that it shares with the previous string of its column. Its first character is the length of that prefix,
+ * as a digit in this base.
  */
 const SHARED_LENGTH_RADIX = 36;
 

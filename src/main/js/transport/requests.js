@@ -12,7 +12,7 @@
  * | BACKOFF | the delay is over, or the token is renewed | SENT again |
  * | SENT | any other reply | settled, forgotten |
  * | any | deadline, abort, long outage | settled; ABANDONED if the service must still get it, else forgotten |
- * | ABANDONED | the reply | forgotten; a grant is given back by `onReply` |
+ * | ABANDONED | the reply | forgotten; if the reply grants a lock, `onReply` releases it |
  * | any | a new session | PENDING if it only reads, waits or was never sent, else settled |
  */
 import { activation, now, since, startTimer } from "../base/clock.js";
@@ -59,8 +59,8 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {boolean} [isPatient] it is retried after every error that is not final
  * @property {boolean} [wasPostponed] it was sent again after a backoff, so later requests may have overtaken it
  * @property {boolean} [wasForbidden]
- * @property {Map<string, number>} [releasedTokens] for an acquire, by lock: a release that crossed it applied to all fencing tokens up to
- *   this one
+ * @property {Map<string, number>} [releasedTokens] for an acquire, by lock: the highest fencing token that a concurrent release may have
+ *   ended
  * @property {Timer} [deadline]
  * @property {Timer} [backoff]
  * @property {Promise<Json>} promise
@@ -142,7 +142,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
 
   /** @param {Request} request @param {number} errorCode @param {number} delayMs */
   const backOff = (request, errorCode, delayMs = request.sends * backoffMs()) => {
-    // The request had no effect, so this attempt does not count.
+    // Unless the outcome is unknown, the refused attempt had no effect, so do not count it in `sends` and `sentAt`.
     if (!OUTCOME_UNKNOWN.includes(errorCode) && !--request.sends && request.sentAt) request.sentAt = undefined;
     const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * all().filter(({ backoff }) => backoff).length : 0;
     request.wasPostponed = true;
@@ -183,7 +183,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     try {
       if (error) throw error;
       const value = request.onReply ? request.onReply(reply, request) : reply;
-      // Passing the promise itself to `resolve` would make a later abort ineffective.
+      // Do not pass a promise to `resolve`: the request's promise would be tied to it, and could no longer be rejected in the meantime.
       if (value?.then) value.then(request.resolve, request.reject);
       else request.resolve(value);
     } catch (error) {
@@ -192,7 +192,8 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   };
 
   /**
-   * Rejects the promise before the service replies. Cancels an `acquireLock` that was sent; its `onReply` releases a late grant.
+   * Rejects a request's promise without waiting for the reply. An `acquireLock` that was already sent is also cancelled at the service. If
+   * the lock is granted nevertheless, the request's `onReply` releases it.
    * @param {Request} request
    * @param {unknown} reason an error, or the message for a new error
    * @param {boolean} [isSessionOver]
