@@ -16,7 +16,10 @@ export type BarTextName =
 
 /** The options of a status bar. In React and Vue, they are props of `LockBar`. */
 export interface BarOptions {
-  /** Lets a waiting user take the lock over, which needs the right `revoke`. A number is the owner's notice in seconds; true means 10. */
+  /**
+   * Lets a waiting user take the lock over, which needs the right `revoke`. A number says how many seconds the owner gets to finish before
+   * losing the lock; true means 10.
+   */
   takeOver?: boolean | number;
   /** What to call the document in a notice about unsaved changes. Defaults to the lock's name. */
   label?: string;

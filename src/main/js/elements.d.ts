@@ -69,11 +69,17 @@ export function setClient(rtm: RTM): void;
 export interface Widget<Value = any> {
   /** Returns the content, as anything that JSON can represent, or nothing if it cannot be read. */
   read(): Value;
-  /** Shows a value that `read` has returned on an earlier page. Without it, a draft can be copied, but has no button "Use". */
+  /**
+   * Shows a value that `read` has returned on an earlier page. Without this method, the user can copy a draft, but gets no "Use" button to
+   * restore it.
+   */
   write?(value: Value): void;
   /** Switches the widget's read-only mode. Without it, the element locks the controls inside the widget, and blocks the user's events. */
   setReadOnly?(isReadOnly: boolean): void;
-  /** Calls the listener when the content may have changed. Needed for edits in a frame, or some time after the user's event. */
+  /**
+   * Registers a listener to call when the content may have changed. Needed only if `<rtm-lock>` cannot notice the edits by itself, because
+   * they happen in an iframe, or some time after the user's key press or click.
+   */
   onEdit?(listener: () => void): void;
   /** The native field that the widget stands for. Its name identifies the widget on the next page, and its label names the draft. */
   field?: Element | null;
@@ -125,9 +131,9 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  *
  * If `token-url` is set too, the attribute `user-id` is used only if the token has a claim with that value.
  *
- * For `idle-seconds`, changes that a script makes on a timer do not count as input. Only a script's first change after the user's own input
- * can count, because it may be the answer to that input. A submission or a call of `ticket()` does count, so a script that saves on a timer
- * keeps the lock.
+ * For `idle-seconds`, changes that a script makes on a timer do not count as user activity. Only a script's first change after the user's
+ * own input can count, because that input may have triggered it. A submission or a call of `ticket()` does count, so a script that saves on
+ * a timer keeps the lock.
  *
  * **Fields.** The user can type at once, while the element asks for the lock. If somebody else turns out to have it, the form becomes
  * read-only, and the text is kept as a draft.
@@ -136,14 +142,15 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * become `readonly`, and `contenteditable` becomes false. Other controls get `aria-disabled` and ignore the user. The element never
  * changes `disabled`, and restores your own values of the other attributes.
  *
- * It ignores the parts of its content that have the attribute `data-rtm-ignore`. An `<rtm-lock>` that is inside an ignored part, or has
- * that attribute itself, still guards its own forms.
+ * The element ignores the parts of its content that have the attribute `data-rtm-ignore`. An `<rtm-lock>` that is inside an ignored part,
+ * or has that attribute itself, still guards its own forms.
  *
- * **Submissions.** It delays a submission until it has a ticket, and then repeats it with the same button, so your `submit` listeners see
- * only the repetition. Requests of htmx 2 and 4 other than a GET get a ticket too. It waits up to 20 seconds for the lock (five with
- * `fail-open`) and five for the ticket, and then gives the submission up and says so. A double click posts the form once, and so do
- * several clicks while it waits, unless a button has its own `formaction` or `formtarget`. A later click or Enter posts it again, as it
- * does without the element. To prevent that, call `preventDefault()` in your `submit` listener for each submission after the first.
+ * **Submissions.** The element delays a submission until it has a ticket, and then repeats it with the same button, so your `submit`
+ * listeners see only the repetition. Requests of htmx 2 and 4 other than a GET get a ticket too. The element waits up to 20 seconds for the
+ * lock (five with `fail-open`) and five for the ticket, and then gives the submission up and says so. A double click posts the form once,
+ * and so do several clicks during that wait, unless a button has its own `formaction` or `formtarget`. A later click or Enter posts the
+ * form again, as it does without the element. To prevent that, call `preventDefault()` in your `submit` listener for each submission after
+ * the first.
  *
  * The lock stays with the tab across a validation error, "save and continue" and a reload, if the next page is back in time
  * (`src/docs/concepts/lock-lifetime.md#a-closed-tab`). After a slower save, the user may have to wait in line, with their text intact.
@@ -153,18 +160,20 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * script yourself and set `url`.
  *
  * **Stale forms.** When the element gets the lock, it fetches `src` or the page's URL, and finds the `<rtm-lock>` with the same `channel`
- * and `name` in the response. It skips this check if the tab has had the lock all along and the form cannot be a refused submission. A form
- * that does not wait for the lock, as with `lock-on-edit` or `warn-only`, is compared when it starts and whenever the other editors change.
- * With `warn-only`, it is also compared before each submission once another editor has been seen.
+ * and `name` in the response. It skips this check if the tab has had the lock all along and the form cannot be showing the values of a
+ * submission that your backend has refused. A form that does not wait for the lock, as with `lock-on-edit` or `warn-only`, is compared when
+ * it starts and whenever the other editors change. With `warn-only`, it is also compared before each submission once another editor has
+ * been seen.
  *
  * - The form is stale if its `lock_version` differs. A version can end with `;rows=` and the versions of its rows, separated by dots. The
  *   response may then list further rows.
- * - If somebody else may have had the lock, the form is also stale if the rendered values or the rows of a list differ. That leaves out
- *   tokens, hidden fields that are rendered empty, and a hidden value without spaces or markup that changes again within a second, such
- *   as a random key, unless it is in a row. Put `data-rtm-ignore` on any other field whose value changes without a save.
+ * - If somebody else may have had the lock, the form is also stale if the rendered values or the rows of a list differ. The comparison
+ *   ignores anti-forgery tokens, and hidden fields that are rendered empty. Outside the rows of a list, it also ignores a hidden value
+ *   without spaces or markup that changes again within a second, such as a random key. Put `data-rtm-ignore` on any other field whose value
+ *   changes without a save.
  * - Without a version, the form is stale if somebody else has had the lock, or if the rendered values of the visible fields differ.
  * - If the fetch fails, the form is stale if somebody else has had the lock. Otherwise your backend's check has the last word.
- * - A form is stale if morphing updates its version but leaves out a field that somebody else has changed.
+ * - A form is stale if DOM morphing, as in Turbo, updates its version but leaves out a field that somebody else has changed.
  *
  * The values are compared because a version may not cover all fields of its form. That does not replace your backend's check: the
  * comparison sees only values that are in the HTML, and it does not notice a writer that takes no lock.
@@ -172,12 +181,14 @@ export function addWidget(selector: string, attach: (element: any) => Widget | u
  * The element copies the anti-forgery tokens of the response (`src/docs/reference/elements.md#anti-forgery-tokens`), and no other value.
  *
  * A waiter who has typed nothing on the page gets the current form when their turn comes, because the element reloads the page. If `src`
- * has another path than the page, it fires `rtm-lock-reload` and offers a button instead. It also reloads a form that the browser may have
- * filled with old values after Back or a reload. Any other stale form gives the lock up after three seconds, so that it blocks nobody. The
- * user has 20 seconds if they have asked for the lock or taken it over, or if it would go straight back to the previous owner.
+ * has another path than the page, the element fires `rtm-lock-reload` and offers a button instead. It also reloads a form that the browser
+ * may have filled with old values after Back or a reload. Any other stale form gives the lock up after three seconds, so that it blocks
+ * nobody. The user gets 20 seconds instead, to load the latest version, if they have asked for the lock or taken it over, or if the lock
+ * would go straight back to the previous owner.
  *
- * **Drafts.** It records what the user changes, also through a pop-up window, but not what your scripts fill in by themselves. A form for
- * the same lock compares each draft with the stored value of its field:
+ * **Drafts.** The element records what the user changes, also through a pop-up window, but not what your scripts fill in by themselves.
+ * Unsaved changes become drafts when the form is replaced or unloaded. The next form for the same lock compares each draft with the stored
+ * value of its field:
  *
  * - If that is the user's value, apart from surrounding space and line ends, the draft is deleted.
  * - If it is the value that the user began with, the draft is listed with the button "Use". In a row of a list, such as `items-0-title`,

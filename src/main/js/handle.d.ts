@@ -14,19 +14,19 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * same lock and mode share one grant, and their loads and saves take turns.
  *
  * **Loading.** The handle loads before the user may edit, and again whenever somebody else may have written, which includes a `save` that
- * answered `"conflict"`. Unsaved edits survive if `load` finds the version or the value on which they are based, or a value that one of
- * their saves has sent. Otherwise they become a draft, and `error` has the cause `CONFLICT` until the next save. Drafts belong to a user
- * and a lock, so give each separately edited value its own lock.
+ * answered `"conflict"`. Unsaved edits survive if `load` finds the version or the value on which they are based, or a value that the handle
+ * has sent while trying to save them. Otherwise the edits become a draft, and `error` has the cause `CONFLICT` until the next save. Drafts
+ * belong to a user and a lock, so give each separately edited value its own lock.
  *
- * Values are compared without regard to the order of keys. If a save got no answer and the page has had the lock ever since, the backend
- * may also have trimmed its strings. It may have set other fields too, such as a timestamp, if the version is a counter that has grown by
- * exactly one and every field that the save changed is stored. Those fields are then copied into the user's newer edits. Any other
- * difference is a conflict.
+ * Values are compared without regard to the order of keys. If a save got no answer and the page has had the lock ever since, the handle
+ * recognizes that save in the stored data even if the backend has trimmed its strings. It also accepts fields that the backend has set,
+ * such as a timestamp, provided that the version is a counter that has grown by exactly one, and that every field that the save changed is
+ * stored. The backend's fields are then copied into the user's newer edits. Any other difference is a conflict.
  *
- * **Saving.** The handle saves before `release`, `give`, an `update` to another lock, an idle release, `logout` and a `withLock` that joins
- * it, and waits for that save. It also saves two seconds before an announced end of its grant. If the app uses tickets, it saves five
- * seconds before, because the service issues none in the last three. It also saves when the page is hidden or left. With
- * `autosave: false`, the handle makes none of these saves, and never repeats a save.
+ * **Saving.** The handle saves before `release`, `give`, an `update` to another lock, an idle release, `logout` and a `withLock` that uses
+ * the handle's grant, and waits for that save. It also saves two seconds before an announced end of its grant. If the app uses tickets, it
+ * saves five seconds before, because the service issues no tickets in the last three seconds. It also saves when the page is hidden or
+ * left. With `autosave: false`, the handle makes none of these saves, and never repeats a save.
  *
  * **Leaving the page.** A save of `documentAt` outlives the page if it has at most 60,000 bytes. In your own `save`, pass `keepalive: true`
  * and no `signal` to `fetch`, and await nothing but `grant.ticket()` before it. If you have asked for a ticket before, as in `load`, the
@@ -48,8 +48,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * calls `onConflict` or `onLost` when you should keep a copy. Keep the text read-only unless `editable` is true; it is false while `load`
  * runs. A `load` must not show its result once `grant.signal` has aborted or its time limit has passed.
  *
- * If you use `touch` without `save`, the handle cannot know when your app has saved the edits. It reports them before a `load` replaces
- * them, but not when it ends, and it does not load after the page's own writes.
+ * If you use `touch` without `save`, the handle cannot know when your app has saved the edits. It reports them as unsaved before a `load`
+ * replaces them, but not when the handle ends. It also does not load after the page's own writes.
  * @example
  * const lock = lockHandle(rtm, { channel: "shop", lockName: "cart", saveAfterMs: 1000, save: (grant, { value }) => save(grant, value) });
  * lock.subscribe(render);
@@ -58,7 +58,10 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * await lock.release();
  */
 export function lockHandle<Value = any>(rtm: RTM, options?: Loose<HandleOptions<NotInferred<Value>>> | null): LockHandle<Value>;
-/** Creates the handle of a lock. This overload exists so that the value type of `ReturnType<typeof lockHandle>` is `any`. */
+/**
+ * Creates the handle of a lock, like the signature above. This overload exists only for `ReturnType<typeof lockHandle>`, which TypeScript
+ * takes from the last overload. It gives `value` the type `any` there, instead of `unknown`.
+ */
 export function lockHandle<Value = any>(
   rtm: RTM, options?: Loose<HandleOptions<StatedOrAny<Value>>> | null,
 ): LockHandle<StatedOrAny<Value>>;
@@ -93,7 +96,10 @@ export interface DocumentAccess<Value> {
   load: (grant: Grant) => Promise<Versioned<Value>>;
   /** Reads the document without the lock. */
   preview: (lock: LockRef) => Promise<Versioned<Value>>;
-  /** Resolves to the next version, or to `"conflict"`. Without a `version`, it asks the backend to replace whichever is stored. */
+  /**
+   * Saves the document, and resolves to its new version or to `"conflict"`. Without `data.version`, it asks the backend to overwrite the
+   * document, whatever version is stored.
+   */
   save: (grant: Grant, data: { value: Value; version?: any }) => Promise<string>;
 }
 
@@ -106,8 +112,9 @@ export interface DocumentAccess<Value> {
  * | `preview` | `GET` without a ticket | the same |
  * | `save` | `PUT` of the value, with `Lock-Ticket` and `Document-Version` | the next `Document-Version`; 409 or 412 for a conflict |
  *
- * Any other response, including one without that header, is an error that has the `status` and the `body` of the response. A
- * redirect can turn a save into a `GET`, so if its response leaves doubt, the handle loads the document to see what is stored.
+ * Any other response, including one without `Document-Version`, is an error that has the `status` and the `body` of the response. A
+ * redirect can turn a save into a `GET`, so if the final response does not show that the save succeeded, the handle loads the document to
+ * see what is stored.
  * @example const lock = lockHandle(rtm, { channel: "documents", lockName: "7", ...documentAt("/documents/7"), saveAfterMs: 1000 });
  */
 export function documentAt(url: DocumentUrl, options?: DocumentOptions & { json?: false }): DocumentAccess<string>;

@@ -8,7 +8,10 @@ import type {
 /** The options of `useLock`, which are those of a handle. You can pass a new object and new callbacks on each render. */
 export type KeptLockRef<Value = any> = HandleOptions<Value>;
 
-/** The state and the methods of a handle, with the owner of its lock. The methods stay the same for as long as the lock does. */
+/**
+ * The result of `useLock`: the state and the methods of a handle, and the owner of its lock. The methods keep their identity across renders
+ * until you pass another lock.
+ */
 export interface LockState<Value = any>
   extends HandleState<Value>,
     Pick<LockHandle<Value>, "acquire" | "release" | "save" | "edit" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give"> {
@@ -29,7 +32,10 @@ export interface LockState<Value = any>
   ownerOnline: boolean;
   /** Whether the service is reachable. */
   online: boolean;
-  /** `error` if there is one, otherwise `lost`. Only an error thrown by your own `load` or `save` can be of another class. */
+  /**
+   * The same as `error` if that is set, and otherwise as `lost`. Despite the declared type, it can also be any error that your own `load`
+   * or `save` has thrown.
+   */
   reason?: LockLostError | RtmError;
 }
 
@@ -43,8 +49,8 @@ export interface OwnerView extends Omit<OwnerState, "status"> {
 
 /**
  * Returns a client for the signed-in user, or null if `options` is null, on a server, and in the first render. When the user or the URL
- * changes, or the last component that uses the client unmounts, the client logs out. A new `token` or `getToken` takes effect in place.
- * Components that pass the same user and URL share one client. The other hooks accept null as their client.
+ * changes, or the last component that uses the client unmounts, the client logs out. A new `token` or `getToken` takes effect without
+ * creating a new client. Components that pass the same user and URL share one client. The other hooks accept null as their client.
  * @example const rtm = useClient(user && { url: "wss://example.com/rtm", userId: user.id, getToken });
  */
 export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | null;
@@ -60,7 +66,10 @@ export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | 
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<NotInferred<Value>>> | null | undefined,
 ): LockState<Value>;
-/** An overload for `ReturnType<typeof useLock>`, which uses the last signature and so gets an untyped value. */
+/**
+ * Works like the signature above. This overload exists only for `ReturnType<typeof useLock>`, which TypeScript takes from the last
+ * overload. It gives `value` the type `any` there, instead of `unknown`.
+ */
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<StatedOrAny<Value>>> | null | undefined,
 ): LockState<StatedOrAny<Value>>;

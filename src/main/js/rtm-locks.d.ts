@@ -20,12 +20,14 @@ export type Name = string | number | bigint | { toJSON(): string | number };
  * A call checks its arguments by the service's rules. A bad argument gives the error that the service would send, and has no effect.
  * For example, an invalid `releaseLock` leaves you with the lock.
  *
- * An option that is `undefined` or `null` has its default. That includes the guards of a write, so a write whose `lockName` is unset checks
- * no lock. `data: null` and `ticket: null` are refused, whereas `undefined` there counts as left out, with a warning.
+ * An option that is `undefined` or `null` has its default. That includes the *guards* of a write, the options that make it conditional, so
+ * a write whose `lockName` is unset checks no lock. The exceptions are `data` and `ticket`: `null` is refused for them, and `undefined`
+ * counts as left out but logs a warning.
  *
- * An unknown option gets one warning in the console, but you can spread a grant, a reply or the options of another call without one. The
- * call is refused with -10014 if ignoring the option could lose data. That is the case if it resembles a missing guard, as `lockname`
- * resembles `lockName`, or if it could be meant as the `data` of `removeChannelMetadata` or the `storage` of a commit.
+ * An unknown option is ignored, with one warning in the console. There is no warning for the extra fields that come from spreading a grant,
+ * a reply or the options of another call. If ignoring an unknown option could lose data, the call is refused with -10014 instead. That is
+ * the case if its name resembles a guard that you have not passed, as `lockname` resembles `lockName`, or if it could be meant as the
+ * `data` of `removeChannelMetadata` or the `storage` of a commit.
  */
 export type Loose<Options> = {
   [Key in keyof Options]:
@@ -126,7 +128,7 @@ export interface LoginReply extends Reply {
    * appear here.
    */
   waiting?: (LockRef & { requestId: number; position: number; mode?: LockMode; endsInMs?: number; takeOver?: true })[];
-  /** Present if a shard was down, so that `held` and `waiting` may be incomplete. */
+  /** Present if a shard (the part of the service that serves some of the channels) was down, so `held` and `waiting` may be incomplete. */
   partial?: true;
 }
 
@@ -195,7 +197,7 @@ export interface GrantFields {
   fencingToken: number;
   /** How long the request waited in the queue. */
   waitedMs: number;
-  /** How long the lock stays taken regardless of what happens to the page. Absent if the lock ends with the page. */
+  /** How much longer the lock stays taken even if the page is closed, because of `keepSeconds` or `minHoldSeconds`. Otherwise absent. */
   keptMs?: number;
   /** Whether the grant is exclusive or shared. Absent if the service runs an earlier release. */
   mode?: LockMode;
@@ -206,11 +208,14 @@ export interface GrantFields {
   endsInMs?: number;
   /** Present if `endsInMs` is a deadline, which acquiring the lock again does not restart. */
   renewable?: false;
-  /** No earlier grant of the lock had a higher fencing token. Absent if the service does not know. */
+  /**
+   * An upper bound on the fencing tokens of the lock's earlier grants. If it equals the token of your own previous grant, nobody else has
+   * acquired the lock in between. Absent if the service does not know.
+   */
   previousToken?: number;
   /**
-   * False if nobody else has had the lock since this tab last had it, even across a reload. Otherwise, load the protected data again before
-   * you write. For the grant of a handle, it refers to the previous grant of that handle.
+   * Whether somebody else may have had the lock since this tab last had it, even across a reload. If true, load the protected data again
+   * before you write. In the grant of a handle, the comparison is with that handle's previous grant instead of the tab's.
    */
   changedHands: boolean;
 }
@@ -246,7 +251,7 @@ export interface LockDetail {
   fencingToken: number;
   /** The owner's display name and avatar. */
   profile?: Profile;
-  /** Present if the maximum hold time is a deadline. */
+  /** Present if the maximum hold time is a deadline, which the owner cannot restart by acquiring the lock again. */
   renewable?: false;
   /** When the owner acquired the lock, in milliseconds since the Unix epoch. */
   since: number;
@@ -363,8 +368,8 @@ export interface SetLockOptions {
    * it has passed. Defaults to true.
    *
    * To give the owner more time, call `setLock` with `ifExists: "update"` and a new `maxHoldSeconds`. If the owner acquires the lock with
-   * `keepSeconds`, make that long enough to cover any extension. It counts from when the user first got the lock, and extending the
-   * deadline does not change it.
+   * `keepSeconds`, choose a value that is large enough to cover any extension. `keepSeconds` counts from when the user first got the lock,
+   * and extending the deadline does not change it.
    */
   renewable?: boolean;
 }
@@ -824,8 +829,8 @@ export interface MetadataReply extends Reply, InChannel, MetadataFields {}
 export interface MetadataAnswer extends ChannelAnswer, MetadataFields {}
 
 /**
- * Options for creating a client. Its durations, and those of a handle, may also be numeric strings. Any other value is replaced by the
- * default, with a warning.
+ * Options for creating a client. A duration, here or in the options of a handle, may be a number or a numeric string. An invalid duration
+ * is replaced by its default, with a warning.
  */
 export interface RTMOptions {
   /**
@@ -844,7 +849,7 @@ export interface RTMOptions {
   token?: string;
   /**
    * Called whenever the client needs a login token: at the first login if there is no `token`, and when a token expires or is refused. It
-   * is also called when a request lacks a right, which is then tried once more with the new token.
+   * is also called when a request is refused for a missing right. That request is then tried once more with the new token.
    *
    * The client cannot log in until this function returns, so give its `fetch` a timeout.
    *
@@ -962,10 +967,11 @@ export class LockLostError extends RtmError {
  * Most methods have two forms. Called with an object, they resolve to the reply as the wire protocol defines it. Called with positional
  * arguments, they resolve to the same reply with that form's field names, such as `channelName`.
  *
- * The service sees a client as a single owner, so the client itself decides which of its calls has a lock. `withLock`, `holdLock` and
- * `locks().request` take turns, as `withLock` describes. Each of their requests is sent when the previous one for that lock has been
- * answered. The basic calls, such as `acquireLock`, and a `request` with `steal` do not wait for a turn and are sent at once. The exception
- * is an `acquireLock` in shared mode with `retry`, which waits together with the client's other readers.
+ * The service sees a client as a single owner, so the client itself decides which of its calls has a lock. Calls of `withLock`, `holdLock`
+ * and `locks().request` for the same lock take turns, as `withLock` describes. The client sends each of their requests only when the
+ * previous request for that lock has been answered. The basic calls, such as `acquireLock`, and a `request` with `steal` do not wait for a
+ * turn and are sent at once. The exception is an `acquireLock` in shared mode with `retry`, which waits together with the client's other
+ * calls in shared mode.
  */
 export interface LockApi {
   /**
@@ -1104,17 +1110,18 @@ export interface LockApi {
    * wait and the wait in the service's queue together. With `mode: "shared"`, calls by one client run concurrently, just as calls by
    * different clients do. A call may overtake one with `lockNames` that is waiting for another of its locks.
    *
-   * While a handle or a `keepLock` of this client has the lock, the call joins that hold: it runs with the same grant, in turn with other
-   * such calls, and the lock is not released until it has ended. Its options for the service, such as `note`, then have no effect. Unless
-   * the call is in shared mode, handles save before it and load again after it.
+   * While a handle or a `keepLock` of this client has the lock, `withLock` *joins* that hold instead of acquiring the lock. Your function
+   * then runs with the existing grant, in turn with other calls that have joined, and the lock is not released until the function has
+   * ended. Options that would be sent to the service, such as `note`, have no effect. Unless the call is in shared mode, handles save
+   * before your function runs, and load again afterwards.
    *
    * A call that joins such a hold gets the page's grant, which may be exclusive although the call asked for the shared mode. Calls in
    * shared mode run together only while no other client is waiting for the lock.
    *
-   * `withLock` is not reentrant. If your function awaits another `withLock` for the same lock, that call rejects with the cause
-   * `WAITS_FOR_ITSELF`. The SDK cannot recognise such a call after the function's first `await`, and warns in the console instead.
-   * The rejection comes after two seconds, and the warning after ten. Pass your grant on instead of asking for the lock again.
-   * Do the same in a handle's `load` or `save`, where a `withLock` for the handle's lock would also wait for your own function to end.
+   * `withLock` is not reentrant. If your function awaits another `withLock` for the same lock, the inner call rejects after two seconds
+   * with the cause `WAITS_FOR_ITSELF`. The SDK can recognise an inner call only before your function's first `await`. A later one keeps
+   * waiting, with a warning in the console after ten seconds. Pass your grant on instead of asking for the lock again. Do the same in a
+   * handle's `load` or `save`, where a `withLock` for the handle's lock would also wait for your own function to end.
    *
    * If two clients each hold the lock that the other is waiting for, they deadlock, which `getLock` with `withQueue` reveals. To avoid or
    * resolve a deadlock, acquire the locks in a single call, acquire them in the same order everywhere, set `timeoutMs` and release what you
@@ -1143,11 +1150,13 @@ export interface LockApi {
   withLock<T>(locks: Loose<LocksRef & AcquireOptions>, run: (grant: LocksGrant) => T | Promise<T>): Promise<T>;
 
   /**
-   * Creates a store of who owns one lock. It logs in and watches the lock while it has subscribers. All stores of a channel share one
-   * subscription. `withQueue` keeps `ownerOnline`, `waiters` and `note` up to date, at the cost of more events.
+   * Creates an observable store that tells you who owns one lock. While the store has subscribers, it logs in and watches the lock. All
+   * stores of a channel share one subscription. `withQueue` keeps `ownerOnline`, `waiters` and `note` up to date, at the cost of more
+   * events.
    *
-   * `watchOwners` and your own `subscribe` use that subscription too. Ending a watch never affects a lock, so the channel counts towards
-   * `limits.subscriptionsPerSession` for as long as the client holds or waits for a lock in it.
+   * `watchOwners` and your own `subscribe` use that subscription too. Unsubscribing would affect the client's locks and waits in the
+   * channel, so the subscription outlasts the last watcher for as long as the client holds or waits for a lock there. Until then, it counts
+   * towards `limits.subscriptionsPerSession`.
    * @example const end = rtm.lock.owner({ channel: "shop", lockName: "cart" }).subscribe(({ status, owner }) => badge(status, owner));
    */
   owner(lock: Loose<LockRef & { withQueue?: boolean }>): OwnerStore;
@@ -1218,7 +1227,10 @@ export interface Versioned<Value = any> {
   version: any;
 }
 
-/** Turns `unknown` into `any`. `ReturnType` and `Parameters` infer `unknown` if the app has not specified a value type. */
+/**
+ * The value type that the app has specified, or `any` if it has specified none. Without this, TypeScript's `ReturnType` and `Parameters`
+ * would give the value of a handle the type `unknown`, which the app could not use without a cast.
+ */
 export type StatedOrAny<Value> = unknown extends Value ? any : Value;
 
 /** Equals `Value`, but prevents TypeScript from inferring the type argument from this position. */
@@ -1231,9 +1243,13 @@ export type NotInferred<Value> = [Value][Value extends unknown ? 0 : never];
 export type Loaded<Value = any> = { value: Value; version?: any } | { value?: undefined; version?: any } | null | void;
 
 /**
- * The return type of `load` and `preview`, which is checked only if you specify the value type. If you do not, the last member of the union
- * becomes `any` and accepts everything. If you do, nothing matches that member. Note that a database row with a `version` column is
- * accepted as `{ version }`.
+ * The return type of `load` and `preview`.
+ *
+ * With a value type, as in `lockHandle<string>(…)`, they must return a `Loaded<Value>` or a promise of one. Without a value type, they may
+ * return anything. The last member of the union makes that difference: it is `any` if `Value` is `any`, and otherwise matches nothing.
+ *
+ * The compiler cannot catch one mistake. A database row with a `version` column passes as `{ version }`, so the handle would get no value.
+ * Return `{ value: row, version: row.version }` instead.
  */
 type LoadResult<Value> = Loaded<Value> | PromiseLike<Loaded<Value>> | (Value & { value: never; version: never });
 
@@ -1253,15 +1269,17 @@ export interface Draft<Value = any> {
 }
 
 /**
- * The options of a handle. All but the lock's name and mode can change while it holds the lock or waits for it. The value is untyped unless
- * you state its type, as in `lockHandle<string>(…)`. A handle has no `retry` or `timeoutMs`: see `wait`.
+ * The options of a handle. All but the lock's name and mode can change while the handle holds the lock or waits for it. The value is
+ * untyped unless you state its type, as in `lockHandle<string>(…)`. A handle has no `retry` or `timeoutMs`; the option `wait` decides
+ * whether it joins the queue.
  */
 export interface HandleOptions<Value = any>
   extends LockRef, Omit<KeepOptions, "onWaiting" | "onWanted" | "withWaiters" | "takeOver" | "renew"> {
   /**
    * Loads the protected data, and resolves to `{ value, version }`; either may be left out. It runs before the user may edit, and again
-   * whenever anything else may have written: another owner, another handle, `withLock`, or another page of the tab. If it fails or takes 30
-   * seconds before the status is `held`, the handle releases the lock. It first retries a temporary failure; see `lockHandle`.
+   * whenever anything else may have written: another owner, another handle, `withLock`, or another page of the tab. If `load` fails or
+   * takes 30 seconds before the status is `held`, the handle releases the lock. A temporary failure, such as a network error, is retried
+   * first, as `lockHandle` describes.
    *
    * Any other result, such as the text itself, gives the handle no value. An `edit` is saved all the same, with a warning in the console.
    * A failed `Response` counts as an error, as it does for `save`.
@@ -1270,18 +1288,22 @@ export interface HandleOptions<Value = any>
    */
   load?: (grant: Grant) => LoadResult<Value>;
   /**
-   * Stores the value if the stored data still has this version, and resolves to the next version. Otherwise it resolves to `"conflict"`.
-   * There is no second argument if the handle knows neither a value nor a version. If it resolves to a `Response`, that must be `ok`, or
-   * the save has failed; the next version is then in the header `Document-Version`. Any other result with `ok: false` and a numeric
-   * `status` is a failure too. Everything else counts as stored, so throw an error instead of returning `{ errors }`.
+   * Your function that saves the edits. It should store `data.value` only if the stored data still has `data.version`, and resolve to the
+   * new version. If the versions differ, it should resolve to `"conflict"`. `data` is omitted if the handle knows neither a value nor a
+   * version.
    *
-   * One save runs at a time. One that throws or takes 30 seconds is tried again. The handle saves before it releases or hands over the
-   * lock, before a logout, before an announced end of its grant, before a `withLock` joins it, and when the page is hidden.
+   * The function may also resolve to a `Response`, with the new version in the header `Document-Version`. A response that is not `ok` is a
+   * failed save, and so is any other result with `ok: false` and a numeric `status`. Everything else counts as stored, so throw an error
+   * instead of returning `{ errors }`.
+   *
+   * One save runs at a time. A save that throws or takes 30 seconds is tried again. The handle saves before it releases or hands over the
+   * lock, before a logout, before an announced end of its grant, before a `withLock` of the same client uses its grant, and when the page
+   * is hidden.
    */
   save?: (grant: Grant, data: Versioned<Value>) => unknown;
   /**
-   * Defaults to true. With false, `save` runs only when you call the handle's `save()`, and other edits end as a draft. The user can then
-   * edit and save until `endsAt`.
+   * Whether the handle saves by itself. Defaults to true. With false, `save` runs only when you call the handle's `save()`, and edits that
+   * are never saved end up in `drafts`. Because no time is reserved for a last automatic save, the user can edit and save until `endsAt`.
    */
   autosave?: boolean;
   /**
@@ -1296,8 +1318,8 @@ export interface HandleOptions<Value = any>
   /** Do not ask for the lock until `acquire`, `edit` or `touch` is called. */
   manual?: boolean;
   /**
-   * The stored value, if the app already knows it. The handle shows this value, and bases edits on it that are made before the lock is
-   * granted.
+   * The stored value, if the app already knows it. The handle shows this value at first. If the user edits before the lock is granted,
+   * those edits count as changes to this value.
    */
   value?: Value;
   /**
@@ -1313,12 +1335,13 @@ export interface HandleOptions<Value = any>
    */
   idleWarningMs?: number;
   /**
-   * For an app that uses `touch`: tells whether the stored data is still what the page showed before the user's unsaved edits. It is called
-   * ahead of `load`. With true, `load` is skipped and the edits are saved, so the user can type before the lock arrives. With false, `load`
-   * runs; without one, the handle releases the lock and has an error with the cause `CONFLICT`.
+   * For an app that keeps the text itself and reports edits with `touch`. Return whether the stored data is still what the page showed
+   * before the user's unsaved edits. The handle calls this function before `load`. If it returns true, `load` is skipped and the edits are
+   * saved, so the user can type before the lock arrives. If it returns false, `load` runs. If there is no `load` to run, the handle
+   * releases the lock and reports an error with the cause `CONFLICT`.
    *
-   * Without `isCurrent`, every `load` is a conflict for unsaved edits. That is so even if another handle has only saved something else
-   * under the same lock, or if a save failed but did arrive.
+   * Without `isCurrent`, the handle reports a conflict whenever it has to load while there are unsaved edits. It does so even if another
+   * handle has only saved something else under the same lock, or if a save seemed to fail but did reach your backend.
    */
   isCurrent?: (grant: Grant) => boolean | Promise<boolean>;
   /**
@@ -1327,29 +1350,29 @@ export interface HandleOptions<Value = any>
    */
   onLost?: (reason: LockLostError | RtmError) => void;
   /**
-   * For an app that uses `touch`: called when unsaved edits are given up because they may be based on old data, or `load` is about to
-   * replace them. Keep a copy for the user here. It is called again for each edit during `load`. If you omit `onConflict`, `onLost` gets an
-   * error with the cause `CONFLICT`, which is also in `error` until the next save. If you omit `onLost`, `onConflict` is also called when
-   * the handle ends with unsaved edits, and the reason goes to the console.
+   * For an app that keeps the text itself and reports edits with `touch`. Called when unsaved edits are given up because they may be based
+   * on old data, or `load` is about to replace them. Keep a copy for the user here. The function is called again for each edit during
+   * `load`. If you omit `onConflict`, `onLost` gets an error with the cause `CONFLICT`, which is also in `error` until the next save. If
+   * you omit `onLost`, `onConflict` is also called when the handle ends with unsaved edits, and the reason goes to the console.
    */
   onConflict?: (grant: Grant) => void;
 }
 
 /** The state of a handle. It is a new object after each change, and only then. */
 export interface HandleState<Value = any> {
-  /** What to tell the user. */
+  /** What the handle is doing, for display. Unlike `status`, it tells connecting, loading and being offline apart. */
   phase: LockPhase;
   /** Whether the user may edit: the status is `held`. With `autosave: false`, it also stays true in the last seconds before `endsAt`. */
   editable: boolean;
   /** Whether the handle saves by itself, and repeats a save that has failed. */
   autosave?: boolean;
-  /** The value to show: that of the unsaved edits, or else the stored one. Undefined until the handle knows one. */
+  /** The value to show: the user's edited value while there are unsaved edits, otherwise the stored value. Undefined until one is known. */
   value: Value | undefined;
   /** This user's values for this lock that could not be saved, also those of earlier pages in this tab. The oldest is first. */
   drafts: Draft<Value>[];
   /** The version on which `value` is based, if `load` has returned one. */
   version?: any;
-  /** The lock that this state is about, or null if the handle is off. */
+  /** The lock that this state is about, or null if the handle's options are `null`. */
   lock: LockRef | null;
   /** Whether the handle is idle, or is requesting, waiting for, holding or giving up the lock. */
   status: LockStatus;
@@ -1366,8 +1389,8 @@ export interface HandleState<Value = any> {
   /** Whether a take-over by this page is under way. */
   takingOver: boolean;
   /**
-   * When the grant ends at the latest, if it has a time limit, on the clock of `Date.now()`: use it for a countdown. It follows every
-   * change, and is up to 2 % early, because clocks differ in speed.
+   * If the grant has a time limit, the time at which it ends at the latest, comparable with `Date.now()`. Use it for a countdown. The value
+   * is updated whenever the limit changes. It is early by up to 2 % of the duration, because clocks differ in speed.
    */
   expiresAt?: number;
   /**
@@ -1408,16 +1431,19 @@ export interface LockHandle<Value = any> {
   /** Calls the listener immediately and after each change, until you call the returned function. It does not affect the lock. */
   subscribe(listener: (state: HandleState<Value>) => void): () => void;
   /**
-   * Replaces the options. Equal values cost nothing, so you can call it after each render. With `null`, another lock or another mode, the
-   * former lock is saved with the former `save` and then released; one with `keepSeconds` stays reserved. That begins a microtask later,
-   * so a component that is mounted twice, or replaces another, keeps the lock.
+   * Replaces the options. Passing the same values again has no effect, so you can call this method after each render.
+   *
+   * If you pass `null`, another lock or another mode, the handle saves its edits with the previous `save` function, and then releases the
+   * previous lock. A lock with `keepSeconds` stays reserved for the user. The save and the release begin a microtask later, so that the
+   * page keeps the lock when a component is mounted twice, or is replaced by another component that uses the same lock.
    */
   update(options: Loose<HandleOptions<Value>> | null): void;
   /** Asks for the lock. Resolves to the grant when the status is `held`, or to null if it becomes `idle` first. */
   acquire(): Promise<Grant | null>;
   /**
-   * Saves and then releases the lock, or leaves the queue. Edits made while the status is `pending` wait for the answer. If saving keeps
-   * failing, the lock is released anyway. Resolves to whether everything was saved, within 30 seconds even while offline.
+   * Saves and then releases the lock, or leaves the queue. If the user has edited while the status is `pending`, the handle first waits to
+   * see whether it gets the lock and can save. If saving keeps failing, the lock is released anyway. Resolves to whether everything was
+   * saved, within 30 seconds even while offline.
    */
   release(): Promise<boolean>;
   /**
@@ -1573,8 +1599,8 @@ export interface WebLockFields extends Pick<AcquireOptions, "onWaiting" | "onWan
    * With `"shared"`, the lock is held together with other shared requests, including those of this client. New shared requests have to wait
    * once an exclusive request is in the queue.
    *
-   * An exclusive request that waits for this page's own readers keeps its place in the service's queue, so later readers of other pages do
-   * not overtake it. The client opens a second connection for that.
+   * An exclusive request may have to wait for shared requests of this same page. The client then opens a second connection to hold a place
+   * for it in the service's queue, so that later shared requests of other pages do not overtake it.
    */
   mode?: LockMode;
   /** Do not wait. If the lock is held, the callback receives `null`. */
@@ -1689,7 +1715,7 @@ export default class RTM {
 
   /**
    * Replaces the login token, so that the session continues with the rights and the expiry time of the new one. Later logins also use the
-   * new token, unless the service refuses it. That holds even if the client is offline, and the call times out.
+   * new token, unless the service refuses it. They use it even if this call times out because the client is offline.
    * @example rtm.addEventListener("tokenWillExpire", () => rtm.renewToken(fetchToken()));
    */
   renewToken(token: string | Promise<string>): Promise<Reply>;

@@ -7,7 +7,10 @@ import type { ChannelType, ChannelTypeName, Name } from "./rtm-locks.js";
  */
 export type Secret = string | Uint8Array;
 
-/** Pass the options of the methods that you use. One that is present but `undefined`, as from an unset variable, is an error. */
+/**
+ * The options of `createBackend`. Pass only those for the methods that you use. An option that is present but `undefined`, as happens with
+ * an unset environment variable, is an error.
+ */
 export interface BackendOptions {
   /** For `loginToken`: the `auth.hmacSecret` of the nodes. */
   secret?: Secret | undefined;
@@ -71,11 +74,14 @@ export interface ExpectedTicket {
 /** The headers of a request, as the Fetch API or Node.js has them. */
 export type RequestHeaders = { get(name: string): string | null } | Record<string, string | string[] | undefined>;
 
-/** An event of the journal, or a notice about it. The HTTP API's schema `HoldEvent` describes the fields. */
+/**
+ * An event from the journal, the service's record of who held which lock, or a notice about the journal itself, such as a gap. The HTTP
+ * API's schema `HoldEvent` describes the fields.
+ */
 export interface WebhookEvent {
-  /** The same each time that the event is delivered. */
+  /** Identifies the event. It stays the same if the event is delivered again, so use it to detect duplicates. */
   id: string;
-  /** A later release may add types. */
+  /** The kind of event. Expect unknown values, because a later release may add types. */
   type: "hold.started" | "hold.ended" | "journal.started" | "journal.gap" | (string & {});
   /** The time of the event in ISO 8601. */
   timestamp: string;

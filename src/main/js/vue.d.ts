@@ -6,10 +6,10 @@ import type { ChannelRef, HandleOptions, LockRef, Loose, Name, NotInferred, RTMO
 
 export type { KeptLockRef, LockState, OwnerOptions, OwnerView };
 
-/** A value, a ref or a getter. A composable follows the changes of the last two. */
+/** A plain value, a ref or a getter. If you pass a ref or a getter, the composable reacts when its value changes. */
 export type Source<T> = T | Readonly<Ref<T>> | (() => T);
 
-/** The client of a composable, which does nothing while there is none. */
+/** The client that you pass to a composable. While it is null or undefined, the composable does nothing. */
 export type ClientSource = Source<RTM | null | undefined>;
 
 /** The options of a composable, which does nothing while they are null. They may also be a reactive object, or have refs as fields. */
@@ -17,7 +17,8 @@ export type OptionsSource<T> = Source<T | { [Key in keyof T]: T[Key] | Readonly<
 
 /**
  * Returns a client for the signed-in user, or null if the options are null, on a server, and before the component is mounted. When the user
- * or the URL changes, or the last scope that uses the client ends, the client logs out. A new `token` or `getToken` takes effect in place.
+ * or the URL changes, or the last scope that uses the client ends, the client logs out. A new `token` or `getToken` takes effect without
+ * creating a new client.
  * @example const rtm = useClient(() => user.value && { url: "wss://example.com/rtm", userId: user.value.id, getToken });
  */
 export function useClient(options: OptionsSource<Loose<RTMOptions>>): Readonly<Ref<RTM | null>>;
@@ -31,7 +32,10 @@ export function useClient(options: OptionsSource<Loose<RTMOptions>>): Readonly<R
 export function useLock<Value = any>(
   rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<NotInferred<Value>>>>,
 ): Readonly<Ref<LockState<Value>>>;
-/** An overload for `ReturnType<typeof useLock>`, which uses the last signature and so gets an untyped value. */
+/**
+ * Works like the signature above. This overload exists only for `ReturnType<typeof useLock>`, which TypeScript takes from the last
+ * overload. It gives the handle's `value` the type `any` there, instead of `unknown`.
+ */
 export function useLock<Value = any>(
   rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<StatedOrAny<Value>>>>,
 ): Readonly<Ref<LockState<StatedOrAny<Value>>>>;

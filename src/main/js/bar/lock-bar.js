@@ -55,7 +55,7 @@ export function createLockBar(container) {
     try {
       await actions[action]?.();
     } catch (error) {
-      // The handle shows a failed save itself, and clears that error after the next successful one.
+      // Do not record a failed save here. The handle reports it in its own `error`, and clears that after the next successful save.
       if (Object(error).operation && Object(error).operation !== "save") Object.assign(clickedIn, { failure: error });
     }
     render();

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What the status bars do for the whole page, from the moment that the first one is shown. While anything is unsaved, the browser asks
- * before the page is left. If the changes of an editor are not saved after its bar is gone, a notice in a corner of the window says so.
+ * Warns about unsaved edits anywhere in the page, once the first status bar has been shown. While anything is unsaved, the browser asks
+ * before the page is left. If an editor and its bar are removed and its changes cannot be saved, a notice in a corner of the window says
+ * so.
  */
 import { identityOf } from "../base/values.js";
 import { adoptStyles } from "../elements/base-element.js";
@@ -21,7 +22,11 @@ const CSS = `
     & button { flex: none; font: inherit }
   }`;
 
-/** By lock: how many bars show it, and the wording of the latest one. @type {Map<string, { bars: number, wording: () => Wording }>} */
+/**
+ * For each lock, the number of status bars that show it, and the texts and label of the latest bar. Those are used for the notice about
+ * unsaved edits after the last bar is gone.
+ * @type {Map<string, { bars: number, wording: () => Wording }>}
+ */
 const locks = new Map();
 /** @type {HTMLElement | undefined} */
 let notice;
@@ -49,7 +54,7 @@ function showNotice(lines) {
   adoptStyles(document, CSS);
   notice ??= document.createElement("rtm-lock-notice");
   notice.setAttribute("role", "alert");
-  // A screen reader would repeat an alert whose content is replaced.
+  // Replace the content only if its text has changed, or a screen reader would read the alert again.
   if (!notice.isConnected || notice.textContent !== lines.map((line) => line.textContent).join("")) notice.replaceChildren(...lines);
   if (!notice.isConnected) document.body.append(notice);
 }
@@ -71,8 +76,9 @@ function update() {
 }
 
 /**
- * Notes that a bar shows this lock.
- * @param {string} key the lock's `identityOf` @param {() => Wording} wording @returns {() => void} call it when the bar no longer does
+ * Registers a status bar for this lock, so that the page warns about the lock's unsaved edits even after the bar is gone.
+ * @param {string} key the lock's `identityOf` @param {() => Wording} wording
+ * @returns {() => void} call it when the bar no longer shows this lock
  */
 export function guardPage(key, wording) {
   const entry = Object.assign(locks.get(key) ?? { bars: 0 }, { wording });

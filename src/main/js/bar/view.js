@@ -14,7 +14,8 @@ import { changedFields, isRecord, isSameValue } from "../handle/comparison.js";
  * @property {boolean} [offersTakeOver]
  * @property {boolean} [hasAsked]
  * @property {number} [takeOverAt] when the notice period of this user's take-over ends
- * @property {unknown} [settledError] the handle's error at the time that it last had drafts
+ * @property {unknown} [settledError] the handle's `error` when the handle last had drafts. If that is a conflict, it is no longer shown
+ *   once the user has restored or discarded the drafts.
  * @property {Error} [failure] why the latest click on one of the bar's buttons failed
  */
 
@@ -85,7 +86,7 @@ export function handleView(state, context) {
   const problem = problemOf(state, context);
   if (problem) shown.warnings.push(problem);
   if (problem && state.error) shown.state = "error";
-  // Without autosave, only the app's own button may save, because it may validate the form first.
+  // Offer a retry only with autosave. Otherwise saving is left to the app's own button, because the app may validate the form first.
   if (unsaved && state.editable && state.autosave && state.error && problem && problem.text !== "conflict" && phase !== "offline") {
     shown.notes.push({ text: "retrying" });
     shown.actions.push("retry");
@@ -96,8 +97,8 @@ export function handleView(state, context) {
   else if (unsaved && problem?.text !== "saveFailed") shown.notes.unshift({ text: "unsaved" });
   // Say "saved" only if the handle has the value. Otherwise the app may have edits that the handle does not know about.
   else if (!unsaved && grant && value !== undefined && !drafts.length && !problem) shown.notes.unshift({ text: "saved" });
-  // `acceptsInput` keeps the bar from floating merely because the editor is read-only. A page can have many bars, so only one with a
-  // warning should float.
+  // Always report `acceptsInput`, or the bar would float at the top of the window whenever it is out of sight and the editor is read-only.
+  // A page can have many bars, so only a bar with a warning should float.
   return { ...shown, acceptsInput: true };
 }
 

@@ -22,7 +22,10 @@ export interface Settings extends RTMOptions {
   connectTimeoutMs: number;
   requestTimeoutMs: number;
   suspendAfterMs: number;
-  /** Marks the second session of api/stand-in.js, which is not stored for the tab's next page. */
+  /**
+   * Set for a *stand-in*: an extra session that only holds a place in a lock's queue for the client's main session (api/stand-in.js).
+   * Unlike the main session, it is not stored for the tab's next page to resume.
+   */
   isStandIn?: boolean;
 }
 
@@ -35,7 +38,10 @@ export interface Socket {
   onerror: ((event: object) => void) | null;
   send(text: string): void;
   close(code?: number): void;
-  /** Set by the client: whether it can do without a connection for a moment. */
+  /**
+   * Set by the client. Returns whether the client can do without a connection for a moment. The HTTP fallback asks this before it ends its
+   * connection to switch back to a WebSocket.
+   */
   canWait?: () => boolean;
 }
 
@@ -86,12 +92,15 @@ export interface Fields extends Partial<Ref>, Pick<AcquireOptions, "retry" | "mo
   message?: string;
 }
 
-/** The options of any call that acquires a lock. `message` is sent to the owner once the call waits at the service. */
+/** The options of any call that acquires a lock. `message` is sent to the owner once the call is in the service's queue. */
 export interface ClaimOptions extends Ref, AcquireOptions {
   message?: string;
 }
 
-/** Receives the events of a claim. Its methods are called synchronously, so they must not run the app's code. */
+/**
+ * Receives the events of a *claim*, the SDK's record of one call that wants or holds a lock. The methods are called synchronously, while
+ * the SDK is updating the lock's state, so they must not run the app's code.
+ */
 export interface ClaimListener {
   /** The claim is waiting for other claims of this client. */
   onQueued?(): void;
@@ -101,6 +110,9 @@ export interface ClaimListener {
   onLoss?(error: LockLostError): void;
   /** A request, such as a take-over, was refused, but the claim continues. */
   onRefusal?(error: RtmError): void;
-  /** The claim was refused with this error, or its last grant or its session has ended. Not called for a withdrawn claim. */
+  /**
+   * The claim is over: its request was refused with `error`, or its last grant or its session has ended. Not called if the caller itself
+   * has withdrawn the claim.
+   */
   onEnd(error?: RtmError): void;
 }

@@ -50,7 +50,8 @@ function ckEditor4(element) {
   const editor = Object.values(page.CKEDITOR?.instances ?? {}).find((each) => each.container?.$ === element);
   if (editor?.status !== "ready") return undefined;
   const field = fieldOf(editor.element.$);
-  // The editor starts read-only if its textarea is locked at that moment.
+  // CKEditor starts read-only if `<rtm-lock>` has already made its textarea read-only. The app did not ask for that state, so the adapter
+  // must undo it when the form is unlocked.
   const hasInheritedLock = !!field && editor.readOnly && !editor.config.readOnly && ownAttributeOf(field, "readonly") === null;
   return {
     field,
@@ -112,7 +113,8 @@ const codeMirror5 = ({ CodeMirror: editor }) => editor && {
 };
 
 /**
- * This adapter has no `setReadOnly`, because only the code that creates a view can reconfigure it. `<rtm-lock>` locks the content instead.
+ * This adapter has no `setReadOnly`, because only the code that creates a CodeMirror 6 editor can reconfigure it. `<rtm-lock>` turns off
+ * `contenteditable` on the editor's content instead.
  * @type {Adapter["attach"]}
  */
 function codeMirror6(element) {
@@ -130,7 +132,7 @@ const tiptap = ({ editor }) => editor?.getJSON && {
   read() {
     const json = editor.getJSON();
     const last = json.content?.slice(1).at(-1);
-    // The first click adds an empty paragraph after a final list or heading.
+    // Ignore an empty last paragraph. Tiptap adds one after a final list or heading at the first click, which must not count as an edit.
     return last?.type === "paragraph" && !last.content ? { ...json, content: json.content.slice(0, -1) } : json;
   },
   text: () => editor.getText({ blockSeparator: "\n" }),

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Pure functions that infer whether a form shows the stored data from how the user reached it, such as by a link, Back or a submission. A
- * *rendering* is one copy of the form as the server produced it.
+ * Pure functions that infer whether a form shows the data that the backend has stored. They go by how the user reached the form, such as by
+ * a link, Back or a submission. A *rendering* is one copy of the form as the server produced it.
  */
 /** @import { Basis } from "./ledger.js" */
 
 /**
- * @typedef {"button" | "turn" | "oldValues"} OwnReload why the element itself has reloaded the page
+ * @typedef {"button" | "turn" | "oldValues"} OwnReload why `<rtm-lock>` itself has reloaded the page: the user pressed its reload button,
+ *   the user got the lock while the form was stale, or the browser may have refilled the fields with outdated values
  * @typedef {{ type: NavigationTimingType | OwnReload, isRedirected?: boolean }} Navigation
  *
  * What the earlier renderings of a lock's form in this tab have recorded.
@@ -23,6 +24,8 @@
  */
 
 /**
+ * Works out what a newly shown form may contain: the stored data, the values of a submission, or old values that the browser has restored.
+ * `trail` is what earlier copies of the form in this tab have recorded, and `way` is how the user reached this copy.
  * @param {Trail} trail
  * @param {{ basis: Basis, version?: string, values?: number }} rendering
  * @param {object} way
@@ -60,17 +63,23 @@ export function arrive(trail, { basis, version, values }, { navigation, entry, i
     isFromCache,
     isFromHistory: isBack,
     isForTurn: navigation?.type === "turn",
-    /** The browser may restore the values of an older version, which cannot be told apart from those that scripts fill in. */
+    /**
+     * The browser may have refilled the fields with values from an older version of the data, as it does after Back or a reload. Such
+     * values cannot be told apart from those that the app's scripts fill in.
+     */
     mayHaveOldValues,
-    /** Whether the server has just rendered the form from the stored data. Undefined if only the server can say. */
+    /** Whether the server has just rendered the form from the stored data. Undefined if the form must be fetched again to find out. */
     isFresh,
-    /** The form may be the answer to a submission from a page on which the element did not run. */
+    /** The form may be the server's response to a submission that `<rtm-lock>` did not record, because it was not running on that page. */
     isUnrecorded,
-    /** The form may be the answer to a submission. It then shows the submitted values, which are based on an earlier rendering. */
+    /**
+     * The form may be the server's response to a submission, as after a validation error. It then shows the submitted values instead of the
+     * stored data.
+     */
     showsSubmission,
     /** The form shows what was stored when it was rendered, so fetching it again can only reveal later writes. */
     isAsStored: !!isFresh && !isUnrecorded && !showsSubmission,
-    /** The form may show submitted values of which there is no draft. */
+    /** The form may show submitted values that were not kept as drafts, so reloading the page could lose them. */
     hasUnreadEdits: submitted?.isKept === false && !navigation?.isRedirected && !isOtherData,
   };
 }

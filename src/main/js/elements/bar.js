@@ -94,8 +94,9 @@ function isOutOfSight(/** @type {Element} */ region, /** @type {Element} */ plac
  * @param {(line: Line) => string} options.say
  * @param {(action: Action) => void} options.onAction
  * @param {() => void} options.onDraftSettled
- * @param {() => Element} [options.region] for a host that stands beside its editor: the element around both. The bar then becomes the
- * host's ordinary content. Otherwise the host contains a form, and the bar goes into its shadow tree.
+ * @param {() => Element} [options.region] returns the element that contains both the host and the app's editor. Pass it if the host is next
+ *   to the editor; the bar is then added as an ordinary child of the host. Omit it if the host contains a form; the bar then goes into the
+ *   host's shadow tree.
  */
 export function createBar(host, { say, onAction, onDraftSettled, region }) {
   const id = `rtm-bar-${++bars}`;
@@ -124,7 +125,10 @@ export function createBar(host, { say, onAction, onDraftSettled, region }) {
   let offers = [];
   let [isUrgent, mustBeSeen] = [false, false];
 
-  /** A floating bar is a popover, because the top layer is above everything and ignores the page's transforms and clipping. */
+  /**
+   * Floats the bar at the top of the window if the user must see it and its normal position is out of sight. The floating bar is a popover,
+   * because popovers are drawn above everything else, and ignore the page's transforms and clipping.
+   */
   const position = () => {
     const floats = mustBeSeen && host.isConnected && isOutOfSight(region?.() ?? host, place);
     if (floats !== bar.hasAttribute("popover")) place.style.height = floats ? `${place.offsetHeight}px` : "";

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The base class of both elements. An element runs while it is in a document, and restarts when its attributes name another lock. */
+/**
+ * The base class of `<rtm-lock>` and `<rtm-lock-owner>`. An element runs while it is in a document, and restarts when its attributes name
+ * another lock.
+ */
 import { currentNavigation } from "./navigation.js";
 import { TEXT_ATTRIBUTES } from "./texts.js";
 
@@ -9,7 +12,10 @@ const Base = globalThis.HTMLElement ?? Object;
 /** @type {Map<string, CSSStyleSheet>} */
 const sheets = new Map();
 
-/** Unlike a `<style>`, a constructed style sheet needs no exception in a Content Security Policy. */
+/**
+ * Adds the CSS to a document or shadow root, once. It uses a constructed style sheet, which unlike a `<style>` element needs no exception
+ * in a Content Security Policy.
+ */
 export function adoptStyles(/** @type {DocumentOrShadowRoot} */ root, /** @type {string} */ css) {
   // jsdom does not support constructed style sheets.
   if (!root.adoptedStyleSheets) return;
@@ -41,7 +47,10 @@ export class BaseElement extends Base {
     if (this.getAttribute("state") !== state) this.setAttribute("state", state);
   }
 
-  /** Whether the attribute `saved` confirms the latest submission. Removes the attribute, so that it counts only once. */
+  /**
+   * Whether the app has set the attribute `saved` to confirm that the latest submission was saved. Removes the attribute, so that the
+   * confirmation counts only once.
+   */
   takeConfirmation() {
     const isSaved = this.hasAttribute("saved");
     this.removeAttribute("saved");
@@ -51,7 +60,8 @@ export class BaseElement extends Base {
   connectedCallback() {
     this.disconnectedCallback();
     if (!this.isConnected) return;
-    // On a page from the browser's cache, `saved` refers to an earlier submission.
+    // After Back or Forward, the page may come from the browser's cache. Its attribute `saved` is then left over from an earlier
+    // submission, and must not confirm the latest one.
     if (currentNavigation()?.type === "back_forward") this.removeAttribute("saved");
     this.#running = new AbortController();
     this.run({ channel: this.getAttribute("channel") ?? "", lockName: this.getAttribute("name") ?? "" }, this.#running.signal);

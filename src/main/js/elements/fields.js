@@ -9,7 +9,8 @@ export const TICKET_FIELD = "lock_ticket";
 export const VERSION_FIELD = "lock_version";
 
 /**
- * Check this before calling `matches` on an element, because a field named "matches" shadows that method of its form.
+ * Whether the element is a form. Check this before calling `element.matches(…)`: in a form with a field named "matches", that property is
+ * the field instead of the method.
  * @param {Element} element
  */
 export const isForm = (element) => element instanceof HTMLFormElement;
@@ -26,7 +27,8 @@ export function formOf(element) {
 export const isInside = (host, element) => element.closest("rtm-lock") === host;
 
 /**
- * Whether an element is in a part that the host ignores. A `data-rtm-ignore` on or around the host is meant for an outer `<rtm-lock>`.
+ * Whether `data-rtm-ignore` excludes an element from the `<rtm-lock>` given as `host`. The attribute does not count if it is on the host
+ * itself or on one of its ancestors, because it is then meant for an outer `<rtm-lock>`.
  * @param {Element} host @param {Element} element
  */
 export function isIgnoredBy(host, element) {
@@ -40,7 +42,10 @@ export function isGuardedBy(host, element) {
   return owner === host && !isIgnoredBy(host, element);
 }
 
-/** The controls that the host guards, including outside fields whose attribute `form` names one of its forms. @param {Element} host */
+/**
+ * The controls that an `<rtm-lock>` guards, including fields elsewhere in the page whose attribute `form` names one of its forms.
+ * @param {Element} host
+ */
 export function controlsOf(host) {
   // Use the prototype's getter, because a field named "elements" shadows that property of its form.
   const listed = [...host.querySelectorAll("form")].flatMap((form) => [...Reflect.get(HTMLFormElement.prototype, "elements", form)]);
@@ -57,7 +62,8 @@ export const isSecret = (field) => field.matches("[type=password], [type=file], 
   || ["autocomplete", "name", "id"].some((attribute) => isSecretName(field.getAttribute(attribute) ?? ""));
 
 /**
- * Detects edits from before this script ran. The browser marks a field as changed only when the user leaves it, so focus counts too.
+ * Whether the user may have edited a field before this script ran. `:user-valid` and `:user-invalid` match an edited field only once the
+ * user has left it, so a field that still has the focus counts too.
  * @param {Field} field
  */
 export const wasChangedByUser = (field) =>
@@ -141,7 +147,11 @@ export function announceChange(field) {
   for (const type of ["input", "change"]) field.dispatchEvent(new Event(type, { bubbles: true }));
 }
 
-/** Whether a widget without an adapter hides the field. That widget would not show a restored value. @param {Field} field */
+/**
+ * Whether the field is hidden from the user, usually because an unknown widget is shown in its place. A draft written into the field would
+ * not appear in that widget.
+ * @param {Field} field
+ */
 export const isCovered = (field) => field.matches("[aria-hidden=true], [tabindex='-1']") || getComputedStyle(field).display === "none";
 
 /**
@@ -169,7 +179,8 @@ export const nativeWidget = (fields) => ({
       if ("options" in field) for (const option of field.options) option.selected = values.includes(option.value);
       // React notices a change of a checkbox or radio button only through a click, which also fires `input` and `change`.
       else if (isChoice(field) && field.checked !== values.includes(field.value)) return field.click();
-      // Use the native setter. A framework that has wrapped it would record the value, and then ignore the event.
+      // Call the native setter of `value`. React wraps that setter to track the value, and would ignore the `input` event below if it had
+      // already seen the new value.
       else if (!isChoice(field)) Reflect.set(Object.getPrototypeOf(field), "value", values[i], field);
       if (`${valuesOf(field)}` !== before) announceChange(field);
     });

@@ -66,11 +66,15 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     return () => actions.use(part, () => safely(() => part.widget.write?.(draft.value)));
   };
 
-  /** Drafts are listed in the order of the form, and those without a field last. @param {Verdict} verdict */
+  /**
+   * The sort key of a draft: the position of its field in the form. Drafts whose field no longer exists come last.
+   * @param {Verdict} verdict
+   */
   const placeOf = ({ draft }) => [...parts.keys(), idOf(draft)].indexOf(idOf(draft));
 
   /**
-   * The visible parts whose rendered value differs between two renderings, each with its value in the later one.
+   * Compares two copies of the form as the server rendered them. Returns the visible fields and widgets whose value differs, each with its
+   * value in `later`.
    * @param {Rendering} earlier @param {Rendering} later @returns {[Part, unknown][]}
    */
   const differences = (earlier, later) => [...parts.values()].flatMap((part) => {
@@ -92,8 +96,9 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
     },
 
     /**
-     * Records the current values of these fields and widgets in the ledger. A change of an invisible field counts as an edit only if no
-     * other change explains it, because the field may merely mirror an editor or count rows.
+     * Reads these fields and widgets, and records their values in the ledger, which tracks the user's edits. A change of an invisible field
+     * counts as an edit only if the user has changed nothing else that could explain it. Scripts often use such a field merely to mirror an
+     * editor's content, or to count the rows of a list.
      * @param {Part[]} some @param {(part: Part) => Cause} causeOf @param {Part} [origin] where the user has acted
      * @returns {Cause[]} the cause of each change
      */
@@ -111,13 +116,19 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       });
     },
 
-    /** @param {number} id @param {Element} [source] the element that sends the request; without it, any field may be included */
+    /**
+     * Marks the edits in the submitted form as sent with the submission `id`.
+     * @param {number} id @param {Element} [source] the element that sends the request; without it, any field may be included
+     */
     submit: (id, source) => ledger.submit(id, (field) => {
       const part = parts.get(idOf(field));
       return !source || !part || formOf(part.widget.field ?? part.element) === formOf(source);
     }),
 
-    /** Records each shown value that differs from the stored one as an edit. @param {Rendering} shown @param {Rendering} latest */
+    /**
+     * Treats each value that differs between the shown form and the server's latest copy as an edit, so that it is kept as a draft.
+     * @param {Rendering} shown @param {Rendering} latest
+     */
     keepUnrecorded: (shown, latest) => differences(shown, latest).forEach(([part]) => ledger.keepUnrecorded(part)),
 
     /** The names of the fields in which a save would overwrite a newer value. @param {Rendering} known @param {Rendering} latest */
@@ -126,7 +137,8 @@ export function createFormEdits(ledger, { isFirst, isFromHistory }) {
       .map(([name]) => name),
 
     /**
-     * Rebases the edits after the stored data has changed. Returns whether all fields are based on the new data.
+     * Call this when the stored data has changed but the fields were not rendered again. It makes the values in `latest` the new starting
+     * point of the user's edits. Returns false if a field still shows an outdated value, or an edit of one.
      * @param {Rendering} former @param {Rendering} latest
      */
     reconcile: (former, latest) =>

@@ -4,17 +4,17 @@
  *
  * | status | what happens | next status |
  * | --- | --- | --- |
- * | unknown | a grant after a wait | checking; without a version, stale |
- * | unknown | a grant that continues the tab's previous one | current; checking if it is from a cache, or may have a refused version |
- * | unknown | any other grant | checking |
- * | checking | the server renders the same, or something else | current, or stale |
+ * | unknown | the page gets the lock after waiting for it | checking; stale if the form has no version field |
+ * | unknown | the page gets the lock, and this tab was its last owner | current; checking if the form may be cached or a refused save |
+ * | unknown | the page gets the lock in any other way | checking |
+ * | checking | the form has been fetched from the server again | current if both show the same data; otherwise stale |
  * | checking | the server cannot be asked | stale if somebody else is known to have had the lock; otherwise current |
- * | checking, current | a grant that does not continue the previous one | checking; without a version, stale |
+ * | checking, current | the page gets the lock again, possibly after another owner | checking; stale if the form has no version field |
  * | any | the page neither owns the lock exclusively nor waits for it, and the server renders something else | stale |
  * | any | the browser may have refilled its fields with outdated values (arrival.js) | stale |
  *
- * The service cannot say whether an owner saved and left between the rendering and the start of the script. Only the server that rendered
- * the form can, which is why a first grant is checked. A stale form stays stale.
+ * Even a page that gets the lock at once has to check its form. Another user may have saved and released the lock after the form was
+ * rendered, but before this script started. The lock service cannot tell that; only the app's server can. A stale form stays stale.
  *
  * A version may not cover all fields of its form, so a check also compares the values if somebody else may have had the lock. It does not
  * do so otherwise, because a value such as the current time would make the form stale even without another editor.
@@ -24,11 +24,12 @@
 /**
  * @typedef {object} Freshness
  * @property {"unknown" | "checking" | "current" | "stale"} status
- * @property {number | undefined} token the fencing token of the latest grant; at first that of the tab's previous form
+ * @property {number | undefined} token the fencing token of the latest grant; until there is one, the token that the tab's previous form
+ *   had
  * @property {boolean} hasVersion the form has a field that changes with every save
  * @property {boolean} isFromCache the form may be older than the tab's own latest save
- * @property {boolean} [isAsStored] see arrival.js
- * @property {boolean} [showsSubmission] see arrival.js
+ * @property {boolean} [isAsStored] the server has just rendered the form from the stored data
+ * @property {boolean} [showsSubmission] the form may show submitted values instead of the stored data, as after a validation error
  * @property {boolean} [hadOutage] the page has been without a connection since the rendering
  * @property {boolean} hadOtherOwner somebody else has had the lock since the rendering, or since the latest check
  * @property {boolean} [sawOtherEditor] since the rendering or the latest check, the page has seen another editor while it was not waiting
@@ -54,7 +55,8 @@ export function afterHandleChange(form, { status, grant }) {
   const hadOtherOwner = form.hadOtherOwner || !isFirst;
   const mayHaveMissedOwner = !isUnbroken && (form.isFromCache || !!form.showsSubmission || !!form.hadOutage);
   const comparesValues = form.comparesValues || hadOtherOwner || mayHaveMissedOwner;
-  // A tab that was opened from the owner's tab has a copy of its fencing token, so the token alone does not rule out another editor.
+  // A tab that was opened from the owner's tab inherits its `sessionStorage`, including the remembered fencing token. A matching token
+  // (`isUnbroken`) is therefore not enough to prove that nobody else has edited.
   const isContinued = isUnbroken && !hadOtherOwner && !form.sawOtherEditor && !form.isFromCache;
   const next = { ...form, token, hadOtherOwner, comparesValues };
   if (!form.hasVersion && hadOtherOwner) return { ...next, status: "stale" };
@@ -75,6 +77,7 @@ export const afterUnknownEditors = (form) => ({ ...form, comparesValues: true })
 export const afterOutage = (form) => ({ ...form, hadOutage: true });
 
 /**
+ * Applies the result of comparing the form with the server's latest copy. The result is ignored if a newer check has begun.
  * @param {Freshness} form
  * @param {number} check the value of `checks` when this check began
  * @param {boolean | undefined} isSame undefined if the server could not be asked
@@ -87,8 +90,8 @@ export function afterCheck(form, check, isSame) {
 }
 
 /**
- * The server now renders different data. That makes the form stale only if it has a version, because otherwise the difference may come from
- * the user's own submission.
+ * Records that the server now renders other data than the form shows. Only a form with a version field becomes stale. Without that field,
+ * the difference may just come from the user's own submission.
  * @param {Freshness} form @returns {Freshness}
  */
 export const afterOtherData = (form) => (form.hasVersion ? { ...form, status: "stale" } : form);

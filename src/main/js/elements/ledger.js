@@ -9,9 +9,9 @@
  *
  * | `stored` equals | the draft |
  * | --- | --- |
- * | its value, and this is a fresh rendering of newer data | is deleted |
- * | its value otherwise, as after a validation error | is an edit again, with the same `before` |
- * | `before`, or an earlier state of this edit that the user had submitted | is offered with "Use" |
+ * | the draft's value, and the server has just rendered the form from newer data | is deleted, because it was saved |
+ * | the draft's value in any other case, as after a validation error | becomes an edit again, with the same `before` |
+ * | `before`, or an earlier state of this edit that the user had submitted | can be restored with the button "Use" |
  * | anything else | is shown for copying |
  *
  * Otherwise, a draft is deleted only when the app confirms its save, the user discards it, or it expires.
@@ -21,7 +21,8 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
 /** @import { Row } from "./rows.js" */
 
 /**
- * @typedef {string | number} Basis identifies the stored data: two renderings of the same data have the same basis
+ * @typedef {string | number} Basis identifies the stored data from which a form was rendered: the form's version, or a hash of its visible
+ *   values if it has no version
  *
  * @typedef {object} FieldId
  * @property {string} key
@@ -40,10 +41,10 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  * @property {boolean} [isRemoved] the user has taken its field off the page
  * @property {unknown} value
  * @property {string} text
- * @property {Basis} basis the basis of the rendering in which the change began
+ * @property {Basis} basis identifies the stored data that the form showed when the change began
  * @property {unknown} [before] absent if it is unknown
- * @property {{ id: number, value: unknown, isReplaced?: boolean }} [sent] the latest submission of its field, and whether something like
- * "Use" has replaced that text since
+ * @property {{ id: number, value: unknown, isReplaced?: boolean }} [sent] the latest submission that included this field, and the value
+ *   that it sent. `isReplaced` means that a script or a restored draft has replaced that value since.
  *
  * @typedef {FieldId & Change} Edit
  *
@@ -53,7 +54,7 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  * @property {boolean} hasChanged the stored value of its field is not the one that the user began with
  * @property {boolean} isUnsaved the draft has certainly not been saved
  * @property {boolean} mayBeSaved it was submitted, and the data has changed since
- * @property {boolean} isOfThisData the draft has the same basis as this rendering
+ * @property {boolean} isOfThisData the draft was made on the same stored data that the form shows now
  */
 
 export const idOf = (/** @type {FieldId} */ { key, kind }) => `${kind} ${key}`;
@@ -72,13 +73,16 @@ const isAlike = (a, b) => normalize(a) === normalize(b);
 
 const lettersOf = (/** @type {string} */ text) => text.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
 
-/** Whether a script has only formatted the user's text, or added to it. @param {Edit} edit @param {Reading} reading */
+/**
+ * Whether the field still contains the user's text after a script has changed it, because the script only reformatted or extended it.
+ * @param {Edit} edit @param {Reading} reading
+ */
 const survivesIn = ({ text, before }, reading) =>
   !isSame(reading.value, before) && !!lettersOf(text) && lettersOf(reading.text()).includes(lettersOf(text));
 
 /**
- * Returns the text to search for payment data. It undoes JSON's escapes for line breaks and tabs, because their letter would hide the word
- * boundary before a number.
+ * Returns a value as text in which to search for payment data. JSON's escapes for line breaks and tabs are replaced by real line breaks.
+ * Otherwise the "n" in `\n4111…` would hide the word boundary before the card number.
  * @param {unknown} value
  */
 const searchableTextOf = (value) => JSON.stringify(value).replace(/\\[nrt]/g, "\n");
@@ -111,7 +115,8 @@ export function removeSaved(drafts, submission) {
 
 /**
  * @param {{ basis: Basis }} rendering
- * @param {{ isFresh?: boolean, hasUnreadEdits?: boolean }} arrival see arrival.js
+ * @param {{ isFresh?: boolean, hasUnreadEdits?: boolean }} arrival whether the server has just rendered the form from the stored data
+ *   (undefined if unknown), and whether the form may show submitted values that have no draft
  */
 export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
   /** The latest reading of each field. @type {Map<string, Reading>} */
@@ -120,11 +125,15 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
   const edits = new Map();
   /** @type {Set<string>} */
   const privateKeys = new Set();
-  /** The edits whose drafts a later page of the tab has removed or taken over. They are not stored again. @type {WeakSet<Edit>} */
+  /**
+   * The submitted edits that a later page of the tab has dealt with while this page was in the back/forward cache. They must not be stored
+   * as drafts again.
+   * @type {WeakSet<Edit>}
+   */
   const settled = new WeakSet();
   /** New drafts that are not in the store yet. @type {Edit[]} */
   const replaced = [];
-  /** Absent until the user is known. @type {Drafts | undefined} */
+  /** The store of this user's drafts. Absent until the user is known. @type {Drafts | undefined} */
   let drafts;
 
   /** Whether an edit may be stored. Edits of hidden fields may not, because scripts keep tokens there. @param {Edit} edit */
@@ -157,14 +166,15 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
   };
 
   /**
-   * A stored draft can contain a secret if it comes from an earlier release, or from a page on which its field was not private.
+   * Whether a stored draft contains a secret, and so must be deleted. Such a draft can come from an earlier release of the SDK, or from a
+   * page on which its field was not marked as private.
    * @param {Edit} draft
    */
   const isSecret = (draft) => revealsSecret(draft) || [...fields.values()].some(({ key, isPrivate }) => isPrivate && key === draft.key);
 
   /**
-   * After a validation error, a field that the user had removed is missing from the form. Its draft becomes an edit again, so that it
-   * counts as part of the next submission.
+   * Handles the draft of a field that the user edited and then removed from the page. When the submitted form comes back with a validation
+   * error, that field is still missing. Its draft becomes an edit again, so that it counts as part of the next submission.
    * @param {Edit} draft @returns whether the draft has become an edit
    */
   const carryOn = (draft) => {
@@ -197,7 +207,10 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     return true;
   };
 
-  /** Whether a field shows a stored value, or an edit of it. @param {FieldId} id @param {unknown} stored */
+  /**
+   * Whether a field is up to date with the value `stored`: it shows that value, or an edit that started from that value.
+   * @param {FieldId} id @param {unknown} stored
+   */
   const reflects = (id, stored) => {
     const edit = edits.get(idOf(id));
     return edit ? isAlike(edit.value, stored) || isBasedOn(edit, stored) : isAlike(fields.get(idOf(id))?.value, stored);
@@ -224,9 +237,16 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       && openEdits().every((edit) => mustBeRepeated(edit) || (drafts?.isStored() && drafts.has(JSON.stringify(edit)))),
     /** The labels of the passwords and files that the user has entered. */
     toRepeat: () => openEdits().filter(mustBeRepeated).map(({ label, name = "" }) => label || name),
-    /** Records that the user has typed. If the field cannot be read, that alone counts as an edit. @param {FieldId} [field] */
+    /**
+     * Records that the user has typed. If the field is unknown or its value cannot be read, the form is assumed to have an edit that no
+     * draft preserves.
+     * @param {FieldId} [field]
+     */
     noteTyping: (field) => void (hasUnreadEdits ||= !field || !fields.has(idOf(field))),
-    /** @param {boolean} isAsStored whether fetching the form again has returned the same data */
+    /**
+     * Settles whether the form was rendered from the latest stored data, if that was still unknown.
+     * @param {boolean} isAsStored whether fetching the form again has returned the same data
+     */
     verify: (isAsStored) => void (isFresh ??= isAsStored),
 
     /** @param {Drafts} store the drafts of this user and this lock */
@@ -257,7 +277,11 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       return cause;
     },
 
-    /** A field has left the page. If the user removed it, as with the steps of a wizard, its edit is kept. @param {FieldId} field */
+    /**
+     * Records that a field has left the page. If the user's action removed it, as with the steps of a wizard, its edit stays an edit.
+     * Otherwise the edit becomes a draft.
+     * @param {FieldId} field
+     */
     remove(field, isByUser = false) {
       const edit = edits.get(idOf(field));
       if (edit && isByUser) edit.isRemoved = true;
@@ -268,7 +292,10 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       backUp();
     },
 
-    /** Keeps a value that the user may have entered on a page where the element did not run. @param {FieldId} id */
+    /**
+     * Records a field's present value as an edit, because the user may have entered it on an earlier page where `<rtm-lock>` did not run.
+     * @param {FieldId} id
+     */
     keepUnrecorded(id) {
       const field = fields.get(idOf(id));
       if (field && !edits.has(idOf(id))) put(editOf(field, { basis: rendering.basis }));
@@ -294,7 +321,8 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
     reflects,
 
     /**
-     * Rebases a field's edit after its stored value has changed without the field being rendered again.
+     * Makes `stored` the new starting point of a field's edit. Call it when the stored value has changed, but the field was not rendered
+     * again.
      * @param {FieldId} id @param {unknown} stored
      * @returns whether the field's present value is based on the new stored value
      */
@@ -314,7 +342,11 @@ export function createLedger(rendering, { isFresh, hasUnreadEdits = false }) {
       backUp();
     },
 
-    /** Applies the table at the top of this file to all drafts. @returns {Verdict[]} the drafts to show, the oldest first */
+    /**
+     * Compares all drafts with the form. Deletes those that were saved or contain a secret, and turns those that the form still shows
+     * unsaved back into edits. The table at the top of this file has the rules.
+     * @returns {Verdict[]} the drafts to show, the oldest first
+     */
     review() {
       listOf(drafts).filter(isSecret).forEach(discard);
       return listOf(drafts).reverse().filter((draft) => !absorb(draft)).reverse().map(judge);

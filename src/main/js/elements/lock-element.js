@@ -39,7 +39,7 @@ import { formView, nextWaiter, otherEditors } from "./view.js";
  * @property {ReturnType<typeof grantMemory>} memory
  * @property {() => void} end
  *
- * One rendering of the form.
+ * The element's state for one *rendering*, which is one copy of the form as the server produced it.
  * @typedef {object} Form
  * @property {Rendering} rendering
  * @property {import("./arrival.js").Arrival} arrival
@@ -48,7 +48,8 @@ import { formView, nextWaiter, otherEditors } from "./view.js";
  * @property {LockRef} ref
  * @property {string} [userId] absent until the user is known
  * @property {{ rendering: Rendering, wasSubmitted: boolean }} [former] the previous rendering, if its fields are still in place
- * @property {Rendering} [stored] what the server rendered for the same data, without submitted values and the changes of scripts
+ * @property {Rendering} [stored] a fetched copy of the form that was found to show the same data. Later checks compare with this copy,
+ *   because it contains neither submitted values nor changes made by scripts.
  * @property {Promise<unknown>} [fetched] the first request for the stored data
  * @property {boolean} mayReload whether the element may reload the page by itself. It never does so twice in a row, because two slow
  *   pages would pass the lock back and forth.
@@ -70,7 +71,10 @@ const TICKET_MS = 5000;
 const START_MS = 20_000;
 /** If an automatic reload has not replaced the form after this time, the element offers the reload button. */
 const RELOAD_MS = 5000;
-/** The pause between two fetches that look for fields that change by themselves. It is long enough for a timestamp in seconds to change. */
+/**
+ * To find hidden fields that change without a save, the element fetches the form twice, with this pause in between. It is long enough for a
+ * timestamp in seconds to change.
+ */
 const CLOCK_TICK_MS = 1000;
 
 /** @template T @param {Promise<T>} promise @param {number} ms @param {Error} error @returns {Promise<T>} */
@@ -185,7 +189,7 @@ export class RtmLockElement extends BaseElement {
       this.#lock = undefined;
     });
     watchClient(this, ({ rtm, outage, wasDown }) => {
-      // A new sign-in usually comes with a new anti-forgery token.
+      // If the user has just signed in again, fetch the form to renew its anti-forgery tokens, because a sign-in usually changes them.
       const hasSignedIn = this.#news.outage?.text === "tokenFailed" && outage?.text !== "tokenFailed";
       if (hasSignedIn && this.#form) this.#fetchLatest(this.#form).catch(() => {});
       // With `fail-open`, assume that the service is still down if the tab's last attempt failed, so that not every page waits for a
@@ -202,8 +206,9 @@ export class RtmLockElement extends BaseElement {
       const handle = this.#view.acceptsInput && !signal.aborted ? this.#lock?.handle : undefined;
       if (handle?.status !== "idle" || (!handle.state.error && this.#form?.ledger.hasEdits())) handle?.touch();
     };
-    // When a script changes a field in response to the user's input, only its first change counts as activity, because it may go on
-    // changing the field on a timer. With `lock-on-edit`, later changes still ask for the lock.
+    // Activity restarts the idle time of the lock. When a script changes a field in response to the user's input (the cause `answer`), only
+    // its first change counts as activity, because the script may go on changing the field on a timer. With `lock-on-edit`, later changes
+    // still ask for the lock if the page does not have it.
     let awaitsAnswer = true;
     return watchUserActions(this, {
       parts: () => this.#form?.edits.parts() ?? [],
@@ -229,7 +234,8 @@ export class RtmLockElement extends BaseElement {
   /** @param {RTM} rtm @param {LockRef} lock */
   #join(rtm, lock) {
     this.#lock?.end();
-    // A script may have moved the element in the page. With `lock-on-edit`, `#judge` must then ask for the lock again.
+    // The form already exists if a script has moved the element within the page. With `lock-on-edit`, the new handle does not ask for the
+    // lock by itself, so reset the flag to let `#judge` ask again.
     if (this.#form) this.#form.knowsOwner = false;
     const idleSeconds = this.#seconds("idle-seconds", IDLE_SECONDS);
     const { lockOnEdit, warnOnly } = this.#modes;
@@ -252,7 +258,8 @@ export class RtmLockElement extends BaseElement {
   /** @param {MutationRecord[]} [changes] */
   render(changes = []) {
     if (!this.#actions) return;
-    // Locking a widget or writing to it runs the app's listeners, which may change the element.
+    // Postpone a nested call. It can happen because rendering locks and writes to widgets, which runs the app's listeners, and those may
+    // change this element.
     if (this.#isRendering) return queueMicrotask(() => this.render(changes));
     const before = this.#view;
     this.#isRendering = true;
@@ -282,7 +289,7 @@ export class RtmLockElement extends BaseElement {
     if (form && this.#freshness.status === "stale") form.staleSince ??= Date.now();
     const { state, acceptsInput } = formView(this.#situation());
     if (state !== this.state) this.#news.failure = undefined;
-    // The user's last keystrokes may not have been read yet, and they can change the view.
+    // The form is becoming read-only, so read the user's last keystrokes now. They can affect the view, which is therefore computed again.
     if (!acceptsInput) actions.reset();
     this.#view = formView(this.#situation());
     if (form) form.wasReadOnly = !acceptsInput;
@@ -328,7 +335,10 @@ export class RtmLockElement extends BaseElement {
     };
   }
 
-  /** Returns the current rendering of the form. A new one begins when the form, its version, the lock or the user has changed. */
+  /**
+   * Returns the element's state for the form that it shows now. That state starts afresh when the `<form>` element, its version, the lock
+   * or the user has changed.
+   */
   #currentForm() {
     const { form: element, version } = identityOf(this);
     const known = this.#form;
@@ -336,15 +346,16 @@ export class RtmLockElement extends BaseElement {
     const isSameUser = !known?.userId || !this.#lock || known.userId === this.#lock.rtm.userId;
     const isInPlace = !!known && isSameLock && isSameUser && known.rendering.form === element;
     if (!isInPlace || known.rendering.version !== version) return this.#begin(isInPlace);
-    // Keep reading the rendered values again, because the app's scripts may still be building the form. Stop once the user edits, because
-    // some scripts copy the typed text into the form's HTML.
+    // Read the form's initial values again, because the app's scripts may still be building the form. Stop once the user edits, because
+    // some scripts copy the typed text into the form's HTML, where it would be mistaken for an initial value.
     const isUntouched = !known.ledger.hasEdits() && !this.#actions?.isActing();
     if (this.#freshness.status === "unknown" && !known.fetched && isUntouched) Object.assign(known.rendering, renderingOf(this));
     return known;
   }
 
   /**
-   * Updates the form's freshness from the state of the lock, and fetches the form again if only the server can say whether it is stale.
+   * Uses the state of the lock to decide whether the form still shows the stored data. If that is not enough to tell, it fetches the form
+   * from the server for comparison.
    * @param {Form} form @param {Lock} lock
    */
   #judge(form, { rtm, handle, owner, memory }) {
@@ -354,14 +365,15 @@ export class RtmLockElement extends BaseElement {
       this.#freshness = { ...this.#freshness, token: memory.read().token };
     }
     if (this.takeConfirmation()) this.confirmSave();
-    // The review can turn drafts back into edits, so it must happen before the view is computed.
+    // Comparing the drafts with the form can turn some of them back into edits, so it must happen before the view is computed.
     if (!form.arrival.mayHaveOldValues) form.ledger.review();
     form.hasWaited ||= handle.status === "waiting";
     form.mayReload ||= form.arrival.isForTurn && this.#freshness.status === "current";
     const { warnOnly, failOpen } = this.#modes;
     const editors = otherEditors(this.#situation());
     if (warnOnly || !handle.state.grant) {
-      // While the page's own request is unanswered, its new grant can look like that of another tab.
+      // Ignore `otherTab` while this page's acquire is unanswered. The event that names this user as the owner can arrive before the reply,
+      // and the page's own grant then looks like another tab's.
       const isInOtherTab = owner.state.otherTab && handle.status !== "pending";
       if (editors.length || isInOtherTab) this.#freshness = afterOtherEditor(this.#freshness);
       else if (owner.state.stale) this.#freshness = afterUnknownEditors(this.#freshness);
@@ -383,7 +395,7 @@ export class RtmLockElement extends BaseElement {
     form.others = others;
   }
 
-  /** @param {boolean} isInPlace only the version has changed */
+  /** Sets up the state for a newly rendered form. @param {boolean} isInPlace only the version has changed */
   #begin(isInPlace) {
     const [previous, ref, rendering] = [this.#form, this.#ref, renderingOf(this)];
     if (previous?.staleSince && !this.#modes.lockOnEdit) this.#lock?.handle.acquire();
@@ -430,7 +442,8 @@ export class RtmLockElement extends BaseElement {
     const isSame = showsSameData(rendering, latest);
     ledger.verify(isSame);
     if (!isSame && arrival.isUnrecorded) edits.keepUnrecorded(rendering, latest);
-    // After the page's own submission, a difference only means that the backend has altered a value.
+    // The version has changed while the old fields stayed in place, so the form is stale if they differ from the stored data. The exception
+    // is after the page's own submission, where a difference only means that the backend has altered a submitted value.
     if (former && !edits.reconcile(former.rendering, latest) && !former.wasSubmitted) {
       this.#freshness = withOldValues(this.#freshness);
       trailMemory(form.ref).write({ basis: (arrival.trail.basis = null) });
@@ -487,7 +500,9 @@ export class RtmLockElement extends BaseElement {
     this.render();
   }
 
-  /** The page is back from the back/forward cache, and the tab may have saved on a later page. */
+  /**
+   * Handles the page's return from the back/forward cache. The form must be checked again, because the user may have saved on a later page.
+   */
   #onRestored() {
     if (!this.#form) return;
     const { ledger, arrival, ref } = this.#form;

@@ -6,8 +6,8 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
 /** @template T @typedef {{ read: () => T, write: (change: T) => void }} Memory */
 
 /**
- * The entries need a limit, because a tab can stay open for months and shares its storage with the drafts and the app. This limit covers
- * far more pages than Back can reach.
+ * The maximum number of entries about locks in `sessionStorage`. A limit is needed because a tab can stay open for months, and shares that
+ * storage with the drafts and the app. This one covers far more pages than the Back button can reach.
  */
 const LOCK_ENTRIES_MAX = 2000;
 const LOCK_ENTRY = /^rtm-locks:(form|trail):/;

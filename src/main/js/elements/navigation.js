@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** How the document was opened. After Back, and in Firefox after a reload, a browser fills fields with the values that they had before. */
+/**
+ * Finds out how the document was opened. That matters because after Back, and in Firefox after a reload, the browser refills fields with
+ * their earlier values, which may be outdated.
+ */
 import { reloadMemory } from "./memory.js";
 
 // There is no document on a server, and jsdom has no navigation entries.
@@ -11,7 +14,10 @@ if (ownReload) reloadMemory.write({ type: undefined });
 /** @type {import("./arrival.js").Navigation | undefined} */
 let navigation = entry && { type: (entry.type !== "back_forward" && ownReload) || entry.type, isRedirected: entry.redirectCount > 0 };
 
-/** Resolves when the browser has restored the fields. @type {Promise<unknown>} */
+/**
+ * Resolves just after the page has loaded, by which time the browser has refilled any fields with their earlier values.
+ * @type {Promise<unknown>}
+ */
 export const restoration = new Promise((resolve) => {
   if (!entry) resolve(undefined);
   else if (document.readyState === "complete") setTimeout(resolve);
@@ -35,7 +41,7 @@ export function mayFollowSubmissionOf(form) {
   const { pathname, search } = new URL(previous?.url || document.referrer || "/", document.baseURI);
   // The referrer policy may have hidden the previous page's path, so a submission cannot be ruled out.
   if (!previous?.url && pathname === "/") return true;
-  // The form is sent to the address of its page, unless a button names another one.
+  // A form without `action` is sent to the URL of its own page, unless a button has a `formaction`.
   return pathname === here.pathname && (search === here.search || !!document.querySelector("[formaction]"));
 }
 
@@ -43,8 +49,9 @@ export function mayFollowSubmissionOf(form) {
 let expectsOwnNavigation = false;
 
 /**
- * The user can cancel the element's reload, for example at a `beforeunload` prompt. The next navigation therefore deletes the record of
- * that reload. Otherwise the next page would mistake the user's own reload for it, and trust the values that the browser has restored.
+ * `loadAgain` leaves a record that tells the next page that the element caused the reload. If the user cancels that reload, for example at
+ * a `beforeunload` prompt, the record stays behind, so this listener deletes it at the next navigation. Otherwise the next page would
+ * mistake a reload by the user for one by the element, and trust the field values that the browser has restored.
  */
 function onBeforeUnload() {
   if (!expectsOwnNavigation) reloadMemory.write({ type: undefined });

@@ -12,7 +12,8 @@ import { serviceMemory } from "./memory.js";
 /**
  * @typedef {object} Link
  * @property {RTM} [rtm]
- * @property {Line} [outage] only `unreachable` means that the service is down
+ * @property {Line} [outage] why the client is not connected. The text `unreachable` means that the service is down; the others mean that
+ *   the login token is missing or was refused.
  * @property {boolean} [wasDown] the tab's previous attempt to connect failed, and this page's first one has no result yet
  */
 
@@ -93,8 +94,9 @@ function use(rtm) {
 }
 
 /**
- * The client asks for a login token only once it has reached the service, so during an outage it cannot notice that the user has signed in
- * again. The token URL is therefore tried after each failed attempt to connect. Otherwise `fail-open` would stay blocked.
+ * Notices when a signed-out user signs in again while the lock service is down, by trying the token URL after each failed attempt to
+ * connect. The client would not notice, because it asks for a login token only once it has reached the service. A form with `fail-open`,
+ * which only a signed-in user may save during an outage, would then stay blocked.
  * @param {RTM} rtm @param {() => Promise<{ userId: string }>} fetchLogin
  */
 function watchForSignIn(rtm, fetchLogin) {

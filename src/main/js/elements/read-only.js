@@ -3,8 +3,9 @@
  * Keeps the user from changing the form of an element, while its text can still be selected and copied.
  *
  * A widget with `setReadOnly` locks itself. Other text fields become `readonly`, frames become `inert`, and controls for which HTML has no
- * such state get `aria-disabled`. It never touches `disabled`, which belongs to the app and would drop a field from the form's data. The
- * app's own value of the attribute is kept in a marker on the field, so it also survives the copies in Turbo's cache.
+ * such state get `aria-disabled`. This module never touches `disabled`, which belongs to the app and would drop a field from the form's
+ * data. The original value of an overwritten attribute is saved in the field's `data-rtm-locked`, so it can be restored even in a copy of
+ * the page from Turbo's cache.
  *
  * Widgets without an adapter are blocked too: the user's events reach only links, tabs and the app's own buttons.
  */
@@ -74,7 +75,11 @@ function undoOfWidget({ widget }) {
   return () => void (json && read() !== json && safely(() => widget.write?.(JSON.parse(json))));
 }
 
-/** Whether a button is in a toolbar, or next to an editor or a hidden field with no visible field nearby. @param {Element} button */
+/**
+ * Guesses whether a button is part of a widget, such as an editor's "Bold" button. That is assumed if it is in a toolbar, or next to an
+ * editor or a hidden field with no visible field nearby.
+ * @param {Element} button
+ */
 function belongsToWidget(button) {
   const wrappers = [button.parentElement, button.parentElement?.parentElement];
   return !!button.closest(TOOLBAR)?.closest("form") || wrappers.some((wrapper) => wrapper && !wrapper.querySelector("form")
@@ -90,8 +95,8 @@ const isShortcut = (event) =>
 export function createReadOnly(host, signal) {
   const root = /** @type {Document | ShadowRoot} */ (host.getRootNode());
   /**
-   * For each locked control, a function that puts its value back. A picker can open although its events are stopped, as it does for
-   * assistive technology.
+   * For each locked control, a function that puts its value back. Blocking events is not always enough: assistive technology, for example,
+   * can still open the picker of a select or a colour field and change the value.
    * @type {Map<Element, () => void>}
    */
   const undos = new Map();
@@ -128,7 +133,10 @@ export function createReadOnly(host, signal) {
     setTimeout(() => isFormLocked && all.forEach((undo) => undo()));
   };
 
-  /** @param {Event} event @param {Element} target @returns nothing to allow the event, or else whether to prevent its default too */
+  /**
+   * Decides whether to block an event in the read-only form.
+   * @param {Event} event @param {Element} target @returns nothing to allow the event, or else whether to prevent its default too
+   */
   const judge = (event, target) => {
     // Keep shortcuts from reaching an editor, but allow the browser's default action, such as copying.
     const isInEditor = !locksItself(target) && widgets.some(({ element }) => element.contains(target));

@@ -22,8 +22,8 @@ let requests = Promise.resolve();
 export const pendingRenderings = () => requests;
 
 /**
- * The form element and its version. A new rendering begins when either changes. Forms with `data-rtm-ignore` are skipped, because their
- * version belongs to another record.
+ * Returns the form inside an `<rtm-lock>`, and the value of its version field. When either changes, the form counts as newly rendered.
+ * Forms with `data-rtm-ignore` are skipped, because their version belongs to another record.
  * @param {Element} host
  */
 export const identityOf = (host) => ({
@@ -44,7 +44,10 @@ export function renderingOf(host) {
   /** A hash of the visible values. It omits multiple selects, because widgets may rebuild them before or after this script runs. */
   const values = hashOf(`${groups.filter(([name, [first]]) => visible.has(name) && !first.matches("[multiple]"))
     .map(([name]) => visible.get(name))}`);
-  /** Identifies the stored data. It omits hidden fields, which can differ between two renderings of the same data. */
+  /**
+   * Identifies the stored data behind the form: its version, or else a hash of its values. The hash omits hidden fields, which can differ
+   * each time the server renders the same data.
+   */
   const basis = version ?? hashOf(`${[...visible]}`);
   return { form, version, visible, hidden, values, basis };
 }
@@ -111,7 +114,8 @@ export function latestRenderingOf(host) {
 }
 
 /**
- * Whether the record and the form's rows are unchanged. A row that somebody has added is not a conflict.
+ * Whether a form's version still matches the server's latest one. A version has the format `RECORD` or `RECORD;rows=ROW.ROW…`. The record's
+ * version must be equal, and each of the form's rows must still be listed. A row that somebody has added is not a conflict.
  * @param {string} version @param {string | undefined} latest
  */
 export function isCurrentVersion(version, latest) {

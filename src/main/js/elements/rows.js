@@ -13,7 +13,8 @@ const TITLE_LENGTH_MAX = 60;
 export const rowIn = (name) => ROW.exec(name)?.[0];
 
 /**
- * The hidden fields of a row say which record it shows. Their values are hashed, because they become part of the key of a stored draft.
+ * Identifies each row of a list by the values of its hidden fields, such as the ID of its record. The values are hashed, because they
+ * become part of a draft's key in `sessionStorage`, where hidden values must not be stored.
  * @param {Field[]} fields @returns {Map<string | undefined, number[]>} by row
  */
 export function identitiesOfRows(fields) {

@@ -3,8 +3,9 @@
  * Delays each submission until there is a fresh ticket, and then repeats it with the same submitter. The listeners of the app, of Turbo
  * and of htmx see only the repetition. Requests that htmx makes without a submission are delayed in the same way.
  *
- * A double click posts a form only once, because the second request would carry an outdated version. Any later click posts it again,
- * because a page cannot tell whether the browser is still waiting for the response, or has got a download or a 204.
+ * A double click posts a form only once, because the second request would carry an outdated version. A separate, later click does post the
+ * form again. It cannot safely be blocked, because the page cannot tell whether the first request is still pending, or has ended with a
+ * download or a 204 response that left the page in place.
  */
 import { TICKET_FIELD, isGuardedBy, isIgnoredBy } from "./fields.js";
 
@@ -42,9 +43,15 @@ function submitAgain(/** @type {Element} */ form, /** @type {HTMLElement | null}
  */
 export function guardSubmits(host, { getTicket, onExempt }, signal) {
   const root = host.getRootNode();
-  /** Set while a request is being repeated. @type {{ ticket: string, submitter?: HTMLElement | null, event?: SubmitEvent } | undefined} */
+  /**
+   * Set while a submission that was held back for its ticket is being sent again, so that the listeners below let it pass.
+   * @type {{ ticket: string, submitter?: HTMLElement | null, event?: SubmitEvent } | undefined}
+   */
   let passing;
-  /** The form that has been posted since the latest single click. @type {Element | undefined} */
+  /**
+   * The form that has been posted since the latest single click. The second click of a double click must not post it again.
+   * @type {Element | undefined}
+   */
   let posted;
   /** Whether the browser is handling the second or a later click of a double click. */
   let isDoubleClick = false;
@@ -118,7 +125,8 @@ export function guardSubmits(host, { getTicket, onExempt }, signal) {
   // htmx 1 and 2
   /** @type {WeakSet<Event>} */
   const delayed = new WeakSet();
-  // An app that asks for a confirmation calls `issueRequest` itself, so that is where the ticket is fetched.
+  // Wrap `issueRequest`, which sends the request, so that it gets a ticket first. That also covers an app that shows its own confirmation
+  // dialog, and calls `issueRequest` later.
   listen("htmx:confirm", (event, source) => {
     const { verb, issueRequest, triggeringEvent } = event.detail;
     if (passing || !verb || verb === "get" || needsNoLock(triggeringEvent)) return;

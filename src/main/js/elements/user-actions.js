@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Distinguishes the user's changes from those of scripts, by reading the form before and after each user event. The events of editors
- * differ too much to rely on. Below, an *announcement* is a change event that a script or widget fires, and the cause `answer` means that a
- * script has made the change in response to the user.
+ * differ too much to rely on.
+ *
+ * A *part* is a field or a widget. An *action* is a user event, such as a key press or a click, and the short time after it. An
+ * *announcement* is a change event that a script or widget fires. The cause `answer` means that a script has made the change in response to
+ * the user.
  *
  * | a part changes | the cause |
  * | --- | --- |
- * | during an action that can reach it, or while its frame has the focus | user |
+ * | during an action that can affect it, or while its frame has the focus | user |
  * | later, and it is the widget in which the user acted last | answer |
  * | later, and the user has pressed a link or button that belongs to it alone, as for a pop-up window | answer |
  * | later with an announcement, as from a picker, and the user's latest action was not in another part | answer |
@@ -46,12 +49,23 @@ function isTyping(event, target) {
 /** @param {HTMLElement} host @param {Watched} form @param {AbortSignal} signal */
 export function watchUserActions(host, form, signal) {
   const root = /** @type {Document | ShadowRoot} */ (host.getRootNode());
-  /** The latest action, with no part if it was on a button or outside the form. @type {{ part?: Part, cause: Cause } | undefined} */
+  /**
+   * The user's latest action, such as a key press or a click. `part` is the field or widget in which it happened, and is absent if it was
+   * on a button or outside the form.
+   * @type {{ part?: Part, cause: Cause } | undefined}
+   */
   let latest;
-  /** Set while the latest action lasts. @type {ReturnType<typeof setTimeout> | undefined} */
+  /**
+   * Set for a short time after a user event. While it is set, changes of the form can be attributed to that event.
+   * @type {ReturnType<typeof setTimeout> | undefined}
+   */
   let timer;
   let hasTypedElsewhere = false;
-  /** The elements of the parts whose link or button the user has pressed. @type {Set<Element>} */
+  /**
+   * The fields and widgets next to which the user has pressed a link or button. That may have opened a pop-up window, which fills them in
+   * later.
+   * @type {Set<Element>}
+   */
   const opened = new Set();
 
   /** @param {Element} target */
@@ -68,14 +82,15 @@ export function watchUserActions(host, form, signal) {
   };
 
   /**
-   * Whether an action in `origin` can change `part`. One native field can fill in another, as a title fills in a slug.
+   * Whether the user's input in the field or widget `origin` can change `part`. A widget changes only itself, but one native field can fill
+   * in another, as a title fills in a slug. Without an `origin`, as for a click on a button, anything can change.
    * @param {Part | undefined} origin @param {Part} part
    */
   const reaches = (origin, part) => !origin || (origin.fields ? !!part.fields : origin.element === part.element);
   const hasFocusInFrame = (/** @type {Part} */ { element }) =>
     root.activeElement?.localName === "iframe" && element.contains(root.activeElement);
 
-  /** The page cannot see what is typed in a frame, so entering one counts as typing. */
+  /** Counts the focus in an iframe outside the form as typing there, because the page cannot see whether the user really types in it. */
   const noteOtherFrame = () => {
     let focused = root.activeElement ?? document.activeElement;
     while (focused?.shadowRoot?.activeElement) focused = focused.shadowRoot.activeElement;
@@ -108,7 +123,9 @@ export function watchUserActions(host, form, signal) {
     timer = undefined;
   };
 
-  /** Finishes the current action, and reads the parts that a pop-up window may have filled in without an event. */
+  /**
+   * Records the changes from the user's latest input now. Also reads the fields that a pop-up window may have filled in without an event.
+   */
   const flush = () => {
     finish();
     form.read(form.parts().filter(({ element }) => opened.has(element)), causeOf);
@@ -122,7 +139,9 @@ export function watchUserActions(host, form, signal) {
   };
 
   /**
-   * Begins an action. The form is read first, unless `hasChanged` says that the action has already changed the part.
+   * Begins an *action*: the short time after a user event, during which changes are attributed to that event. The form is read first, so
+   * that earlier changes by scripts are not included. With `hasChanged`, the event has already changed `part`, so that change is recorded
+   * as the action's own instead.
    * @param {Part | undefined} part @param {{ cause?: Cause, hasChanged?: boolean }} how
    */
   const begin = (part, { cause = "user", hasChanged = false }) => {
@@ -169,7 +188,8 @@ export function watchUserActions(host, form, signal) {
   for (const type of REPLACING_EVENTS) root.addEventListener(type, reset, { capture: true, signal });
   root.addEventListener("reset", () => setTimeout(readAround), { signal });
   for (const type of ["focus", "pagehide", "visibilitychange"]) addEventListener(type, flush, { signal });
-  // The window loses the focus when the user enters an iframe. Read that part now, because its own events do not arrive here.
+  // The window loses the focus when the user enters an iframe. Read the widget that contains the iframe now, before the user types, because
+  // the events inside an iframe do not reach this document.
   addEventListener("blur", () => form.read(form.parts().filter(hasFocusInFrame), () => (timer ? "user" : "script")), { signal });
   // A browser may update `activeElement` only after the event.
   addEventListener("blur", () => setTimeout(noteOtherFrame), { signal });
@@ -181,7 +201,7 @@ export function watchUserActions(host, form, signal) {
     isActing: () => !!timer,
     /** Whether the user has typed outside this element, and would lose that text in a reload. */
     hasTypedElsewhere: () => hasTypedElsewhere,
-    /** Reads all parts to pick up changes by scripts, unless a user's action is in progress. */
+    /** Reads all fields and widgets to pick up changes by scripts, unless a user's action is in progress. */
     refresh: () => void (timer || readAround(undefined)),
 
     /** @param {Part} part @param {() => void} write writes a draft into the part */

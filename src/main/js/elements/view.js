@@ -11,7 +11,8 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  *   label?: string }} Line
  * @typedef {typeof ACTIONS[number]} Action
  *
- * @typedef {{ lockOnEdit?: boolean, warnOnly?: boolean, failOpen?: boolean }} Modes the attributes of these names
+ * @typedef {{ lockOnEdit?: boolean, warnOnly?: boolean, failOpen?: boolean }} Modes whether the element has the attributes `lock-on-edit`,
+ *   `warn-only` and `fail-open`
  *
  * @typedef {object} Situation
  * @property {Modes} [modes]
@@ -21,7 +22,7 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {boolean} [hasEdits]
  * @property {number} [staleSince]
  * @property {boolean} [hasClaimed] the user has asked for the lock or taken it over, since the form was rendered
- * @property {string} [formerOwner] the owner behind whom the page has waited most recently
+ * @property {string} [formerOwner] the user who owned the lock when this page last waited for it
  * @property {HandleState} [handle] absent until there is a client
  * @property {OwnerState} [owner]
  * @property {Freshness} freshness
@@ -32,7 +33,7 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
  * @property {number} [confirming] how many requests wait for their ticket
  * @property {boolean} [isReplaceable] loading the latest version would lose none of the user's input
  * @property {boolean} [hasWaited] the page has waited for the lock since the form was rendered
- * @property {boolean} [mayHaveOldValues] see arrival.js
+ * @property {boolean} [mayHaveOldValues] the browser may have refilled the fields with outdated values, as it does after Back
  * @property {boolean} [isLoading] the element has just begun to load the latest version by itself
  * @property {boolean} [mayLoseEdits] not all that the user has entered is stored for the next page
  * @property {string[]} [toRepeat] the labels of the passwords and files that the user has entered
@@ -56,9 +57,15 @@ export const ACTIONS = /** @type {const} */ ([
   "reload", "keepEditing", "resume", "retry", "joinLine", "ask", "moveHere", "takeOver", "cancelTakeOver", "handOver",
 ]);
 
-/** A stale form normally gives up the lock after this time, which is long enough to see whether the former owner is waiting again. */
+/**
+ * A stale form cannot be saved, so it normally gives up the lock after this time. The delay is long enough to see whether the previous
+ * owner has joined the queue again, in which case `STALE_TURN_MS` applies instead.
+ */
 const STALE_RELEASE_MS = 3000;
-/** If giving up the lock would undo a take-over or a hand-over, the user has this long to load the latest version. */
+/**
+ * How long a stale form keeps the lock if giving it up would undo a take-over or a hand-over. This gives the user time to load the latest
+ * version.
+ */
 const STALE_TURN_MS = 20_000;
 
 /** @type {Record<NonNullable<HandleState["endCause"]>, TextName>} */
@@ -67,7 +74,10 @@ const END_WARNINGS = { IDLE: "idleWarning", REVOKED: "takeOverWarning", MAX_HOLD
 /** @param {string | undefined} userId @param {Profile | undefined} profile */
 export const nameOf = (userId, profile) => profile?.name || userId;
 
-/** The waiter to whom the owner can hand over: the first that has asked, or else the first. @param {HandleState} handle */
+/**
+ * The waiter who gets the lock if the owner hands it over: the first online waiter who has sent a message, or else the first online one.
+ * @param {HandleState} handle
+ */
 export function nextWaiter({ waiters }) {
   const online = waiters.filter((waiter) => waiter.online);
   return online.find(({ message }) => message) ?? online[0];
@@ -133,7 +143,7 @@ function whileHeld(situation, handle) {
     : view("checking", { text: "checking" }, { acceptsInput: !wasReadOnly });
   addOwnersNews(shown, handle);
   if (outage) shown.warnings.push(outage.text === "unreachable" ? { text: "offline" } : outage);
-  // The countdown ends when the form can no longer be saved.
+  // End the countdown early, when the form can no longer be saved: the service issues no tickets in the last seconds of a grant.
   return { ...shown, endsAt: endsAt && endCause !== "IDLE" ? endsAt - NO_TICKET_MS : endsAt };
 }
 
@@ -198,8 +208,8 @@ function mainView(situation) {
 }
 
 /**
- * Whether a form that accepts input may also be submitted. A user who may edit without the lock is not interrupted while the page gets the
- * lock and checks the form.
+ * Whether a form that accepts input may also be submitted. While the page is connecting or checking the form, it normally may not. The
+ * exceptions are the modes that allow editing without the lock, so that a user who is already editing is not interrupted.
  * @param {FormState} state @param {Situation} situation
  */
 function maySubmit(state, { modes: { lockOnEdit, warnOnly, failOpen } = {}, wasEditable }) {

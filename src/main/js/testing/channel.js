@@ -16,7 +16,7 @@ export class Channel {
   token = 0;
   /** The highest fencing token of any lock that has been removed. */
   removedToken = 0;
-  /** Counts the removals that have been scheduled. */
+  /** Counts how often the removal of a temporary lock has been scheduled. The count tells which locks have been unused longest. */
   removals = 0;
 
   /** @param {import("./service.js").Service} service @param {{ channel: string, channelType: string }} ref */
@@ -55,7 +55,7 @@ export class Channel {
     this.removedToken = Math.max(this.removedToken, lock.lastToken);
   }
 
-  /** Only channels with locks or storage count towards the limit. */
+  /** Throws if starting to use this channel would exceed `limits.channelsPerShard`. Only channels with locks or storage count. */
   checkRoomInShard() {
     const { channels, settings } = this.service;
     const isUsed = (/** @type {Channel} */ { locks, storage }) => locks.size > 0 || storage.items.size > 0;

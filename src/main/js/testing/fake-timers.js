@@ -2,9 +2,9 @@
 /** Replaces the global clocks and timers with ones that move only when a test advances them. */
 
 const TIMERS = ["setTimeout", "setInterval", "clearTimeout", "clearInterval"];
-/** What the SDK uses where zone.js has replaced `setTimeout`. */
+/** The global in which zone.js (Angular) keeps the native `setTimeout`. The SDK uses it if it exists, so it must be faked too. */
 const ZONE_TIMER = "__zone_symbol__setTimeout";
-/** The longest chain of promises that an arriving frame is expected to settle. */
+/** How many microtasks `settle` waits for. This must cover the longest chain of promise callbacks that a received frame can trigger. */
 const STEPS_MAX = 100;
 
 /** The clocks that have replaced the global one, the oldest first. @type {FakeTimers[]} */
@@ -15,7 +15,10 @@ export const settle = async () => {
   for (let step = 0; step < STEPS_MAX; step++) await undefined;
 };
 
-/** Has the shape of Node's timers. Code for browsers expects a number, but only passes it to `clearTimeout`. */
+/**
+ * What the fake `setTimeout` returns. It has `ref` and `unref`, like a timer of Node.js. Browser code expects a number instead, but works
+ * too, because it only passes the value to `clearTimeout`.
+ */
 class Timer {
   /** @param {() => void} run @param {number} due @param {number | undefined} everyMs */
   constructor(run, due, everyMs) {
@@ -59,7 +62,11 @@ export class FakeTimers {
     return this;
   }
 
-  /** Creates `setTimeout` or `setInterval`. A delay below 1 ms counts as 1 ms, so that time advances. @param {boolean} isRepeated */
+  /**
+   * Creates `setTimeout` or `setInterval`. An interval or a positive delay lasts at least 1 ms, so that a repeating timer cannot keep the
+   * time from advancing.
+   * @param {boolean} isRepeated
+   */
   starter(isRepeated) {
     return (/** @type {(...args: any[]) => void} */ run, /** @type {unknown} */ ms, /** @type {any[]} */ ...args) => {
       const delayMs = Number(ms) > 0 || isRepeated ? Math.max(Number(ms) || 0, 1) : 0;
@@ -84,7 +91,10 @@ export class FakeTimers {
     });
   }
 
-  /** Restores the replaced globals. If a later clock is still installed, that clock restores them when its turn comes. */
+  /**
+   * Restores the replaced globals. If another fake clock was installed after this one and is still active, the originals are handed to that
+   * clock instead, for its own `restore`.
+   */
   restore() {
     const index = installed.indexOf(this);
     if (index < 0) return;

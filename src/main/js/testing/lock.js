@@ -59,7 +59,7 @@ export class Lock {
     return this.owners.find((owner) => owner.session === session && !owner.isLeft);
   }
 
-  /** The grant that is kept for the next session of this user. */
+  /** The grant that `keepSeconds` reserves for this user after the owning session has left, if there is one. */
   keptFor(/** @type {Session} */ { userId }) {
     return this.owners.find(({ isLeft, keep, session }) => isLeft && keep?.isForUser && session.userId === userId);
   }
@@ -110,7 +110,10 @@ export class Lock {
     return Math.min(max, Math.max(min, seconds));
   }
 
-  /** A longer ttl applies at once, a shorter one from the next grant on. @param {any} request */
+  /**
+   * Changes the lock's settings. A longer ttl also applies to the current owners, but a shorter ttl only to later grants.
+   * @param {any} request
+   */
   update({ ttl, maxHoldSeconds, maxHolders, renewable }) {
     if (ttl !== undefined) this.ttl = this.ttlInRange(ttl);
     this.maxHolders = maxHolders ?? this.maxHolders;
@@ -130,7 +133,11 @@ export class Lock {
     return { maxHoldSeconds: maxHoldSeconds || undefined, maxHolders: maxHolders || undefined, renewable: renewable ? undefined : false };
   }
 
-  /** Whether an acquire renews a grant, reclaims a kept lock, or moves a lock between one user's sessions. @param {Waiter} waiter */
+  /**
+   * Whether the caller already has this lock, so that its acquire only renews a grant, reclaims a lock reserved with `keepSeconds`, or
+   * moves the lock from another session of the same user.
+   * @param {Waiter} waiter
+   */
   isHeldByCaller({ session, request }) {
     const isMove = request.takeOver?.own && this.owners[0]?.session.userId === session.userId;
     return !!(isMove || this.ownerOf(session) || this.keptFor(session));
@@ -183,7 +190,8 @@ export class Lock {
   }
 
   /**
-   * Ends a session's grant. Unless the lock is kept, waiters can get it at the end of the command.
+   * Ends a session's grant. Waiters can get the lock at the end of the current command, unless `keepSeconds` or `minHoldSeconds` keeps it
+   * taken.
    * @param {Owner} owner
    * @param {string} eventType
    * @param {string} cause
@@ -232,14 +240,17 @@ export class Lock {
     for (const owner of revoked) this.endOwnership(owner, "RELEASED", "REVOKED", { publisher, revocation });
   }
 
-  /** Marks the lock, so that the settlement at the end of the command checks whether a waiter can have it. */
+  /** Marks the lock as changed. At the end of the current command, `Settlement` checks whether a waiter can have each marked lock. */
   touch() {
     this.service.settlement.touched.push(this);
   }
 
   // Views
 
-  /** @param {Set<Waiter>} [deadlocked] for a view with the queue */
+  /**
+   * The lock's state, as `getLock` and snapshots list it. The queue is included only if `deadlocked` is passed.
+   * @param {Set<Waiter>} [deadlocked] the waiters to mark as deadlocked
+   */
   view(deadlocked) {
     const { owners, waiters } = this;
     const [owner] = owners;

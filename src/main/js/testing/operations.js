@@ -211,8 +211,11 @@ const checkMayOwn = (/** @type {Waiter} */ waiter) => {
   throw new Refusal(-14001, reason, { cause: "TOO_MANY_HELD" });
 };
 
-/** Whether half of all places are taken, and the user already has `limits.placesPerUser` of them.
- * @param {Waiter} waiter @param {{session: {userId: string}}[]} places @param {number} placesMax */
+/**
+ * Whether this user would crowd others out of a queue or a shared lock: at least half of its `placesMax` places are taken, and the user
+ * already has `limits.placesPerUser` of them.
+ * @param {Waiter} waiter @param {{session: {userId: string}}[]} places @param {number} placesMax
+ */
 const crowds = ({ service, session: { userId } }, places, placesMax) => {
   const { "limits.placesPerUser": ownMax } = service.settings;
   return ownMax > 0 && 2 * places.length >= placesMax && places.filter(({ session }) => session.userId === userId).length >= ownMax;
@@ -252,7 +255,8 @@ const checkMayWait = (waiter, busy) => {
 };
 
 /**
- * The session's wait for this lock, unless it comes from a later request than `acquireId`.
+ * Returns the session's waiter for this lock. A waiter from a later acquire than `acquireId` is ignored, so that a delayed request cannot
+ * cancel or change a newer wait.
  * @param {Lock} lock @param {Session} session @param {{ acquireId?: number }} request
  */
 const waitMeant = (lock, session, { acquireId = Infinity }) => {
@@ -288,7 +292,11 @@ const heirOf = (owner, to) => {
   throw lock.refusal(-14007, reason, "NOT_WAITING");
 };
 
-/** The grant that guards a write, or that a ticket proves. @param {Session} session @param {any} request @param {Channel} channel */
+/**
+ * Returns the session's grant of the lock that a write or a ticket request names. Throws if the session does not own that lock, or if the
+ * fencing token or the mode does not match.
+ * @param {Session} session @param {any} request @param {Channel} channel
+ */
 const guardOf = (session, { lockName, fencingToken, mode }, channel) => {
   const own = channel.locks.get(lockName)?.ownerOf(session);
   if (!own) throw new Refusal(-12008, `you do not own the lock '${lockName}'`);

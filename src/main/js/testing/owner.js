@@ -56,7 +56,10 @@ export class Owner {
     if (!this.isLeft) this.session.sendLoss(this.event("LOCK_LOST", { cause, ...revocation, timestamp: this.service.now }));
   }
 
-  /** Ends the grant because its ttl, its keep or its maximum hold time has run out. @param {string} cause */
+  /**
+   * Ends the grant because its ttl, its maximum hold time, or the time from `keepSeconds` or `minHoldSeconds` has run out.
+   * @param {string} cause
+   */
   expire(cause) {
     this.sendLoss(cause);
     this.lock.endOwnership(this, "EXPIRED", cause);
@@ -83,7 +86,7 @@ export class Owner {
     this.expiry = undefined;
   }
 
-  /** How long the lock stays with an owner that is away. */
+  /** The time until an owner that is offline or has left loses the lock. Undefined while the owner is online. */
   expiresInMs() {
     if (this.isOnline) return undefined;
     const keptUntil = this.isLeft || this.keep?.isForUser ? this.keptUntil() : 0;
@@ -113,7 +116,9 @@ export class Owner {
     });
   }
 
-  /** The lock's maximum hold time has changed. Restarts the time, and tells the owner if the grant had or has an end. */
+  /**
+   * Call this when the lock's maximum hold time has changed. Restarts the hold time, and tells the owner if there was or now is a limit.
+   */
   holdLimitChanged() {
     const hadEnd = this.endsAt < Infinity;
     this.restartHold();
@@ -138,7 +143,7 @@ export class Owner {
     if (this.session.isOnline && !this.isLeft) this.session.send(event);
   }
 
-  // The keep
+  // The time from `keepSeconds` or `minHoldSeconds`
 
   /**
    * Restarts the maximum hold time and the time from `keepSeconds` or `minHoldSeconds`.
@@ -151,7 +156,11 @@ export class Owner {
     if (ms) this.startKeep({ endsAt: this.service.now + ms, isForUser: !!keepSeconds });
   }
 
-  /** Inherits the times and the note of a grant that was kept for this user or has moved here. @param {Owner} kept */
+  /**
+   * Inherits the time limits and the note of the user's previous grant, which was reserved with `keepSeconds` or is being moved from
+   * another session.
+   * @param {Owner} kept
+   */
   continueGrant({ terms, keep, endsAt }) {
     this.terms.note ??= terms.note;
     this.terms.maxHoldSeconds = terms.maxHoldSeconds;
@@ -159,7 +168,10 @@ export class Owner {
     if (endsAt < Infinity) this.restartHold(endsAt);
   }
 
-  /** @param {{ endsAt: number, isForUser: boolean }} keep its `endsAt` becomes 0 when the time is over */
+  /**
+   * Starts the timer for `keepSeconds` (with `isForUser`) or `minHoldSeconds`.
+   * @param {{ endsAt: number, isForUser: boolean }} keep its `endsAt` becomes 0 when the time is over
+   */
   startKeep(keep) {
     this.keep = keep;
     this.keepEnd?.cancel();

@@ -4,7 +4,7 @@
 const NOTICE_MS = 250;
 const QUEUE_PUBLISHED_MAX = 20;
 export const OWNERS_SHOWN_MAX = 100;
-/** The waiting time is estimated from this many recent hold times. */
+/** The waiting time is estimated from the hold times of recent owners: at least `HOLDS_MIN` and at most `HOLDS_MAX` of them. */
 const HOLDS_MIN = 3;
 const HOLDS_MAX = 10;
 const SPREAD_MAX = 4;
@@ -18,7 +18,8 @@ export const estimateOf = (holds, owner, now) => {
   const sorted = [...holds].sort((a, b) => a - b);
   const at = (/** @type {number} */ part) => sorted[Math.floor(sorted.length * part)];
   const heldMs = now - owner.since;
-  // Valid until the owner has held the lock longer than any recent one. Rounded up, or the timer could fire too early again and again.
+  // The estimate is valid until the owner has held the lock longer than any recent owner. Round up, or the timer in `watchEstimate` could
+  // fire just before that moment, again and again.
   const validMs = Math.ceil(sorted[sorted.length - 1] - heldMs + 1);
   return at(0.75) > SPREAD_MAX * at(0.25) || validMs <= 0 ? undefined : { typicalMs: at(0.5), heldMs, validMs };
 };

@@ -6,12 +6,12 @@ import { CHECKS, Refusal, isObject, malformed, mismatch, operationOf, withoutNul
 export { Refusal };
 
 const RETRYABLE = [...UNDECIDED, BUSY];
-/** Storage has codes of its own for three errors. */
+/** Maps three error codes of lock operations to the codes that storage operations use for the same errors. */
 const STORAGE_CODES = /** @type {Record<number, number>} */ ({ [-14002]: -12018, [-14009]: -12019, [-14010]: -12020 });
 /** These operations accept `lockNames`, in which case the first name serves as `lockName`. */
 const LIST_OPERATIONS = ["acquireLock", "releaseLock", "commitLock"];
 
-/** A refusal by the gateway. Its reply does not repeat the channel and the lock. */
+/** A refusal that a real node makes in its gateway, where clients connect. Unlike other error replies, it names no channel or lock. */
 export class GatewayRefusal extends Refusal {}
 
 const isOperation = (/** @type {unknown} */ op) => typeof op === "string" && Object.hasOwn(CHECKS, op);
@@ -32,7 +32,8 @@ export const parse = (frame) => {
     throw malformed("the frame is not JSON");
   }
   if (!isObject(parsed)) throw malformed("a frame must be a single JSON object");
-  // Keep these nulls, so that they are refused. Without `data`, a removal removes every key, and without `ticket`, a write is unguarded.
+  // A null field normally counts as absent. Keep a null `data` or `ticket`, so that validation refuses it: without `data`, a removal would
+  // remove every key, and without `ticket` or `lockName`, a write would check no lock.
   return withoutNulls(parsed, "lockName" in parsed ? ["data"] : ["data", "ticket"]);
 };
 

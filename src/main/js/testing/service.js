@@ -3,7 +3,7 @@
  * The in-memory service. It handles connections and logins (protocol/sessions.md), and owns the sessions and channels.
  *
  * A connection has `deliver(frame)`, `endFromServer(code, reason)` and `ping()`, and calls `accept`, `receive`, `onPong` and `ended`.
- * Each call is one step, which delivers all frames that follow from it.
+ * Each of these calls runs synchronously, and passes all resulting frames to `deliver` before it returns.
  */
 import { Channel } from "./channel.js";
 import { Refusal, checkShape, parse, readRequest, refusalFrame } from "./requests.js";
@@ -28,13 +28,16 @@ const CLOSE_REASONS = {
 
 /** The longest time for which a reloading page keeps its locks. */
 export const RETURN_MS = 30_000;
-/** How long pongs alone keep the session of a visible page online. */
+/** How long a visible page stays online if it only answers pings, as it does while `alert` or `confirm` blocks its scripts. */
 const DIALOG_MS_MAX = 300_000;
-/** Delays the expiry of a closed page's locks, so that they end as released and not as expired. */
+/**
+ * A closed page's locks are released after a grace period. They cannot expire until this much later, so that subscribers see them as
+ * released and not as expired.
+ */
 const RELEASE_MARGIN_MS = 1000;
-/** When an owner gets a heartbeat, as fractions of the heartbeat interval. */
+/** A session that owns a lock gets extra heartbeats. These are the times of its heartbeats, as fractions of the normal interval. */
 const BEATS_OF_OWNER = [0, 0.4, 0.8, 1];
-/** The number of fencing tokens that a channel can issue per millisecond without running ahead of the clock. */
+/** Fencing tokens are derived from the clock: a new token is at least the time in milliseconds multiplied by this number. */
 const TOKENS_PER_MS = 1024;
 /** The longest delay of `setTimeout`. With a longer one, the timer fires immediately. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
@@ -69,7 +72,11 @@ export class Service {
   connections = new Set();
   /** By resume token. @type {Map<string, Session>} */
   sessions = new Map();
-  /** The users who were unreachable when the test stopped the service. Their clients end when they try to resume. @type {Set<unknown>} */
+  /**
+   * The users who were unreachable when the test stopped the service. When their clients try to resume a session, they get a close code
+   * that stops them from reconnecting.
+   * @type {Set<unknown>}
+   */
   stoppedUsers = new Set();
   /** @type {Map<string, Channel>} */
   channels = new Map();
@@ -81,7 +88,7 @@ export class Service {
   /** @type {Set<Timer>} */
   timers = new Set();
   serial = 0;
-  /** Counts the acquires. */
+  /** Counts the acquire requests, to number them in order of arrival. */
   arrivals = 0;
 
   constructor(settings = {}) {
@@ -190,7 +197,11 @@ export class Service {
     if (session && !session.isOnline) session.setOnline(true);
   }
 
-  /** Schedules the next tick, and the extra heartbeats that an owner gets before it. @param {Connection} connection */
+  /**
+   * Schedules the next `tick`, which checks the connection once per heartbeat interval. Until then, it sends extra heartbeats if the
+   * session owns a lock.
+   * @param {Connection} connection
+   */
   awaitTick(connection, part = 1) {
     const endOf = (/** @type {number} */ parts) => Math.round(this.settings["session.heartbeatMs"] * BEATS_OF_OWNER[parts]);
     connection.timer = this.after(endOf(part) - endOf(part - 1), () => {
@@ -235,7 +246,10 @@ export class Service {
     }
   }
 
-  /** Refuses a request that no shard has seen. @param {Connection} connection @param {any} frame @param {Refusal} refusal */
+  /**
+   * Sends an error reply for a request that was refused before it reached a channel. Such a reply is not cached for retries.
+   * @param {Connection} connection @param {any} frame @param {Refusal} refusal
+   */
   refuseFrame(connection, frame, refusal) {
     connection.deliver({ ...refusalFrame(frame, refusal), timestamp: this.now });
   }
@@ -282,7 +296,7 @@ export class Service {
     session.subscriptions.clear();
     if (former) this.close(former, TAKEN_OVER);
     for (const timer of session.timers.splice(0)) timer.cancel();
-    // The used token stays valid, because the reply may get lost.
+    // Invalidate the session's resume tokens, except the one just used. The client needs it again if the reply with the new token is lost.
     this.forget(session, used);
     const resumeToken = `r${++this.serial}`;
     this.sessions.set(resumeToken, session);

@@ -15,11 +15,15 @@ export class Session {
   keptUntil = 0;
   /** The resume token that the latest login used, and its `attempt`. */
   resumedBy = { token: "", attempt: 0 };
-  /** By id: the requests that wait, and the reply cache. */
+  /** The requests by ID: those that are still waiting, and answered ones with their reply, which is sent again if the client retries. */
   requests = new Map();
   /** The `subscribe` request by channel. */
   subscriptions = new Map();
-  /** The `LOCK_LOST` events that no heartbeat has acknowledged, each with the connection and heartbeat of its delivery. @type {any[]} */
+  /**
+   * The `LOCK_LOST` events that the client has not yet acknowledged with a heartbeat. Each records the connection on which it was sent
+   * (`at`), and the number of the last heartbeat sent before it (`beat`).
+   * @type {any[]}
+   */
   losses = [];
   /** @type {object[]} */
   outbox = [];
@@ -33,7 +37,7 @@ export class Session {
     this.userId = userId;
   }
 
-  /** What a node would read from the login token. */
+  /** The user's display name and avatar, which a real node would read from the login token. */
   get profile() {
     return this.service.profiles.get(this.userId);
   }
@@ -121,7 +125,8 @@ export class Session {
   }
 
   /**
-   * Sends a channel's event. The SDK's simulation overrides this to send a snapshot instead, as a node may.
+   * Sends an event of a subscribed channel. This is a separate method so that the SDK's simulation tests can override it to send a snapshot
+   * in place of the event, as a real node may.
    * @param {object} event @param {object} _channel
    */
   sendEvent(event, _channel) {
@@ -134,7 +139,7 @@ export class Session {
     if (isOnline) connection.deliver(frame);
   }
 
-  /** Sends what the session missed, its losses first. */
+  /** Sends what the session has missed while it was offline, starting with the `LOCK_LOST` events. */
   flush() {
     const { connection } = this;
     for (const loss of this.losses) {
@@ -142,7 +147,8 @@ export class Session {
       Object.assign(loss, { at: connection, beat: connection.beat });
     }
     for (const frame of this.outbox.splice(0)) connection.deliver(frame);
-    // The client repeats its requests now, however long it was away, so the age of cached replies is reset.
+    // The client is about to resend its unanswered requests. Reset the age of the cached replies, so that no request runs twice, however
+    // long the client was away.
     for (const request of this.requests.values()) request.repliedAt = this.service.now;
     for (const owner of this.grants()) {
       owner.warnIfEnding();

@@ -8,13 +8,20 @@ import { WaitGraph } from "./wait-graph.js";
 /** @typedef {import("./lock.js").Lock} Lock */
 
 export class Settlement {
-  /** The locks that may have room for a waiter, a take-over that is due, or a wait in a new cycle. @type {Lock[]} */
+  /**
+   * The locks that the current command has affected. `run` checks each for a waiter that can now have it, a take-over that is due, and a
+   * new deadlock.
+   * @type {Lock[]}
+   */
   touched = [];
   /** The owner that has left a lock in this command, and why. @type {Map<Lock, { previousOwner: string, cause: string }>} */
   formerOwners = new Map();
   /** The grants that this command is moving to another session of their user. @type {Map<Lock, import("./owner.js").Owner>} */
   movedGrants = new Map();
-  /** The waiter to whom an owner has released a lock. @type {import("./waiter.js").Waiter | undefined} */
+  /**
+   * The waiter to whom an owner has handed a lock over in this command. It gets the lock ahead of the queue.
+   * @type {import("./waiter.js").Waiter | undefined}
+   */
   heir = undefined;
 
   /** @param {import("./service.js").Service} service */
@@ -38,14 +45,20 @@ export class Settlement {
     this.reportDeadlocks(graphs);
   }
 
-  /** The grant that a new owner inherits through a move, if any. @param {import("./owner.js").Owner} owner */
+  /**
+   * If the user is moving the lock from another session to this new owner, returns the previous grant, whose time limits continue.
+   * @param {import("./owner.js").Owner} owner
+   */
   takeMovedGrant({ lock, session, isShared }) {
     const moved = this.movedGrants.get(lock);
     this.movedGrants.delete(lock);
     return moved?.session.userId === session.userId && !isShared ? moved : undefined;
   }
 
-  /** First come, first served, as long as there is room. A grant may touch further locks. */
+  /**
+   * Grants each affected lock to its waiters in queue order, as long as it has room. A grant may add more locks to `touched`, which this
+   * loop then visits too.
+   */
   grantInOrder() {
     for (const lock of this.touched) {
       const findNext = () => lock.waiters.find((waiter) => waiter.session.isOnline && !waiter.firstUnavailable());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The service as a test uses it: `index.d.ts` has its API. */
+/** Implements the methods of `LockService` with which a test controls the in-memory service. `index.d.ts` documents them. */
 import { OPERATOR } from "../base/request-rules.js";
 import { asName, asRef, withoutUnset } from "../base/values.js";
 import { FakeTimers, settle } from "./fake-timers.js";
@@ -127,7 +127,7 @@ export const createTestService = (RTM, options) => {
 
     async stop() {
       for (const connection of [...service.connections]) service.close(connection, TAKEN_OVER);
-      // With the service's own clock, the clients' timers are discarded together with it.
+      // With `fakeTimers`, unreachable clients need not be stopped, because their reconnect timers are discarded with the fake clock.
       if (!clock) await endUnreachableClients();
       await settle();
       for (const timer of service.timers) timer.cancel();

@@ -11,11 +11,12 @@
 /** @typedef {import("./lock.js").Lock} Lock @typedef {import("./session.js").Session} Session */
 /** @typedef {import("./waiter.js").Waiter} Waiter @typedef {Waiter | Session} Node */
 /**
- * @typedef {object} Need what a node waits for
+ * @typedef {object} Need one thing that a node of the graph (a waiter or a session) is waiting for
  * @property {Node[]} nodes
- * @property {number} spare how many of them may stay blocked, because a shared waiter needs only one free place
+ * @property {number} spare how many of `nodes` may stay blocked without blocking the waiting node. It is above 0 only for a shared lock,
+ *   where the waiter needs just one of the owners to leave.
  * @property {Lock} [lock] set if the nodes are the owners of this lock
- * @property {boolean} [isOrder] set if the node is the first waiter of a queue
+ * @property {boolean} [isOrder] set if `nodes` is the first waiter of a queue, which blocks only because it is ahead in line
  */
 /** @typedef {Map<Node, Need[]>} Graph */
 
@@ -48,7 +49,7 @@ const filter = (graph, isKept) =>
     [node, needs.map((need) => ({ ...need, nodes: need.nodes.filter((needed) => isKept(node, needed, need)) }))]));
 
 /**
- * Repeatedly removes the nodes that no remaining node blocks.
+ * Finds the waiters and sessions that can never proceed, by repeatedly removing from the graph those that nothing left in it blocks.
  * @param {Graph} graph @returns {Graph} the nodes that remain, with the needs that block them
  */
 const stuckIn = (graph) => {
@@ -66,7 +67,7 @@ export class WaitGraph {
 
   /** @param {import("./channel.js").Channel} channel */
   constructor({ locks }) {
-    /** In the order of their arrival. */
+    /** All waiters of the channel, in the order of their arrival. */
     this.waiters = [...new Set([...locks.values()].flatMap(({ waiters }) => waiters))].sort((a, b) => a.arrival - b.arrival);
     for (const waiter of this.waiters) {
       this.graph.set(waiter, waiter.locks.flatMap((lock) => needsAt(waiter, lock)));
@@ -83,7 +84,10 @@ export class WaitGraph {
     return locks.every((lock) => waiter.isKept(lock) || (lock.hasRoom(waiter) && isOnCycle(lock.nextWaiter()))) && isOnCycle(waiter);
   }
 
-  /** The waiters in a cycle of owners, each with the first owner in that cycle that blocks it. */
+  /**
+   * The deadlocked waiters: those in a cycle of sessions that wait for each other's locks. Each is returned with the lock and the first
+   * owner in that cycle that blocks it.
+   */
   deadlocks() {
     const ownership = stuckIn(filter(this.graph, (_node, _needed, { isOrder }) => !isOrder));
     const cycles = stuckIn(filter(ownership, (node, needed) => leadsTo(ownership, needed, node)));

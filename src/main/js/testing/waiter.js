@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An `acquireLock` until its reply, for one lock or several. It enters their queues only if it cannot have all of them at once. */
+/**
+ * An `acquireLock` request for one lock or several that has not been answered yet. It joins the locks' queues only if it cannot have all of
+ * them at once.
+ */
 
 /** @typedef {import("./lock.js").Lock} Lock @typedef {import("./owner.js").Owner} Owner */
 /** @typedef {{ noticeSeconds?: number, reason?: string, own?: boolean }} TakeOverTerms */
@@ -14,7 +17,10 @@ export class Waiter {
   /** The message of its latest `askForLock`. */
   message = "";
   isDeadlockReported = false;
-  /** It is ahead in the queue because of a take-over, even if a later take-over has replaced that one. */
+  /**
+   * Whether this waiter has jumped the queue with a take-over. It stays ahead of ordinary waiters even if another waiter's take-over
+   * replaces its own.
+   */
   isAhead = false;
 
   /** @param {import("./session.js").Session} session @param {any} request @param {Lock[]} locks */
@@ -45,7 +51,7 @@ export class Waiter {
 
   // Grants
 
-  /** Whether the lock is kept for this waiter's user, in which case the waiter gets it ahead of the queue. */
+  /** Whether the lock is reserved for this waiter's user by `keepSeconds`, in which case the waiter gets it ahead of the queue. */
   isKept(/** @type {Lock} */ lock) {
     return !this.isShared && !!lock.keptFor(this.session);
   }
@@ -73,7 +79,8 @@ export class Waiter {
       owner.lock.publish("ACQUIRED", { publisher: session.userId, ...this.service.settlement.formerOwners.get(owner.lock) }, owner);
       owner.warnIfEnding();
     }
-    // The session may now overtake requests for several locks that need one of these. After a shared grant, more shared waiters may join.
+    // Check the session's other waits again: it may now overtake a request for several locks that is blocked by a lock just granted. After
+    // a shared grant, check these locks again too, because more shared waiters may join.
     for (const lock of [...session.waiters().flatMap((waiter) => waiter.locks), ...(this.isShared ? locks : [])]) lock.touch();
   }
 
@@ -83,7 +90,10 @@ export class Waiter {
     for (const lock of this.locks) lock.notifier.changed();
   }
 
-  /** Renews the session's grants with the new terms. Throws unless it owns all the locks, in the requested mode. */
+  /**
+   * Handles an acquire by a session that is already an owner, by applying the request's options to its grants. Throws unless the session
+   * owns all the locks, in the requested mode.
+   */
   grantAgain() {
     const { session, request, locks } = this;
     const owners = locks.flatMap((lock) => lock.ownerOf(session) ?? []);
@@ -156,7 +166,7 @@ export class Waiter {
     queuesChanged(this.locks);
   }
 
-  /** The lock that a refusal names. */
+  /** The lock to name in an error reply: the first requested lock that has an owner, or else the first of all. */
   busyLock() {
     return this.locks.find(({ owners }) => owners.length) ?? this.locks[0];
   }
@@ -167,7 +177,7 @@ export class Waiter {
     for (const lock of this.locks) lock.touch();
   }
 
-  /** An offline waiter keeps its place as long as it would keep the lock with the shortest ttl. */
+  /** Call this when the session goes offline or comes back. An offline waiter loses its place after the shortest ttl of its locks. */
   presenceChanged() {
     const { locks, session } = this;
     const ttl = Math.min(...locks.map((lock) => lock.ttl));
@@ -193,7 +203,11 @@ export class Waiter {
     throw lock.refusal(-14007, reason, "BUSY");
   }
 
-  /** Replaces the lock's current take-over, if any. A repeated take-over never extends its notice. @param {TakeOverTerms} terms */
+  /**
+   * Starts this waiter's take-over, which replaces any other take-over of the lock. If the same waiter asks again, the owner's notice
+   * period can get shorter, but never longer.
+   * @param {TakeOverTerms} terms
+   */
   beginTakeOver({ noticeSeconds = 0, reason, own = false }) {
     const [lock] = this.locks;
     const { now } = this.service;

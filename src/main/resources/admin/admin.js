@@ -43,7 +43,7 @@ let timer;
 let lastRefresh = 0;
 let lastReplyMs;
 
-/** The number of names in the address of each view. */
+/** For each view, how many segments follow its name in the URL's hash. `#/channel/TYPE/CHANNEL`, for example, has two. */
 const NAME_COUNTS = { "": 0, user: 1, channel: 2, lock: 3 };
 
 /** Parses `#/lock/TYPE/CHANNEL/LOCK`, `#/channel/TYPE/CHANNEL` or `#/user/ID`. Any other address shows the overview, with a warning. */
@@ -198,7 +198,10 @@ function explanation() {
   return Object.fromEntries(Object.entries(texts).filter(([, text]) => text));
 }
 
-/** @param {{ why?: boolean, ban?: boolean }} asks the fields that the dialog has */
+/**
+ * Asks the operator to confirm an action, posts it to the API, and shows the result.
+ * @param {{ why?: boolean, ban?: boolean }} asks the fields that the dialog has
+ */
 async function run(title, text, verb, path, body = {}, asks = {}) {
   if (!(await confirmed(title, text, verb, asks))) return;
   try {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Relative: a proxy may serve this page under another path.
+// The API's URL is relative to this script, because a proxy may serve the page under another path.
 const ROOT = new URL("api/v1/", import.meta.url).href;
 const TOKEN = "rtm-locks.management.token";
 const TIMEOUT_MS = 8_000;
@@ -43,7 +43,10 @@ export function post(path, body) {
   return request(path, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
 }
 
-/** Fills in a path such as `users/{userId}`. A browser would remove the segments `.` and `..`, so the API takes those from the query. */
+/**
+ * Fills in a path such as `users/{userId}`. A browser would remove a name that is `.` or `..` from the path, so such a name is sent as a
+ * query parameter, with `_` in its place in the path.
+ */
 export function apiPath(template, names) {
   const query = new URLSearchParams();
   const path = template.replace(/\{(\w+)}/g, (_, parameter) => {
