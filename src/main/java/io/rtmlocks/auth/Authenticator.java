@@ -37,9 +37,10 @@ public interface Authenticator {
         }
 
         /**
-         * Checks the rights for a request, and adds what the shard needs to know from the token and the ticket.
+         * Checks that the client has the rights for a request, and returns the request to send to the shard. An acquire gets the login
+         * token's limits and the user's profile added. A storage write with a ticket is attributed to the ticket's user.
          *
-         * @param ticket the ticket that came with a storage write, null for none
+         * @param ticket the signed proof of lock ownership that came with a storage write; null for none
          * @throws LoginRefusedException if a right is missing, or the ticket is refused
          */
         public Request authorize(Request request, @Nullable String ticket, TicketVerifier tickets, long nowUtcMillis) {

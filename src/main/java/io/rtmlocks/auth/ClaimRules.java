@@ -46,7 +46,8 @@ public record ClaimRules(
 
     /**
      * A time between this value and {@link #MILLISECONDS_MAX} was probably given in milliseconds instead of seconds. Read as milliseconds,
-     * the range covers the years 2001 to 2286. The usual values for a token that should never expire lie outside it.
+     * the range covers the years 2001 to 2286. The far-future values that issuers commonly use to mean "never expires" lie outside this
+     * range, so they are not taken for that mistake.
      */
     private static final double MILLISECONDS_MIN = 1e12;
 
@@ -69,8 +70,9 @@ public record ClaimRules(
     }
 
     /**
-     * The rules for tokens that are signed with the shared secret. If an identity provider is configured too, these tokens come from the
-     * application's own backend, so neither the provider's rules nor the required claims apply to them.
+     * The rules for tokens that are signed with the shared secret. If an identity provider is configured as well, a token signed with the
+     * secret comes from the application's own backend and not from the provider, so the provider's rules and the required claims are left
+     * out.
      */
     ClaimRules forSecret() {
         return provider == null
@@ -157,15 +159,15 @@ public record ClaimRules(
     }
 
     /**
-     * Returns the token's {@code iat}. A time in the future is treated as unknown. Otherwise the token would seem newer than any sign-out
-     * of its user, and would never be refused for one.
+     * Returns the token's issue time ({@code iat}), treating a time in the future as unknown. Signing a user out invalidates the tokens
+     * issued until then, and a token dated in the future would otherwise escape that.
      */
     long issuedAtUtcMillis(JsonObject claims, long nowUtcMillis, long leewayMillis) {
         long issuedAt = claims.getValue("iat") instanceof Number seconds ? utcMillis(seconds) : 0;
         return issuedAt > 0 && issuedAt <= nowUtcMillis + leewayMillis ? issuedAt : Authenticator.Access.UNKNOWN;
     }
 
-    /** @return the expiry, including the leeway */
+    /** Returns the token's expiry time plus the leeway for clock differences. Refuses a token that has expired or lives too long. */
     long expiresAtUtcMillis(JsonObject claims, long nowUtcMillis, long leewayMillis) {
         if (!(claims.getValue("exp") instanceof Number seconds)) {
             throw invalid("the token has no expiry time (exp)");

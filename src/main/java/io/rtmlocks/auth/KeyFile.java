@@ -71,7 +71,7 @@ public final class KeyFile {
         watcher.watch(file);
     }
 
-    /** See {@link WatchedFile#reload}. */
+    /** Reads the file again, and returns whether the keys have changed. If the file is unusable, the old keys stay in use. Blocks. */
     boolean reload() {
         return file.reload();
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * event                          what happens
  * start, or the refresh is due   a fetch begins
  * a token has an unknown key     its login waits for the next fetch, or for the running one if that returns the key
- * tokens wait                    a fetch begins, but for this reason at most once every {@value #PAUSE_MILLIS} ms
+ * logins are waiting             a fetch begins, but logins can trigger one at most once every {@value #PAUSE_MILLIS} ms
  * a fetch brings a key set       it replaces the keys; the refresh is due after the configured time
  * that set has no usable key     there are no keys; the refresh is due after at most {@value #RETRY_MILLIS} ms
  * a fetch fails                  the keys stay; the refresh is due after at most {@value #RETRY_MILLIS} ms
@@ -47,9 +47,9 @@ public final class ProviderKeys {
     }
 
     /**
-     * A login that is waiting for an unknown key.
+     * A login whose token names an unknown key, and which waits for the provider's keys to be fetched again.
      *
-     * @param fetch the number of the first fetch that begins after the login has arrived
+     * @param fetch the number of the first fetch that begins after the login has arrived. The login waits no longer than for that fetch
      */
     private record Waiter(String keyId, long fetch, CompletableFuture<Boolean> isCurrent) {}
 
@@ -141,7 +141,10 @@ public final class ProviderKeys {
         return keys().stream().anyMatch(key -> keyId.equals(key.id()));
     }
 
-    /** Starts a scheduled refresh, unless another fetch has begun since the fetch with this number. */
+    /**
+     * Starts the refresh that was scheduled when fetch number {@code fetch} ended. Does nothing if a later fetch has begun in the meantime,
+     * because that fetch schedules its own refresh.
+     */
     synchronized void refreshAfter(long fetch) {
         if (fetch == fetches) {
             fetch();

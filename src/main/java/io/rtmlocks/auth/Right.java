@@ -36,7 +36,7 @@ enum Right {
     @Since(17)
     CREATE("create", Scope.LOCK);
 
-    /** The rights that {@code *} stands for. */
+    /** The rights that a rule such as {@code documents=*} grants with its wildcard. */
     static final List<Right> OF_SESSIONS = List.copyOf(EnumSet.range(SUBSCRIBE, STORAGE_WRITE));
 
     /** Whether the right concerns a whole channel or single locks. */

@@ -55,8 +55,9 @@ public record Rights(
     }
 
     /**
-     * The same rights, with the lines of the claim {@code atMost}.
+     * Returns a copy of these rights that also limits how many locks of a channel the user may own or wait for.
      *
+     * @param lines the entries of the token's claim {@code atMost}, each of the form {@code CHANNEL=NUMBER}
      * @throws IllegalArgumentException with the invalid line and the reason
      */
     public Rights atMost(List<String> lines) {
@@ -65,9 +66,12 @@ public record Rights(
     }
 
     /**
-     * Adds two restrictions to an acquire, for the shard to enforce. The first is the lowest {@code atMost} limit that matches the channel.
-     * The second is that a temporary lock stays temporary unless the client has the right {@code set}, because a permanent lock counts
-     * towards its channel's limit until somebody removes it. Other requests are returned unchanged.
+     * Adds two restrictions to an acquire, for the shard to enforce. Other requests are returned unchanged.
+     *
+     * <p>First, the user may own or wait for only as many locks of the channel as the lowest matching {@code atMost} limit allows.
+     *
+     * <p>Second, without the right {@code set}, the acquire cannot make a temporary lock (one that is removed when unused) permanent.
+     * Otherwise the client could fill the channel, because a permanent lock counts towards the channel's limit until somebody removes it.
      */
     public Request limited(Request request) {
         if (!(request instanceof Request.AcquireLock acquire)) {
@@ -177,8 +181,8 @@ public record Rights(
     }
 
     /**
-     * Whether the client may sign this user out. A rule must name {@code signOut} explicitly, because the tokens of ordinary browser
-     * clients often have unrestricted rights.
+     * Whether the client may sign this user out. A rule must name {@code signOut} explicitly. Unrestricted rights are not enough, because
+     * the tokens of ordinary browser clients often have them.
      */
     public boolean allowsSignOut(String userId) {
         return rules.stream().anyMatch(rule -> rule.allows(Right.SIGN_OUT, userId, ""));
@@ -210,12 +214,18 @@ public record Rights(
         return (long) Character.BYTES * glob.pattern().length();
     }
 
-    /** Whether there are so many rules that a node should limit the memory for them, and send other nodes only the rules that they need. */
+    /**
+     * Whether there are more rules than an ordinary token has. A node limits the memory for such large sets of rules, and sends a shard on
+     * another node only the rules that can match that shard's channels.
+     */
     public boolean isLarge() {
         return rules.size() + locksMax.size() > ORDINARY_RULES_MAX;
     }
 
-    /** Returns a smaller copy with which {@link #allowsRequest} gives the same answers for the channels that the predicate accepts. */
+    /**
+     * Returns a smaller copy for checking requests on only those channels that the predicate accepts. It leaves out the {@code atMost}
+     * limits and the rules that name another channel, so {@link #allowsRequest} still gives the same answers for the accepted channels.
+     */
     public Rights forChannels(Predicate<String> isMeant) {
         List<RightsRule> needed = rules.stream()
                 .filter(rule -> !rule.channelPattern().isLiteral()

@@ -15,13 +15,14 @@ import org.jspecify.annotations.Nullable;
  * A request to sign a user out, and the rules for which logins the resulting {@link UserBlock} refuses.
  *
  * <pre>
- * login                       | refused
- * ----------------------------+-----------------------------------------------------------------------------------------
- * any                         | until the ban ends, if there is one
- * a token with iat            | if iat is not after the sign-out, or after the iat of a token that the user's sessions had
- * a token without iat         | if it was issued before the sign-out, supposing that it lives as long as those tokens
- *   and no session was known  | always if the sign-out is strict, else never
- * no token (auth.mode none)   | no
+ * login                              | is it refused?
+ * -----------------------------------+---------------------------------------------------------------------------------------------
+ * any login during a ban             | yes
+ * a token with an issue time (iat)   | if it was issued no later than the sign-out, or than the newest token of the user's sessions
+ * a token without iat                | if it was issued before the sign-out. Its issue time is estimated as its expiry minus the
+ *                                    |   longest lifetime among the tokens of the user's sessions
+ * the same, but no session was known | there is no such estimate, so it is refused if the sign-out is strict
+ * no token (auth.mode none)          | no
  * </pre>
  *
  * @param banMillis for how long every login is refused, 0 for not at all
@@ -51,13 +52,14 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**
-     * How long the lifting of a block is remembered. A shard or a gateway that is unreachable may still have the old block, and would
-     * otherwise spread it again when it returns.
+     * How long the service remembers that a user was unblocked. A shard or a gateway that was unreachable at the time may still have the
+     * user's old block, and would otherwise spread that block again when it reconnects.
      */
     private static final long LIFTED_MILLIS = 24 * 3_600_000;
 
     /**
-     * Creates the block for this sign-out. The new block also refuses every login that the user's previous block refuses.
+     * Creates the block for this sign-out: the record that says which of the user's logins are refused from now on. The new block also
+     * refuses every login that the user's previous block refuses.
      *
      * @param former the present block of the user, if any
      * @param tokenLifeMillisMax the longest lifetime of a token. The block must last until all existing tokens have expired
@@ -81,8 +83,9 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
     }
 
     /**
-     * Estimates the lifetime of the user's tokens. The observed time is rounded up, because a lifetime is a whole number of seconds, and
-     * part of it has already passed when a client presents the token.
+     * Estimates the lifetime of the user's tokens, so that the issue time of a token without {@code iat} can be derived from its expiry.
+     * The longest remaining lifetime that was seen is rounded up to whole seconds, because a little of it had already passed when the
+     * client presented the token.
      */
     private long lifeMillis(@Nullable RefusedTokens before) {
         long formerMillis = before == null ? 0 : before.lifeMillis();

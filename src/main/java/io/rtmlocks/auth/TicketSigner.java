@@ -101,8 +101,8 @@ public final class TicketSigner {
     /**
      * Prepares a ticket for signing. Call {@link #refusal} first, to check that a ticket can be issued.
      *
-     * @param lock the view that the shard sent to the owner
-     * @param utcMillis the time of that view
+     * @param lock the state of the lock, from the shard's reply to the owner's request for a ticket
+     * @param utcMillis the time of that reply, from which the ticket's lifetime is counted
      * @param mayWriteStorage whether the user has the right to write to the storage of the channel
      * @return a task that signs the ticket. It may run on any thread, and takes a millisecond or more
      */

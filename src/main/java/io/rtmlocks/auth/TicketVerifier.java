@@ -32,8 +32,8 @@ public final class TicketVerifier {
     }
 
     /**
-     * Verifies the ticket, and returns a write that is attributed to the ticket's user, and succeeds only while that user still has the
-     * ticket's grant.
+     * Verifies a ticket (a signed proof that a user owns a lock), and returns a copy of the write that is attributed to that user. The
+     * shard accepts the copy only while the user still owns the lock with the ticket's fencing token.
      *
      * @throws LoginRefusedException if the ticket is invalid, or for another channel, or if its user has no right to write
      */

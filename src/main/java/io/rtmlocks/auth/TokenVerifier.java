@@ -68,8 +68,8 @@ public final class TokenVerifier {
      * @param user the value of the user claim
      * @param userId the user's id in this service, which is {@code user}, possibly prefixed with the issuer; see
      *     {@link ProviderRules#userId}
-     * @param issuedAtUtcMillis as in {@link Authenticator.Access}
-     * @param expiresAtUtcMillis the expiry, including the leeway
+     * @param issuedAtUtcMillis the token's {@code iat}; {@link Authenticator.Access#UNKNOWN} if it is missing or in the future
+     * @param expiresAtUtcMillis the expiry, plus the leeway for clock differences
      * @param claims all claims of the token
      */
     public record VerifiedToken(

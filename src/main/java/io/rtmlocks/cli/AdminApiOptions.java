@@ -59,7 +59,10 @@ final class AdminApiOptions extends ConsoleCommand {
         return send(path, null);
     }
 
-    /** Reads the named list page by page, up to a maximum number of entries. The result combines the {@link Gaps} of all pages. */
+    /**
+     * Reads the named list page by page, up to a maximum number of entries. The result also names every shard or node that failed to answer
+     * for any of the pages (its {@link Gaps}).
+     */
     JsonObject getAll(String list, String query, int entriesMax) throws FailedException, InterruptedException {
         JsonArray entries = new JsonArray();
         JsonObject page;
@@ -84,7 +87,7 @@ final class AdminApiOptions extends ConsoleCommand {
      * Prints a list of a reply as a table, or the whole reply as JSON.
      *
      * @param none the message for a list that is known to be empty
-     * @throws FailedException afterwards, as {@link #reportGaps} does
+     * @throws FailedException after printing, if the list is incomplete because a shard did not answer
      */
     void printList(
             JsonObject reply,
@@ -118,7 +121,10 @@ final class AdminApiOptions extends ConsoleCommand {
         err().println("There are more " + list + " than the first " + count + ". Raise --most, or use a filter.");
     }
 
-    /** Fails if the state of a shard is missing. Only warns if a node is down but other nodes lead its shards. */
+    /**
+     * Tells the user if a response is incomplete. Fails if a shard did not answer. If a node did not answer but all shards did, it only
+     * prints a warning.
+     */
     void reportGaps(Gaps gaps) throws FailedException {
         if (gaps.isComplete()) {
             return;
@@ -179,8 +185,8 @@ final class AdminApiOptions extends ConsoleCommand {
     }
 
     /**
-     * Fills in the names of a path such as {@code users/{userId}/unblock}, in their order. A proxy would remove the segments {@code .} and
-     * {@code ..}, so the API takes those from the query.
+     * Replaces the placeholders of a path such as {@code users/{userId}/unblock} with the given names, in order. A name that is {@code .}
+     * or {@code ..} is sent as a query parameter instead, with {@code _} in the path, because a proxy would remove such a path segment.
      */
     static String path(String template, String... names) {
         Iterator<String> remaining = List.of(names).iterator();

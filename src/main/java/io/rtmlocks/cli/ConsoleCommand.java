@@ -25,8 +25,8 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * The base of all commands: their environment, their output and their failures. A mixin extends it to share them with the command that
- * includes the mixin.
+ * The base class of all commands, which gives them access to environment variables, output streams and error reporting. Groups of options
+ * that several commands share (picocli mixins) extend it too, for the same access.
  */
 abstract class ConsoleCommand {
     /** The command has failed. The message is for the user: the reason and the next step. */
@@ -87,7 +87,10 @@ abstract class ConsoleCommand {
         return new Output(spec.commandLine().getErr());
     }
 
-    /** For a command whose output is its only result. Fails if the disk is full, or the reader of a pipe has exited. */
+    /**
+     * Fails if standard output could not be written, as when the disk is full or the reader of a pipe has exited. Commands whose only
+     * result is their output call this, so that they do not report success.
+     */
     void requireOutputWritten() throws FailedException {
         if (spec.commandLine().getOut().checkError()) {
             throw new FailedException("Could not write to standard output.");
@@ -109,7 +112,7 @@ abstract class ConsoleCommand {
         return token.isEmpty() ? null : token;
     }
 
-    /** The environment without its empty variables, which templates such as those of Docker Compose set in place of missing ones. */
+    /** The environment without its empty variables. Tools such as Docker Compose set a variable to an empty string if it has no value. */
     Map<String, String> nonEmptyVariables() {
         return environment().entrySet().stream()
                 .filter(each -> !each.getValue().isBlank())

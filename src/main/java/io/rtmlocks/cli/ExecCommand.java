@@ -153,10 +153,16 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     /** How long {@code --no-wait} waits for the service to answer. */
     private static final Duration NO_WAIT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The default minimum hold time with {@code --no-wait}. It covers the delay between machines that start the same job. */
+    /**
+     * The default minimum hold time with {@code --no-wait}. Machines start the same scheduled job at slightly different times, so without a
+     * minimum, a late machine could find the lock free again and repeat a short job.
+     */
     private static final Duration NO_WAIT_HOLD = Duration.ofSeconds(10);
 
-    /** The longest minimum hold that the service accepts. For a longer one, this process keeps running and holds the lock. */
+    /**
+     * The longest minimum hold time that the service can be asked to enforce. For a longer {@code --min-hold}, this process keeps running
+     * after the command has ended, and holds the lock itself.
+     */
     private static final Duration MIN_HOLD_OF_SERVICE_MAX = Duration.ofDays(1);
 
     @Option(
@@ -322,8 +328,8 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         LocksClient client = builder.open();
         AutoCloseable signals = ProcessSignals.listen(signal -> locked.onSignal(signal, client::close));
         try {
-            // Check the watchdog first. If there is none, acquiring would needlessly take the lock from its owner, or
-            // block it for the minimum hold time.
+            // The command must not run without the watchdog process, so check that before acquiring. Otherwise exec
+            // might take the lock from its owner, or block it for the minimum hold time, and then run nothing.
             awaitReady(watchdog);
             Grant grant = acquisition.acquire(client, names, acquireOptions(), !noWait);
             awaitReplacement(watchdog, grant);
@@ -357,7 +363,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    /** If the watchdog has died while {@code exec} was queued, waits for its replacement. The grant can expire in the meantime. */
+    /**
+     * If the watchdog process has died while {@code exec} was queued for the lock, waits for a new one to start. Fails if the lock has
+     * expired in the meantime.
+     */
     private void awaitReplacement(Watchdog watchdog, Grant grant) throws FailedException, InterruptedException {
         awaitReady(watchdog);
         if (grant.validFor().isZero()) {

@@ -11,31 +11,32 @@ import java.util.function.Consumer;
 
 /**
  * The state machine of {@code exec}. No transition blocks, so the lock is monitored in every state, and the command is always killed by the
- * lock's deadline.
+ * lock's deadline. The watchdog is a second process, which ends the command if {@code exec} itself dies.
  *
  * <pre>
- * state       | what happens                          | next        | effect
- * ------------+---------------------------------------+-------------+---------------------------------------------------
- * WAITING     | the lock is granted                   | RUNNING     | the command starts
- * WAITING     | a signal that ends a program          | LEAVING     | exec leaves the queue, and exits
- * RUNNING     | a signal other than SIGTERM           | RUNNING     | the command gets it, and decides
- * RUNNING     | SIGTERM, or the watchdog has failed   | TERMINATING | SIGTERM
- * RUNNING     | the lock is lost, or will be soon     | TERMINATING | SIGTERM; the loss is reported
- * RUNNING     | the command exits, and leaves others  | TERMINATING | SIGTERM, unless they may keep running
- * TERMINATING | the lock is taken away                | TERMINATING | the loss is reported
- * TERMINATING | the grace period is over              | KILLING     | SIGKILL
- * TERMINATING | the deadline of the lock has come     | KILLING     | SIGKILL; the loss is reported
- * KILLING     | a process survives, as those of sudo  | SURVIVED    | it is named; the lock is not released
- * SURVIVED    | the service ends the grant            | DONE        | the loss is reported
- * these four  | no process is left                    | HOLDING     | the watchdog is dismissed
- * HOLDING     | the minimum hold is over or left to   | DONE        | the lock is released
- *             |   the service, or the lock is lost    |             |
- * SURVIVED,   | SIGINT, SIGHUP or SIGTERM, except     | (exit)      | the lock is left to its ttl
- * HOLDING     |   Ctrl-C, which a survivor gets too   |             |
- * ------------+---------------------------------------+-------------+---------------------------------------------------
+ * state       | what happens                                       | next        | effect
+ * ------------+----------------------------------------------------+-------------+----------------------------------------------------
+ * WAITING     | the lock is granted                                | RUNNING     | the command starts
+ * WAITING     | exec gets a fatal signal, such as SIGINT           | LEAVING     | exec leaves the queue, and exits
+ * RUNNING     | exec gets a signal other than SIGTERM              | RUNNING     | the signal is passed on to the command
+ * RUNNING     | exec gets SIGTERM, or the watchdog has failed      | TERMINATING | the command gets SIGTERM
+ * RUNNING     | the lock is lost, or will be soon                  | TERMINATING | the command gets SIGTERM; the loss is reported
+ * RUNNING     | the command exits but leaves background processes, | TERMINATING | those processes get SIGTERM
+ *             |   and --leave-running is not set                   |             |
+ * TERMINATING | the lock is taken away                             | TERMINATING | the loss is reported
+ * TERMINATING | the grace period is over                           | KILLING     | the command gets SIGKILL
+ * TERMINATING | the lock is about to expire                        | KILLING     | the command gets SIGKILL; the loss is reported
+ * KILLING     | a process survives, such as one started by sudo    | SURVIVED    | exec prints its id, and does not release the lock
+ * SURVIVED    | the service ends the grant                         | DONE        | the loss is reported
+ * RUNNING to  | no process is left to wait for                     | HOLDING     | the watchdog is stopped
+ *   SURVIVED  |                                                    |             |
+ * HOLDING     | the minimum hold time is over, or the service will | DONE        | the lock is released
+ *             |   enforce the rest of it, or the lock is lost      |             |
+ * SURVIVED,   | exec gets SIGINT, SIGHUP or SIGTERM. In SURVIVED,  | (exit)      | the lock is not released, and expires after its ttl
+ *   HOLDING   |   Ctrl-C is left to the surviving process          |             |
  * </pre>
  *
- * It has neither a clock nor a thread: {@link LockedCommand} drives it. Not thread-safe.
+ * This class has neither a clock nor a thread: {@link LockedCommand} drives it. Not thread-safe.
  */
 final class ExecMachine {
     enum State {
@@ -56,7 +57,7 @@ final class ExecMachine {
         EXIT,
         PASS_TO_COMMAND,
         PASS_TO_ALL,
-        /** Pass it to the command, and suspend everything if that suspends the command. */
+        /** Pass the signal to the command. If that suspends the command, also suspend its other processes and {@code exec} itself. */
         FOLLOW_SUSPENSION,
         SUSPEND_ALL
     }
@@ -70,7 +71,7 @@ final class ExecMachine {
      */
     record Options(Duration grace, Duration minHold, boolean leavesRunning) {}
 
-    /** The processes of the command, and their watchdog. No method waits for a process. */
+    /** The processes of the command, and the watchdog process that ends them if {@code exec} dies. No method waits for a process. */
     interface Job {
         boolean hasExited();
 
@@ -82,7 +83,7 @@ final class ExecMachine {
 
         void kill();
 
-        /** Why the watchdog could not be replaced; empty while there is one. */
+        /** Why no new watchdog process could be started after the previous one died; empty if there has been no such failure. */
         Optional<String> watchdogFailure();
 
         void dismissWatchdog();
@@ -120,7 +121,7 @@ final class ExecMachine {
         return state;
     }
 
-    /** The exit status of {@code exec}; empty if it is that of the command. */
+    /** The exit status if {@code exec} has lost the lock or its watchdog. Otherwise empty, and the command's own exit status is used. */
     Optional<Integer> failure() {
         if (isLost) {
             return Optional.of(ExitStatus.LOCK_LOST);
@@ -161,8 +162,9 @@ final class ExecMachine {
     }
 
     /**
-     * If a process has survived SIGKILL, {@code exec} cannot suspend it either; only Ctrl-Z can. Other suspend signals are ignored in that
-     * state, because the process would keep running while the lock expired.
+     * Decides what to do about a signal that suspends a program, such as SIGTSTP. In the state SURVIVED, the command has a process that
+     * {@code exec} could not kill, and so cannot suspend either. If {@code exec} suspended itself then, that process would keep running
+     * while the lock expired, so the signal is ignored. Ctrl-Z is the exception, because the terminal sends it to that process too.
      */
     private Reaction onSuspendSignal(Received signal) {
         if (state == State.RUNNING) {
@@ -247,7 +249,10 @@ final class ExecMachine {
         }
     }
 
-    /** An unreachable service may still keep the lock for this session, so wait until it reports that the grant has ended. */
+    /**
+     * Waits until the processes that survived SIGKILL have exited, or the service reports that the grant has ended. Passing the local
+     * deadline is not enough to stop waiting, because an unreachable service may still be keeping the lock for this session.
+     */
     private void whileSurvived(long nowMillis, GrantWatch.Status grant, Job job) {
         List<String> running = job.running();
         if (running.isEmpty()) {

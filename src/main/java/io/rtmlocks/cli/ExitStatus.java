@@ -6,7 +6,7 @@ import io.rtmlocks.shard.storage.StorageException.FolderInUseException;
 
 /** The exit statuses of the process. The help of {@link RootCommand} and of {@link ExecCommand} lists them with their remedies. */
 final class ExitStatus {
-    /** Success. A node has drained after SIGTERM or SIGINT. */
+    /** Success. For a node, this means an orderly shutdown after SIGTERM or SIGINT. */
     static final int OK = 0;
 
     /** Failure. {@code health}: the node is not ready. */
@@ -18,13 +18,16 @@ final class ExitStatus {
     /** A node ran out of memory or threads. Java uses the same status with {@code -XX:+ExitOnOutOfMemoryError}. */
     static final int OUT_OF_MEMORY = 3;
 
-    /** A node cannot go on after an internal error, or without a part that it has lost. A restart helps. */
+    /** A node has stopped after an internal error, or because an essential component has failed. A restart helps. */
     static final int INTERNAL_ERROR = 70;
 
     /** A port or the data folder is in use, or a host name does not resolve. A later restart may help. */
     static final int RESOURCE_IN_USE = 69;
 
-    /** {@code exec}: the service is unreachable or has refused the request. The command may not be running anywhere. */
+    /**
+     * {@code exec}: the service is unreachable or has refused the request. Unlike with {@link #LOCK_BUSY}, the caller cannot assume that
+     * another machine is running the command.
+     */
     static final int SERVICE_UNAVAILABLE = 69;
 
     /** {@code exec}: no watchdog could be started, so the command was not started, or was terminated. */

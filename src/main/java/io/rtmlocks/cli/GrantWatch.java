@@ -11,14 +11,15 @@ import java.util.Set;
  * Computes the deadline by which the command must have ended. Warns early enough to terminate the command when the service is silent, or
  * when the maximum hold time or a take-over notice is running out. Only one thread at a time may poll it.
  *
- * <p>Before it gives a grant up, it asks the service about the lock, because heartbeats may be too rare for a short ttl.
+ * <p>Shortly before the command would have to be terminated, this class asks the service to confirm the grant. Heartbeats confirm it too,
+ * but may be too far apart for a short ttl.
  */
 final class GrantWatch {
     /**
      * What a poll has found.
      *
      * @param deadlineMillis when to kill the command, so that it has ended before the lock can pass on. If the lock was taken away without
-     *     notice, it is too late for that, so there is no deadline and the command gets its whole grace period
+     *     notice, it may already have a new owner, so there is no deadline and the command gets its whole grace period
      * @param isEnding whether it is time to terminate the command
      * @param isGone whether the service is known to have ended the grant
      * @param reason why the grant is ending, for the user
@@ -38,7 +39,10 @@ final class GrantWatch {
     /** A longer gap between two polls means that this process was suspended or stalled. */
     private static final long POLL_GAP_MILLIS_MAX = 1_000;
 
-    /** The service counts a minimum hold in whole seconds, and begins to count shortly before the command starts. */
+    /**
+     * By how much the service's minimum hold may fall short of {@code --min-hold} and still count as covering it. The two differ because
+     * the service counts in whole seconds, and starts counting shortly before the command starts.
+     */
     private static final long KEEP_TOLERANCE_MILLIS = 2_000;
 
     private final Grant grant;
@@ -58,7 +62,10 @@ final class GrantWatch {
     private Status status;
     private long polledMillis;
 
-    /** @param noticeMillis how long before its end an expiring grant is reported; at most half of the ttl, or of the time until its end */
+    /**
+     * @param noticeMillis how long before the grant ends the command should get SIGTERM. This is capped at half of the ttl, or at half of
+     *     the time that a maximum hold time or a take-over leaves
+     */
     GrantWatch(Grant grant, long noticeMillis, ServiceLink link, long nowMillis) {
         this.grant = grant;
         this.notice = ExpiryNotice.ofTtl(noticeMillis, grant.ttl().toMillis());
@@ -71,7 +78,8 @@ final class GrantWatch {
 
     Status poll(long nowMillis) {
         long remainingMillis = grant.validFor().toMillis();
-        // A late confirmation does not help, because the watchdog has killed the command at the deadline.
+        // After the deadline, the grant counts as lost even if the service has confirmed it since, because the watchdog
+        // process kills the command at the deadline.
         boolean isValid = remainingMillis > 0 && nowMillis < status.deadlineMillis;
         status = isValid ? whileValid(nowMillis, remainingMillis) : afterEnd(nowMillis);
         polledMillis = nowMillis;
@@ -83,8 +91,8 @@ final class GrantWatch {
         ExpiryNotice ofEnd = endNotice.of(endsInMillis);
         boolean isEndFirst = endsInMillis <= remainingMillis;
         ExpiryNotice first = isEndFirst ? ofEnd : notice;
-        // Checked separately, because with a grace period above the ttl, termination can be due while isEndFirst is
-        // still false.
+        // A maximum hold time or a take-over can require SIGTERM now even though the ttl would run out first
+        // (isEndFirst is false). That happens if the grace period is longer than the ttl.
         boolean isEndDue = ofEnd.isDue(endsInMillis);
         if (notice.beginCheckIfDue(remainingMillis)) {
             grant.confirm();
@@ -102,8 +110,9 @@ final class GrantWatch {
     }
 
     /**
-     * The service limits a minimum hold time to {@code lock.keepMaxSeconds}, so {@code exec} may have to hold the lock for the rest. If the
-     * limit is the lock's maximum hold time, holding it longer is impossible, and the minimum hold counts as covered.
+     * Returns until when the service would keep the lock taken if {@code exec} released it now. That can fall short of {@code --min-hold},
+     * because the service caps it at {@code lock.keepMaxSeconds}; {@code exec} then holds the lock itself. If the service keeps the lock up
+     * to its maximum hold time, {@code exec} could not hold it any longer either, so the result is {@link #NO_DEADLINE}.
      */
     private long keptUntilMillis(long nowMillis, long endsInMillis) {
         long keptMillis = grant.keptFor().toMillis();
@@ -115,8 +124,8 @@ final class GrantWatch {
     }
 
     /**
-     * The status of a grant that is no longer valid. The deadline stays that of the last poll, unless the lock was taken away. After the
-     * deadline has passed, the reason no longer changes either.
+     * The status of a grant that is no longer valid. The deadline for killing the command stays as it was at the last poll, except that a
+     * revoked or removed lock has no deadline. Once the deadline has passed, later reports do not change the reason shown to the user.
      */
     private Status afterEnd(long nowMillis) {
         String ended = cause;
@@ -150,11 +159,14 @@ final class GrantWatch {
     }
 
     /**
-     * Decides how early to terminate the command when a maximum hold time or a take-over is going to end the grant. The notice is at most
-     * half of the time that was left when the end became known.
+     * Decides how early to terminate the command when a maximum hold time or a take-over is going to end the grant. The notice, which is
+     * the time from SIGTERM to SIGKILL, is at most half of the time that was left when the end became known.
      */
     static final class EndNotice {
-        /** If the end moves by more than this between two polls, it counts as a new end. */
+        /**
+         * If the time until the grant's end changes by more than this between two polls, the end has been rescheduled, as by a take-over,
+         * and the time for SIGTERM is computed again.
+         */
         private static final long MOVE_MILLIS_MAX = 1_000;
 
         private final long noticeMillis;
@@ -166,7 +178,7 @@ final class GrantWatch {
             this.notice = new ExpiryNotice(noticeMillis, lastEndsInMillis);
         }
 
-        /** @param endsInMillis what the present poll has found, {@code Long.MAX_VALUE} for no end */
+        /** @param endsInMillis the time until a maximum hold time or a take-over ends the grant; {@code Long.MAX_VALUE} if neither does */
         ExpiryNotice of(long endsInMillis) {
             if (Math.abs(lastEndsInMillis - endsInMillis) > MOVE_MILLIS_MAX) {
                 notice = new ExpiryNotice(noticeMillis, endsInMillis);
@@ -181,19 +193,22 @@ final class GrantWatch {
         /** The command is terminated at most half a ttl before the grant expires, so that a brief network failure does not end it. */
         private static final int NOTICE_TTL_DIVISOR = 2;
 
-        /** Below this ttl, the notice is shorter, because the client may still be moving to another node after half of the ttl. */
+        /**
+         * With a ttl below this, the command is terminated at most a fifth of the ttl before the grant expires, instead of half. Half of a
+         * short ttl may not be enough for the client to reconnect to another node.
+         */
         private static final long LONG_TTL_MILLIS = 30_000;
 
         private static final int NOTICE_SHORT_TTL_DIVISOR = 5;
 
-        /** The time between the end of the notice and the end of the grant, for killing a process. */
+        /** The command gets SIGKILL up to this long before the grant ends, so that its processes are gone in time. */
         private static final long MARGIN_MILLIS_MAX = 300;
 
         private static final int MARGIN_TTL_DIVISOR = 10;
         private static final long CHECK_AHEAD_MILLIS_MAX = 2_000;
         private static final int CHECK_AHEAD_TTL_DIVISOR = 5;
 
-        /** Keeps the checks below the rate limit of a session. */
+        /** The minimum time between two requests to confirm the grant, which keeps them below the rate limit of a session. */
         private static final long CHECK_INTERVAL_MILLIS = 100;
 
         private final long marginMillis;
@@ -207,7 +222,10 @@ final class GrantWatch {
             this.checkAheadMillis = Math.min(CHECK_AHEAD_MILLIS_MAX, ttlMillis / CHECK_AHEAD_TTL_DIVISOR);
         }
 
-        /** The notice for a grant whose ttl is running out. It is short enough that the client can first try to resume at another node. */
+        /**
+         * Creates the schedule for a grant whose ttl is running out. It terminates the command late enough that the client can first try to
+         * resume its session at another node.
+         */
         static ExpiryNotice ofTtl(long noticeMillis, long ttlMillis) {
             long limitMillis = ttlMillis < LONG_TTL_MILLIS ? ttlMillis / NOTICE_SHORT_TTL_DIVISOR : noticeMillis;
             return new ExpiryNotice(Math.min(noticeMillis, limitMillis), ttlMillis);

@@ -66,8 +66,8 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
     }
 
     /**
-     * Sends the request with the JDK's own HTTP client. A container checks its own IP address every few seconds, and loading the full
-     * client would triple the CPU time of each check.
+     * Sends the request with the JDK's own HTTP client, which is enough for plain HTTP to an IP address. A container's health check runs
+     * this command every few seconds, and loading the Vert.x client would triple the CPU time of each run.
      */
     private static Answer askAddress(HttpUrl node, URI check) throws FailedException {
         try {

@@ -58,8 +58,8 @@ final class LockAcquisition {
     }
 
     /**
-     * Warns, once the request is queued, that this {@code exec} runs inside another one for the same lock. That is not an error, because
-     * the outer command does not necessarily wait for this one.
+     * Once the request is queued, warns of a possible deadlock: this {@code exec} was started by the command of an outer {@code exec} for
+     * the same lock. It is only a warning, because the outer command may finish without waiting for this process.
      */
     void warnOfOuterExec() {
         var unused =

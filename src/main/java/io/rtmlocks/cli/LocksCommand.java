@@ -89,7 +89,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         @Parameters(paramLabel = "CHANNEL/LOCK", description = "The channel and the name of the lock.")
         private String lock = "";
 
-        /** The path of the lock in the administration API, followed by that of an action. */
+        /** The path of the lock in the administration API, with the action appended, such as {@code /revoke}. */
         private String path(String action) {
             List<String> names = lockNames(lock);
             return AdminApiOptions.path(
@@ -246,7 +246,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         }
     }
 
-    /** The fields that identify a lock. Its displayed name does not, because names can contain slashes. */
+    /** The fields that identify a lock. The displayed name {@code CHANNEL/LOCK} is ambiguous, because both parts can contain slashes. */
     private static JsonObject namesOf(JsonObject lock) {
         JsonObject names = new JsonObject();
         List.of("channel", "channelType", "lockName").forEach(field -> names.put(field, lock.getString(field)));
@@ -279,7 +279,7 @@ final class LocksCommand extends ConsoleCommand implements Runnable {
         String path = target.path("/revoke");
         JsonObject body =
                 new JsonObject().put("owner", owner).put("reason", reason).put("revokedBy", revokedBy);
-        // A node of an earlier release refuses fields that it does not know.
+        // Leave out the options that were not given, because a node of an earlier release refuses unknown fields.
         body.getMap().values().removeIf(Objects::isNull);
         JsonObject response = admin.post(path, body);
         String others = otherOwners(response);

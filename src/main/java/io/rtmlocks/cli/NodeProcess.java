@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs one or more nodes in this process: starts them, prints {@code ready}, and drains them on SIGTERM or SIGINT. The process then ends
- * with {@link ExitStatus#OK}, even if draining has failed or took longer than {@value #DRAIN_TIMEOUT_SECONDS} seconds. See
- * {@link ProcessExit} for failures.
+ * with {@link ExitStatus#OK}, even if draining has failed or took longer than {@value #DRAIN_TIMEOUT_SECONDS} seconds. After a fatal
+ * internal error, {@link ProcessExit} halts the process without draining.
  *
  * @param configs the configuration of each node
  * @param demoNodes the nodes that the demo page lists
@@ -50,7 +50,7 @@ record NodeProcess(
     /** How long Java caches a DNS lookup. It is short because a node that restarts in a new container gets a new address. */
     private static final String NAME_CACHE_SECONDS = "3";
 
-    /** For how long an event loop runs tasks before it reads its connections again: Netty's minimum, instead of a second. */
+    /** How long an event loop may run queued tasks before it reads its connections again. This is Netty's minimum; the default is 1 s. */
     private static final String TASK_QUANTUM_MILLIS = "100";
 
     private static final String ANONYMOUS_WARNING = """
@@ -103,14 +103,14 @@ record NodeProcess(
             command.err().println("The node did not start within " + START_TIMEOUT_SECONDS + " s. See the log.");
             return ExitStatus.FAILED;
         } catch (RuntimeException | Error e) {
-            // This call comes first because it needs no free memory.
+            // Handle an Error first, with a call that needs no free memory, because the heap may be exhausted.
             Failures.endProcessIfError(e);
             Failures.endProcess("the main thread has failed", e);
             throw e;
         }
     }
 
-    /** Returns when a disk has failed, or an event loop stays blocked. The supervisor of the process then starts it again. */
+    /** Blocks until a disk has failed, or an event loop stays blocked. The process then exits, so that its supervisor can restart it. */
     private void awaitFailure(List<Node> nodes) throws InterruptedException {
         CountDownLatch failed = new CountDownLatch(1);
         nodes.forEach(node -> node.failed().toCompletionStage().thenRun(failed::countDown));
@@ -200,7 +200,10 @@ record NodeProcess(
         }
     }
 
-    /** Runs as shutdown hook. Halts, because the JVM would otherwise end with the status of the signal. */
+    /**
+     * The shutdown hook, which drains and closes the nodes. It then halts the JVM with status 0, because the exit status would otherwise be
+     * 128 plus the number of the signal.
+     */
     private static void drainAndHalt(List<Future<Node>> startingNodes, ProcessExit exit) {
         LogEvent.DRAINING.log(LOG);
         List<Node> nodes = startingNodes.stream()

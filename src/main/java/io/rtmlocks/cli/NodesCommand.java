@@ -139,12 +139,18 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
         return node.map(NodesCommand::shardsOf).orElse(Set.of());
     }
 
-    /** Whether the node has restarted. That is unknown while it is down, because it then has no incarnation. */
+    /**
+     * Whether the node has restarted, judging by its incarnation, a random id that changes with each start. A node that is down has an
+     * empty incarnation, and then the result is false.
+     */
     private static boolean isOther(String incarnation, String former) {
         return !incarnation.isEmpty() && !former.isEmpty() && !incarnation.equals(former);
     }
 
-    /** Fails if the queried node does not know where all replicas are, because the named node might then seem to have none. */
+    /**
+     * Looks up the named node in the cluster's list of nodes. Fails if that list lacks the location of some replicas, because the named
+     * node might then wrongly appear to have no replicas left.
+     */
     private static Optional<JsonObject> find(AdminApiOptions admin, String name)
             throws FailedException, InterruptedException {
         JsonObject listing = admin.get("nodes");

@@ -17,7 +17,8 @@ import org.slf4j.Marker;
  * Ends a process that runs nodes, after flushing its log. Until {@link #close}, it is installed as the exit of {@link Failures} and as the
  * handler of uncaught exceptions.
  *
- * <p>It halts on the thread that has failed. A shutdown hook would need a new thread, and would let the node go on meanwhile.
+ * <p>The thread that has failed halts the JVM directly, without running shutdown hooks. A hook would need a new thread, which may be
+ * impossible to start, and the broken node would keep running in the meantime.
  */
 final class ProcessExit implements Failures.Exit, AutoCloseable {
 
@@ -40,7 +41,7 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> Failures.onUncaught(failure));
         exit.logging.addConfigurationEventListener(exit.reconfiguration);
         exit.watchLog();
-        // Load the classes for ending the process now, because an exhausted heap has no room for them.
+        // This call ends nothing. It loads the classes for ending the process while the heap still has room for them.
         Failures.endProcessIfError(new Exception());
         return exit;
     }
@@ -50,7 +51,7 @@ final class ProcessExit implements Failures.Exit, AutoCloseable {
         logging.getTurboFilterList().addIfAbsent(outOfMemory);
     }
 
-    /** Other threads that fail wait here until the process has ended. */
+    /** Logs the reason and halts the process. The method is synchronized, so other threads that fail block until the process has ended. */
     @Override
     public synchronized void now(String reason, @Nullable Throwable cause) {
         if (reserve == null) {

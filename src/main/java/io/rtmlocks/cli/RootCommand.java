@@ -90,7 +90,10 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
         return root;
     }
 
-    /** The descriptors that {@code exec} passes on. There are none if the command is embedded in another program, which owns them. */
+    /**
+     * The inherited file descriptors that {@code exec} passes to its child process. There are none if this command line is embedded in
+     * another program, because the descriptors then belong to that program.
+     */
     InheritedDescriptors descriptors() {
         return isWholeProcess ? InheritedDescriptors.ofThisProcess() : InheritedDescriptors.NONE;
     }

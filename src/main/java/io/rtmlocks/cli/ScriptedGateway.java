@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * each reply. Heartbeats are sent automatically until the script stops them. Only connections from this machine are accepted.
  */
 final class ScriptedGateway {
-    /** A connection of the client, with the frames that the script has not taken yet. */
+    /** A connection of the client, with the received frames that {@link #nextFrame} has not returned yet. */
     private record Connected(ServerWebSocket socket, BlockingQueue<JsonObject> frames) {}
 
     static final long HEARTBEAT_MILLIS = 500;
@@ -63,7 +63,10 @@ final class ScriptedGateway {
         return next != null;
     }
 
-    /** The client may open spare connections, so the script sees a connection only from its first frame until it closes. */
+    /**
+     * Offers a connection to {@link #awaitConnection} once its first frame has arrived, and withdraws it when it closes. This skips the
+     * spare connections that a client may open but never use.
+     */
     private void onConnection(ServerWebSocket socket) {
         Connected connected = new Connected(socket, new LinkedBlockingQueue<>());
         AtomicBoolean isUsed = new AtomicBoolean();

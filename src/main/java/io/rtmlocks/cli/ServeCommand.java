@@ -34,7 +34,8 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
         ResolvedSettings resolved = config.resolve();
         Config settings = resolved.toConfig();
         settings.log().apply();
-        // Log rotation and certificate renewal send SIGHUP to ask for a reload. A terminal sends it when it closes.
+        // In the background, ignore SIGHUP, which tools for log rotation and certificate renewal send to ask for a
+        // reload. In the foreground, SIGHUP means that the terminal has closed, so it still stops the node.
         if (!ProcessSignals.isInForeground()) {
             ProcessSignals.onHangUp(() -> LogEvent.SIGHUP_IGNORED.log(LOG));
         }

@@ -26,7 +26,10 @@ final class TokenFile implements Supplier<String> {
         this.messages = messages;
     }
 
-    /** Whether the variable names a regular file. A pipe can be read only once, and may be the input of the command. */
+    /**
+     * Whether {@code RTM_LOGIN_TOKEN_FILE} names a regular file, which is safe to read again for a new token. A pipe is not: it can be read
+     * only once, and may also be the command's standard input.
+     */
     static boolean isNamedIn(Map<String, String> environment) {
         String name = environment.get(ExecVariable.RTM_LOGIN_TOKEN_FILE.name());
         return name != null && new File(name.strip()).isFile();

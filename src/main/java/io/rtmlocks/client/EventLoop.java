@@ -31,8 +31,9 @@ public interface EventLoop {
     default void endIdleUserThreads() {}
 
     /**
-     * Lets the thread end once the tasks already submitted have run. After that, {@link #execute} still runs a task, and
-     * {@link #schedule} has no effect.
+     * Called when the client closes. Lets the loop's thread end as soon as it is idle, and makes later calls of {@link #schedule} do
+     * nothing. {@link #execute} must keep working, so that a call to a closed client fails instead of hanging. The default implementation
+     * starts a short-lived replacement thread for such late tasks.
      */
     void stop();
 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param ticketKeysFile the file of private keys that sign tickets; if it is empty, a key is derived from the secret of the cluster
  * @param issuer the accepted issuers of tokens, separated by commas; empty for any
  * @param audience the accepted audiences of tokens, separated by commas; if it is empty, tokens must have none
- * @param trustUserClaim see {@link ProviderRules}
+ * @param trustUserClaim whether the operator vouches that a value of the user claim means the same person in all of the provider's tokens
  * @param requiredClaims further conditions that a token must meet, each in the syntax of {@link RequiredClaim}
  * @param tokenLifeMaxSeconds the longest accepted lifetime of a token; 0 for no limit
  * @param defaultAllow the rights of a token that has no {@code allow} claim: a list of rules, or the single word {@value #NO_RIGHTS}. If it

@@ -249,9 +249,9 @@ public record Config(
     }
 
     /**
-     * How long clients can rely on their locks when the service itself disconnects them, as in a restart. 0 means no longer than the ttl.
-     * That is the result for a node without a data folder, which forgets its locks when it restarts, and for a node that forgets sessions
-     * too soon, because that releases their locks.
+     * The reconnect window: how long clients keep their locks when the service itself disconnects them, as in a restart. A result of 0
+     * means that only each lock's ttl applies. It is 0 for a node without a data folder, which forgets its locks when it restarts. It is
+     * also 0 if {@code session.rememberedMs} is shorter than the window, because forgetting a session releases its locks.
      */
     public int returnMs() {
         return !data.dir.isEmpty() && session.rememberedMs >= Times.RETURN_MILLIS ? Times.RETURN_MILLIS : 0;

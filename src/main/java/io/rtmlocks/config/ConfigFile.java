@@ -31,7 +31,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  * not converted to a number. Unknown and duplicate settings are reported as problems.
  */
 final class ConfigFile {
-    /** Stands between the file and the line number in the source of a value. */
+    /** Separates the file name from the line number in the text that says where a value was set, as in "rtm-locks.yaml line 12". */
     static final String LINE = " line ";
 
     private static final Set<String> SECTIONS = Stream.concat(

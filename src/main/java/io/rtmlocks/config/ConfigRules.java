@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Checks that the settings of a node are consistent with each other. {@link ValueRule} checks each value on its own. */
 record ConfigRules(Config config, ResolvedSettings settings) {
-    /** One lost heartbeat must not take a client offline. */
+    /** The minimum number of heartbeat intervals in a timeout, so that one lost heartbeat does not take a client offline. */
     static final long HEARTBEATS_MIN = 2;
 
     /** Marks the invalid settings. */

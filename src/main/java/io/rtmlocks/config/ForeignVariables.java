@@ -32,8 +32,8 @@ final class ForeignVariables {
     /**
      * Whether the name shows that the variable is meant for another program.
      *
-     * @param settings the variables of all settings. One of them that is misspelt with the prefix for apps is not foreign, so that the
-     *     mistake is reported
+     * @param settings the variables of all settings. If a setting is mistakenly written with the prefix for apps, as in
+     *     {@code RTM_LOCKS_HTTP_PORT}, the result is false, so that the mistake is reported
      */
     static boolean isName(String variable, Set<String> settings) {
         boolean isOfApp = variable.startsWith(APP_PREFIX)

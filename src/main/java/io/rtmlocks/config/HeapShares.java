@@ -36,8 +36,8 @@ public record HeapShares(long heapBytes) {
     }
 
     /**
-     * The budget for the latest commands in the logs of all shards. The log of a large table can take more; that excess is included in the
-     * table's estimated size.
+     * The budget for the recent commands that all shards together keep in memory. A shard with a large lock table can keep more than its
+     * part. That excess is counted in the table's estimated size instead.
      */
     public long logBytes() {
         return heapBytes / LOG_DIVISOR;

@@ -46,7 +46,10 @@ public record LogSettings(String format, String level) {
         System.setProperty(LogLines.FORMAT_PROPERTY, isText ? "text" : LogLines.JSON);
     }
 
-    /** Since Java 22 {@code System.console()} is never null, unless {@code jdk.console} is {@code java.base}. */
+    /**
+     * Whether the process runs in a terminal. Since Java 22, {@code System.console()} can return a console even without a terminal. Setting
+     * {@code jdk.console} to {@code java.base} makes it return null in that case.
+     */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean isTerminal() {
         if (System.getProperty("jdk.console") == null) {

@@ -129,7 +129,10 @@ public final class ResolvedSettings {
         return value(key).source;
     }
 
-    /** The value in quotes. A secret is replaced by its length, and the parts of {@code auth.keysUrl} that can hold one are left out. */
+    /**
+     * The value in quotes, for display. A secret is replaced by its length. The user info and query of {@code auth.keysUrl} are hidden,
+     * because they can contain credentials.
+     */
     public String displayedValue(ConfigKey key) {
         String text = key == ConfigKey.AUTH_KEYS_URL ? withoutCredentials(value(key).text) : value(key).text;
         return key.isSecret() && !text.isEmpty() ? "(" + text.length() + " characters, not shown)" : '"' + text + '"';

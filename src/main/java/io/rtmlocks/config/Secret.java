@@ -32,7 +32,10 @@ public record Secret(String value, String verbatim, boolean isText) {
         return read(environment, variable, false);
     }
 
-    /** @param mayBeBinary whether to accept a binary file. That is safe only for a secret that no other program has to read */
+    /**
+     * @param mayBeBinary whether to accept a binary file. Allow that only for a secret that nodes alone use, because another program might
+     *     decode the bytes differently
+     */
     static Optional<Secret> read(Map<String, String> environment, String variable, boolean mayBeBinary) {
         String value = environment.get(variable);
         String fileName = environment.get(variable + FILE_SUFFIX);

@@ -10,9 +10,9 @@ import java.util.Map;
 /**
  * A secret that the node has read from a file, which a variable such as {@code RTM_MANAGEMENT_TOKEN_FILE} names.
  *
- * <p>Only the management token is reloaded, because a wrong token affects nobody but operators. The node cannot tell a wrong login secret
- * or cluster secret from a new one, and all nodes would load it at once, which would lock out all clients or split the cluster. A change to
- * any other secret is therefore only reported.
+ * <p>Only the management token is reloaded, because a wrong token affects nobody but operators. A change to any other secret is only
+ * reported. A node cannot tell a mistake from an intended change, so all nodes would load a wrong login secret or cluster secret at once,
+ * and lock out all clients or split the cluster.
  */
 public record SecretFile(ConfigKey key, Path file, Secret atStart) {
 

@@ -9,15 +9,20 @@ import java.util.function.Consumer;
  * is skipped instead.
  */
 public enum FailureScope {
-    /** One session's frame or effect failed. Its client resumes the session, which every shard then confirms again. */
+    /** Handling a message from or for one client failed. Its connection is closed, and the client reconnects and resumes its session. */
     CONNECTION,
-    /** A message between a gateway and a shard, or between nodes, is lost or half handled. The gateway starts a new stream. */
+    /**
+     * A message between a gateway and a shard, or between nodes, was lost or only partly handled. The gateway restarts its stream (its
+     * numbered sequence of messages with the shard), and sends its sessions and unanswered requests again.
+     */
     STREAM,
-    /** A leader failed to route effects, or in one of its timers. The shard gets a new leader. */
+    /**
+     * A shard's leader failed while sending replies and events, or in one of its timers. Its term ends, and the shard gets a new leader.
+     */
     TERM,
-    /** An entry could not be applied or stored. The shard's group replaces the replica; a single node restarts. */
+    /** A log entry could not be applied or stored. In a cluster, the failed replica is replaced. A single node restarts instead. */
     REPLICA,
-    /** Anything else. A periodic task runs again. */
+    /** Any other task failed. Nothing is shut down, and a periodic task still runs at its next interval. */
     TASK;
 
     /**

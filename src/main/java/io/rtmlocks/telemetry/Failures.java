@@ -17,13 +17,17 @@ import org.slf4j.LoggerFactory;
  * Logs and counts the unexpected failures of this process, and ends the process if a failure cannot be contained in a {@link FailureScope}.
  * Thread-safe.
  *
- * <p>The process ends only if it has {@linkplain #setExit set an exit}. Nodes that run within another program, such as a test, go on.
+ * <p>The process ends only if {@link #setExit} has installed an action for that. Nodes that are embedded in another program, such as a
+ * test, have no such action and keep running.
  */
 public final class Failures {
 
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
-    /** A constant, because Java creates the string of a mere literal at its first use, when the heap may have no room for it. */
+    /**
+     * This text is a constant so that it is allocated when the class loads. A literal in a method would be allocated at its first use, when
+     * the heap is already exhausted.
+     */
     private static final String OUT_OF_MEMORY = "Java ran out of memory or threads";
 
     /** Limits the search through a chain of causes, which can be cyclic. */
@@ -42,14 +46,14 @@ public final class Failures {
 
     private Failures() {}
 
-    /** @param newExit null for none */
+    /** Sets the action that ends the process after a fatal failure. With null, such a failure is only logged. */
     public static void setExit(@Nullable Exit newExit) {
         exit = newExit;
     }
 
     /**
-     * Ends the process at once, with a status that makes its supervisor start it again. For the loss of a part that the node cannot work
-     * without. Returns only if no exit is set.
+     * Ends the process at once, with a status that makes its supervisor start it again. Call this when an essential component has failed.
+     * If {@link #setExit} has installed no action, as in a test, this method only logs the reason.
      *
      * @param reason for the log, such as "Hazelcast has shut down"
      */
@@ -67,7 +71,10 @@ public final class Failures {
         LogEvent.NODE_FAILED.on(LOG).addKeyValue("why", reason).setCause(cause).log();
     }
 
-    /** Ends the process if the failure is an {@link Error} or was caused by one. For failures that are otherwise expected. */
+    /**
+     * Ends the process if the failure is an {@link Error} or was caused by one. Call this where ordinary exceptions are expected and
+     * handled, so that an {@code Error} is not swallowed along with them.
+     */
     public static void endProcessIfError(@Nullable Throwable failure) {
         if (hasCause(failure, Error.class)) {
             endProcess(isOutOfMemory(failure) ? OUT_OF_MEMORY : "an internal error", failure);
@@ -138,7 +145,7 @@ public final class Failures {
         });
     }
 
-    /** Runs a simulation, whose observer gets the failures of this thread in place of the log. */
+    /** Runs a simulation. While it runs, the failures reported on this thread go to the observer instead of the log. */
     public static void observe(BiConsumer<FailureScope, Throwable> observer, Runnable simulation) {
         BiConsumer<FailureScope, Throwable> outer = OBSERVER.get();
         OBSERVER.set(observer);

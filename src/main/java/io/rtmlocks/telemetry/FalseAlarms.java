@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * A log filter that drops one harmless error of Vert.x. For every message that is lost because the connection to another node has ended,
  * Vert.x logs that a promise was completed twice. The project handles lost messages itself.
  *
- * <p>The filter recognizes the error by its message and its stack: it is thrown in the connection to the other node, or without a frame of
- * this project. A promise that this project completes twice is still logged.
+ * <p>The filter recognizes the error by its message and its stack: the stack either contains Vert.x's class for connections to other nodes,
+ * or contains no class of this project. A promise that this project completes twice is still logged.
  *
- * <p>Vert.x does so up to version 5.2.5. Do not rename or move this class: users name it in their own {@code logback.xml}.
+ * <p>Vert.x logs this error up to version 5.2.5. Do not rename or move this class: users name it in their own {@code logback.xml}.
  */
 public final class FalseAlarms extends Filter<ILoggingEvent> {
 

@@ -52,7 +52,7 @@ public enum Limit {
         return setting;
     }
 
-    /** @return null unless a table has refused the request for a limit */
+    /** @return the limit for which the lock table has rejected a request; null if the rejection has another cause */
     public static @Nullable Limit of(Rejection rejection) {
         if (rejection.kind() == Rejection.Kind.METADATA_TOO_LARGE) {
             return METADATA_BYTES;

@@ -17,8 +17,8 @@ import java.util.function.BiConsumer;
 import org.slf4j.event.KeyValuePair;
 
 /**
- * Writes the log on a thread of its own, so that no other thread waits for a pipe or a disk. It goes in front of every appender, also those
- * of a user's {@code logback.xml}, and does so again when Logback rereads that file. Thread-safe.
+ * Writes the log on a thread of its own, so that no other thread waits for a pipe or a disk. It wraps every appender, including those from
+ * a user's {@code logback.xml}, and wraps them again when Logback rereads that file. Thread-safe.
  *
  * <p>When the queue is full, its oldest line is dropped and counted. Logback's {@code AsyncAppender} would drop the newest, which may be
  * the one that says why the process ends.
@@ -49,7 +49,7 @@ public final class LogQueue implements AutoCloseable {
         log = context.getLogger(LogQueue.class);
     }
 
-    /** Queues all lines of this configuration until {@link #close}. */
+    /** Routes all log lines of this Logback context through a new queue, until {@link #close} is called. */
     public static LogQueue install(LoggerContext context) {
         LogQueue queue = new LogQueue(context);
         queue.writer.setDaemon(true);

@@ -64,11 +64,11 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
     }
 
     /**
-     * A condition that holds.
+     * A problem that the node currently has.
      *
      * @param reason a sentence for the operator
-     * @param forMillis for how long it has held
-     * @param remainingMillis when it ends by itself; 0 if that is not known
+     * @param forMillis how long the problem has lasted so far
+     * @param remainingMillis the time until the problem ends by itself; 0 if that is not known
      */
     public record Problem(Condition condition, String reason, long forMillis, long remainingMillis)
             implements Described {
@@ -98,7 +98,7 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
         return problems.isEmpty() ? Status.READY : problems.get(0).condition.status;
     }
 
-    /** A limited node counts as ready. */
+    /** Whether the node is ready. That includes {@link Status#LIMITED}, in which it serves clients but may not grant locks. */
     public boolean isReady() {
         return status() != Status.NOT_READY;
     }

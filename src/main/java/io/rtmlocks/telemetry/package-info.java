@@ -7,9 +7,9 @@
  *
  * <ul>
  *   <li>a connection: {@code ClientSocket.runOrClose}, {@code EffectHandler}
- *   <li>a stream: {@code ShardStream.run}, {@code ShardLeader.onCommands}, {@code NodeBus}, {@code Outbox}
+ *   <li>a stream of messages: {@code ShardStream.run}, {@code ShardLeader.onCommands}, {@code NodeBus}, {@code Outbox}
  *   <li>a command: {@code UndoableTable}
- *   <li>a term: {@code ReplicaTable.runInTerm}
+ *   <li>a shard leader's term: {@code ReplicaTable.runInTerm}
  *   <li>a replica: {@code ScaledExecutor}, {@code DurableShardLog}, {@code LocalLog}
  *   <li>a task: {@code Failures.reportUncaught}
  *   <li>the process: {@code Failures.endProcess}

@@ -29,7 +29,10 @@ record EffectSender(TestClock clock, LockTable table, Map<String, MemorySession>
         }
     }
 
-    /** The other effects do not matter here, because the service in memory has one gateway, no rights and no disk. */
+    /**
+     * Turns an effect into frames for the session's client, or updates the session's list of grants. Kinds of effect that are not listed
+     * here are ignored, because the in-memory service has only one gateway, no rights and no disk.
+     */
     private void sendTo(MemorySession session, Effect effect) {
         if (effect instanceof Effect.Replied replied) {
             reply(session, replied);

@@ -45,7 +45,11 @@ final class MemoryGateway implements Transport {
     private static final int BROKEN = 1006;
     private static final int LEFT = 4001;
 
-    /** Keeps an expiry and a logout that are due together in a fixed order, as on a node. */
+    /**
+     * Separates two timers of a disconnected session that would otherwise be due at the same moment, as a real node does. If the client has
+     * left, its logout releases its locks before they can expire. If the client merely stays offline, the lock table's deadlines for the
+     * session pass before this gateway logs it out and forgets it.
+     */
     private static final long MARGIN_MILLIS = 1_000;
 
     private static final long REMEMBERED_MILLIS = TableLimits.STANDARD.sessionRetentionMillis() + MARGIN_MILLIS;
@@ -78,7 +82,7 @@ final class MemoryGateway implements Transport {
         clock.execute(() -> listener.onOpen(new MemorySocket(clock, this, listener)));
     }
 
-    // Commands of the test
+    // Actions that a test triggers through MemoryNode
 
     void revoke(String channel, String lockName) {
         apply(new Command.SessionOnline(OPERATOR, 1, OPERATOR, NAME));
@@ -275,7 +279,7 @@ final class MemoryGateway implements Transport {
         return applyWithoutSending(new Command.SessionOnline(session.id, ++session.epoch, session.userId, NAME));
     }
 
-    /** @param returnMillis the minimum time for which the session keeps its locks and waits */
+    /** @param returnMillis the minimum time for which the session keeps its locks and its places in queues; 0 if only the ttl applies */
     void goOffline(MemorySession session, long returnMillis) {
         session.isOnline = false;
         apply(new Command.SessionOffline(session.id, session.epoch, returnMillis));

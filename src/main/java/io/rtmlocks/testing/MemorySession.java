@@ -22,7 +22,7 @@ final class MemorySession {
 
     final Map<ChannelKey, Request.Subscribe> subscriptions = new HashMap<>();
 
-    /** Its grants, as the table reports them while the session is online. */
+    /** The locks that this session owns, as the lock table reports them while the session is online. */
     final Set<GrantRef> grants = new LinkedHashSet<>();
 
     long epoch;
@@ -33,14 +33,14 @@ final class MemorySession {
     @Nullable
     MemorySocket socket;
 
-    /** Cancels the logout of a session without a connection. */
+    /** Cancels the logout that was scheduled when the session lost its connection. */
     Runnable cancelLogout = () -> {};
 
     private String resumeToken = "";
     private long logins;
 
-    // The resume token and attempt number of the last login. That token stays valid, because the reply may have been
-    // lost.
+    // The resume token and attempt number that the client sent with its last login. This token stays valid, because the
+    // reply with the next token may have been lost.
     private @Nullable String usedToken;
     private int usedAttempt;
 

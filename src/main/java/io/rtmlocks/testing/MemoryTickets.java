@@ -37,7 +37,7 @@ final class MemoryTickets {
         return ticket;
     }
 
-    /** @return the write in the name of the ticket's user, or null unless this service has issued the ticket for that channel */
+    /** @return a copy of the write that is attributed to the ticket's user; null if the ticket is unknown or is for another channel */
     Request.@Nullable WriteMetadata authorize(Request.WriteMetadata write, String ticket) {
         TicketGrant grant = issued.get(ticket);
         if (grant == null || !grant.channel.equals(write.channel())) {

@@ -19,7 +19,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
     /** How long a command may take to suspend itself. An editor, for example, first restores the terminal. */
     private static final Duration SUSPEND_TIMEOUT = Duration.ofSeconds(2);
 
-    /** At most a tenth of the grace period is spent on finding out whether the whole job has already received SIGTERM. */
+    /** At most a tenth of the grace period is spent on finding out whether the whole process group has already received SIGTERM. */
     private static final int SPREAD_GRACE_DIVISOR = 10;
 
     private final Process process;
@@ -37,9 +37,9 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
     /**
      * Starts the command with the environment of this process, but without its login token.
      *
-     * @param command as {@link NativeText} decodes it
+     * @param command the program and its arguments, as decoded by {@link NativeText}
      * @param extraVariables variables to add; together their values are unique to this command
-     * @param watchdog one that is ready, and has a deadline
+     * @param watchdog ends the command if this process dies. It must already be running, and know the lock's deadline
      * @param grace the time between SIGTERM and SIGKILL if this process dies
      * @throws IOException if the command does not exist or is not executable
      */
@@ -83,7 +83,9 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         return watchdog;
     }
 
-    /** Sends SIGTERM to all processes of the command, except those that have just received it. Does not block. */
+    /**
+     * Sends SIGTERM to all processes of the command, except those that have just received it as part of the process group. Does not block.
+     */
     public void askToEnd(Duration grace) {
         Duration spread = Collections.min(List.of(GroupSignals.SPREAD, grace.dividedBy(SPREAD_GRACE_DIVISOR)));
         Runnable send =
@@ -91,7 +93,7 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         Watchdog.daemon("terminate", send).start();
     }
 
-    /** Passes a signal on to all processes of the command, except those that have just received it. */
+    /** Passes a signal on to all processes of the command, except those that have just received it as part of the process group. */
     public void signalAll(ProcessSignals.Kind signal) {
         passOn(signal, this::running);
     }
@@ -110,7 +112,10 @@ public class ChildProcess extends ProcessFamily implements AutoCloseable {
         }
     }
 
-    /** The receivers that still need the signal. If it was sent to the whole job, only the processes outside the job's process group do. */
+    /**
+     * Returns the receivers that have not had the signal yet. If it was sent to the whole process group of {@code exec}, these are only the
+     * processes outside that group.
+     */
     private Stream<ProcessHandle> lacking(
             ProcessSignals.Kind signal, Duration spread, Supplier<Set<ProcessHandle>> receivers) {
         boolean isForJob = groupSignals.includes(signal, spread);

@@ -13,18 +13,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a signal was sent to the whole job, as {@code timeout}, {@code systemctl stop} and CI runners do. The command has then got
- * it already, and a second one would make many programs abandon their clean-up.
+ * Tells whether a signal was sent to the whole job, meaning {@code exec} and all processes in its process group, as {@code timeout},
+ * {@code systemctl stop} and CI runners do. The command has then already received the signal, and passing it on a second time would make
+ * many programs abandon their clean-up.
  *
  * <p>A process cannot see who else has received a signal. An idle shell therefore runs in the same process group, and prints the name of
- * each signal that it gets. The shell also echoes every empty line, and that echo proves that it has printed all earlier signals. If the
- * shell cannot be started, no signal counts as sent to the job. Thread-safe.
+ * each signal that it gets. To be sure that it has read all those names, this class sends the shell an empty line and waits for the echo.
+ * If the shell cannot be started, no signal counts as sent to the job. Thread-safe.
  */
 final class GroupSignals implements AutoCloseable {
-    /** How long a sender may take to signal all processes of a job, one after another. */
+    /** How long a sender such as {@code systemctl stop} may take to signal {@code exec} and all its child processes, one after another. */
     static final Duration SPREAD = Duration.ofMillis(100);
 
-    /** How far apart the shell and this process may notice the same signal. */
+    /** If the helper shell and this process notice a signal within this time of each other, they count as having got the same signal. */
     private static final long LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final String SCRIPT = Stream.of(ProcessSignals.Kind.values())
@@ -75,7 +76,7 @@ final class GroupSignals implements AutoCloseable {
         }
     }
 
-    /** Whether the job has just received this signal, or receives it within the given time. Blocks for that time. */
+    /** Whether the whole process group has just received this signal, or receives it within the given time. Blocks for that time. */
     boolean includes(ProcessSignals.Kind signal, Duration spread) {
         if (shell == null || !signal.meaning().isFatal()) {
             return false;

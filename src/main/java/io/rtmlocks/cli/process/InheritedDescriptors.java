@@ -115,7 +115,9 @@ public final class InheritedDescriptors {
         this.descriptors = descriptors;
     }
 
-    /** To be called before this process opens files or connections of its own. */
+    /**
+     * Lists the inherited descriptors. Call this before the process opens files or connections, which could be taken for inherited ones.
+     */
     public static InheritedDescriptors ofThisProcess() {
         String[] numbers = PROCESS.resolve("fd").toFile().list();
         boolean hasBash = hasBash();
@@ -145,8 +147,8 @@ public final class InheritedDescriptors {
     }
 
     /**
-     * Opens the descriptors in a shell that is a child of this process. Their positions are read again, because other processes that share
-     * them may have moved them while {@code exec} was waiting for the lock.
+     * Returns the commands with which a child shell reopens the descriptors. The file positions are read afresh, because other processes
+     * that share the descriptors may have read or written while {@code exec} was waiting for the lock.
      */
     String shellCommands() {
         return descriptors.stream()
@@ -156,8 +158,8 @@ public final class InheritedDescriptors {
     }
 
     /**
-     * A file that was opened again has a position of its own. This moves the parent's position past what the command has appended, so that
-     * the parent does not overwrite it.
+     * Moves each inherited output descriptor to the end of its file. The command has written through a reopened descriptor with a separate
+     * position, so the process that started {@code exec} would otherwise overwrite the command's output with its next write.
      */
     public void skipWrittenBytes() {
         for (Descriptor each : descriptors) {

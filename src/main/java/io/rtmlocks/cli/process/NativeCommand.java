@@ -23,7 +23,10 @@ public final class NativeCommand {
     private static final List<String> UNBLOCKING = List.of("env", "--default-signal=QUIT", "--");
     private static final Pattern SHELL_VARIABLE = Pattern.compile("[A-Za-z_][A-Za-z0-9_]*");
 
-    /** The shell decodes its arguments and runs them. They come in pieces, because Linux limits the length of one argument. */
+    /**
+     * A shell script that joins its arguments, decodes their octal escapes, and runs the result as a command line. The line is split over
+     * several arguments, because Linux limits the length of each.
+     */
     private static final String RUN_OCTAL = "eval \"$(printf %b \"$@\")\"";
 
     private static final int PIECE_CHARS = 100_000;
@@ -77,7 +80,7 @@ public final class NativeCommand {
             InheritedDescriptors descriptors) {
         StringBuilder line = new StringBuilder(descriptors.shellCommands() + "exec ");
         line.append(isUnblockingSupported() ? String.join(" ", UNBLOCKING) : "env");
-        // Some shells drop variables whose names are not valid shell identifiers.
+        // Have env set the inherited variables whose names are not shell identifiers, because some shells drop them.
         Map<String, String> assigned = new HashMap<>(inherited);
         assigned.keySet().removeIf(SHELL_VARIABLE.asMatchPredicate());
         assigned.putAll(variables);

@@ -53,29 +53,35 @@ public class ProcessFamily {
     }
 
     /**
-     * Returns an extra environment variable that identifies the processes of the command. An inner {@code exec} for a second lock
-     * overwrites the marks, but not this variable, because its name is derived from the marks. The marks are still needed for a process
-     * that was given only the documented variables, as with {@code env -i} or {@code docker run -e}. The name does not begin with
-     * {@code RTM_}, because a node would take it for a setting.
+     * Returns an extra environment variable that identifies the command's processes even under a nested {@code exec}.
+     *
+     * <p>Processes are also recognized by the marks: documented variables such as {@code RTM_LOCK_NAME}, with this command's values. A
+     * nested {@code exec} for a second lock overwrites those, but not the extra variable, whose name contains a hash of the marks. The
+     * marks are still needed for a process that was given only the documented variables, as with {@code env -i} or {@code docker run -e}.
+     *
+     * <p>The name does not begin with {@code RTM_}, because a node would take it for a setting.
      */
     static Map<String, String> lastingVariable(List<byte[]> environmentMarks) {
         String value = environmentMarks.stream().map(HexFormat.of()::formatHex).collect(Collectors.joining("."));
         return Map.of("_RTM_EXEC_" + Integer.toHexString(value.hashCode()), value);
     }
 
-    /** Until this call, the processes of the command are recognized only by their environment. */
+    /** Records the command's process id. Until this call, its processes are recognized only by their environment. */
     final synchronized void onStarted(long processId) {
         ProcessHandle.of(processId).ifPresent(started::add);
     }
 
-    /** Records when the command was started. The time is taken just before the start, because the command may exit at once. */
+    /**
+     * Records when the command was started, in clock ticks since boot, so that older processes are not taken for its orphans. The caller
+     * reads the clock just before the start, because the command may exit before its own start time can be read.
+     */
     final synchronized void recordStartTime(long ticks) {
         startTicks = ticks;
     }
 
     /**
-     * The processes of the command that are running, itself included. Parents come before their children: a script whose child got a signal
-     * first would go on with its next line.
+     * The running processes of the command, including its main process. Parents come before their children, so that they are signalled
+     * first. Otherwise a shell script could see its child end, and run its next line.
      */
     public synchronized Set<ProcessHandle> running() {
         search();
@@ -87,7 +93,8 @@ public class ProcessFamily {
 
     /** Adds the command's new processes to {@link #started}, and removes those that have ended. */
     private void search() {
-        // Each call of ProcessHandle.descendants reads the whole process table, which takes seconds for a large family.
+        // Read the process table once and build the tree here. ProcessHandle.descendants reads the whole table on each
+        // call, which adds up to seconds for a command with many processes.
         List<ProcessHandle> all = ProcessHandle.allProcesses().toList();
         Map<ProcessHandle, List<ProcessHandle>> children = new HashMap<>();
         for (ProcessHandle each : all) {
@@ -101,7 +108,7 @@ public class ProcessFamily {
                 addWithDescendants(List.of(each), children);
             }
         }
-        // A zombie stays until its parent reaps it, which never happens in a container without an init process.
+        // Count zombies as ended, because in a container without an init process nobody may ever reap them.
         started.removeIf(each -> !each.isAlive()
                 || ProcessStatus.of(each.pid()).map(ProcessStatus::hasEnded).orElse(false));
     }
@@ -214,7 +221,7 @@ public class ProcessFamily {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
         Set<ProcessHandle> left = running();
-        // Counted from here, so that a slow search cannot use up the time before the first SIGKILL.
+        // Start the timeout only now, so that a slow search for processes cannot use it up before the first SIGKILL.
         long killEnd = System.nanoTime() + KILL_TIMEOUT.toNanos();
         for (; !left.isEmpty() && System.nanoTime() < killEnd; left = running()) {
             left.forEach(ProcessHandle::destroyForcibly);

@@ -18,14 +18,14 @@ public final class ProcessSignals {
     public enum Meaning {
         /** People and service managers send it to end a program. */
         END,
-        /** A program may handle it as a command of its own. Without a handler, it ends the program. */
+        /** A signal such as SIGUSR1, to which a program can give its own meaning. It ends a program that has no handler for it. */
         ORDER,
         /** A notification, which is ignored unless the program has a handler. */
         NEWS,
-        /** It suspends a program that does not expect it. */
+        /** A signal that suspends a program that has no handler for it. */
         SUSPEND;
 
-        /** Whether it ends a program that does not expect it. */
+        /** Whether the signal ends a program that has no handler for it. */
         public boolean isFatal() {
             return this == END || this == ORDER;
         }
@@ -114,7 +114,7 @@ public final class ProcessSignals {
         AutoCloseable unused = setHandler(Kind.HUP, type -> proxy(type, action));
     }
 
-    /** Ignores all these signals from now on. */
+    /** Ignores every signal in {@link Kind} from now on. */
     static void ignoreAll() {
         for (Kind kind : Kind.values()) {
             AutoCloseable unused =

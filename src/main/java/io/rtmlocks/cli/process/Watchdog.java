@@ -16,14 +16,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a {@link WatchdogProcess} running beside {@code exec}, and tells it what to watch. Thread-safe.
+ * Keeps a {@link WatchdogProcess} running beside {@code exec}, and tells it what to watch. That process ends the user's command if
+ * {@code exec} dies or is suspended for too long. Thread-safe.
  *
  * <pre>
  * state    | what happens                      | next      | effect
  * ---------+-----------------------------------+-----------+-----------------------------------------------
  * starting | the process reports that it runs  | ready     | a command may start
  * starting | it ends, or stays silent too long | failed    | no command may start, and one that runs must end
- * ready    | the process ends                  | starting  | a new process gets all orders so far
+ * ready    | the process ends                  | starting  | a new process starts, and is told what to watch
  * any      | {@link #dismiss}                  | dismissed | the process is killed
  * </pre>
  */
@@ -50,7 +51,7 @@ public final class Watchdog {
     private boolean isDismissed;
 
     /**
-     * @param program see {@link WatchdogProcess#program}
+     * @param program the command line that starts the watchdog process, from {@link WatchdogProcess#program}
      * @param messages receives the messages for the user; must not block
      */
     public Watchdog(ProcessBuilder program, Consumer<String> messages) {
@@ -151,9 +152,10 @@ public final class Watchdog {
     }
 
     /**
-     * Announces a command before it is started, so that it is also found if this process dies or is stopped before {@link #watch}.
+     * Tells the watchdog how to recognize a command that is about to start. The watchdog can then find the command even if this process
+     * dies or is suspended before {@link #watch} has sent the process id.
      *
-     * @param environmentMarks see {@link ProcessFamily}
+     * @param environmentMarks the environment variables, as {@code NAME=value}, that identify the command's processes
      * @param grace the time between SIGTERM and SIGKILL
      */
     synchronized void expect(List<byte[]> environmentMarks, Duration grace) {
@@ -163,7 +165,7 @@ public final class Watchdog {
         }
     }
 
-    /** Passes the value on to {@link ProcessFamily#recordStartTime}. Call this after {@link #expect}. */
+    /** Tells the watchdog process when the command was started, in clock ticks since boot. Call this after {@link #expect}. */
     void recordStartTime(long ticks) {
         send(WatchdogProcess.START_TIME + ticks);
     }

@@ -39,7 +39,7 @@ public final class WatchdogProcess {
     private static final List<String> JAVA_OPTION_VARIABLES = List.of(
             "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS", "OPENJ9_JAVA_OPTIONS", "IBM_JAVA_OPTIONS");
 
-    /** How long a command that was being started when {@code exec} died may take to appear. */
+    /** How long to keep looking for the command's process if {@code exec} died while starting it, before it could send the process id. */
     private static final Duration APPEARANCE_TIMEOUT = Duration.ofSeconds(2);
 
     /** The deadline is checked this often, because timers stand still while the machine sleeps. */
@@ -147,7 +147,7 @@ public final class WatchdogProcess {
         }
     }
 
-    /** If this process were named java, {@code killall -9 java} would end it together with {@code exec}. */
+    /** Renames this process from "java", so that {@code killall -9 java} does not kill it together with {@code exec}. */
     private static void rename() {
         try {
             Files.writeString(Path.of("/proc/self/comm"), "rtm-watchdog");

@@ -30,7 +30,13 @@ public final class TicketLifetime {
                 : null;
     }
 
-    /** @param lock the view that the shard sent to the owner */
+    /**
+     * Returns how long a new ticket is valid: the shortest of the lock's ttl, the time for which the owner may still keep the lock, and one
+     * minute, less a margin for clock differences.
+     *
+     * @param lock the state of the lock, from the shard's reply to the request for the ticket. The result counts from the time of that
+     *     reply, because the owner's remaining time was measured then
+     */
     public static long millis(LockView lock) {
         long endsInMillis = lock.endsInMillis() == 0 ? Long.MAX_VALUE : lock.endsInMillis();
         long millis = Math.min(TimeUnit.SECONDS.toMillis(lock.ttlSeconds()), endsInMillis);

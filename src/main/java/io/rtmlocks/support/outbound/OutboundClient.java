@@ -125,7 +125,11 @@ public final class OutboundClient {
         return new Exchange(pathAndQuery, body, bytesMax).start(() -> headers);
     }
 
-    /** @param headers called on a thread that may block */
+    /**
+     * Posts the body to the client's URL, and discards the body of the response.
+     *
+     * @param headers supplies the request's headers. It may block, because it is called on a separate thread
+     */
     public CompletableFuture<Response> post(Supplier<Map<String, String>> headers, String body) {
         return new Exchange(url.pathAndQuery(), body, 0).start(headers);
     }
@@ -270,7 +274,7 @@ public final class OutboundClient {
             return options;
         }
 
-        /** A failure, such as the timeout, closes the connection. */
+        /** Sends the request and reads the response. If the exchange fails or times out, its connection is closed. */
         private Future<Response> send(HttpClientRequest request) {
             request.exceptionHandler(result::completeExceptionally);
             Failures.reportIfFailed(result.handle((response, failure) -> {

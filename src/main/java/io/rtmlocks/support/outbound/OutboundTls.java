@@ -34,8 +34,8 @@ final class OutboundTls {
     private static final int DNS_NAME = 2;
 
     /**
-     * Matches the host names for which SNI must be forced, because by default Java sends it only for names that contain a dot. Names with
-     * an underscore are not sent, because servers written in Java refuse them.
+     * Matches host names without a dot. For these, sending the name in the TLS handshake (SNI) must be forced, because Java leaves it out
+     * by default. Names with an underscore deliberately do not match, because servers written in Java refuse them in SNI.
      */
     private static final Pattern SINGLE_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
 
@@ -54,7 +54,8 @@ final class OutboundTls {
     }
 
     /**
-     * Blocks while it reads the files.
+     * Sets up TLS in the options: the trusted authorities, the check of the host name, and any client certificate. Blocks while it reads
+     * the certificate files.
      *
      * @throws IOException with the reason for the operator
      */

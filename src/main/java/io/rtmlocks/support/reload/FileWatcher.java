@@ -33,7 +33,7 @@ public final class FileWatcher {
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final AtomicBoolean isChecking = new AtomicBoolean();
 
-    /** Needs no lock, because only one check runs at a time. */
+    /** When to repeat the warning about each file's expiring certificate. Needs no lock, because only one check runs at a time. */
     private final Map<WatchedFile<?>, Instant> nextWarnings = new HashMap<>();
 
     public FileWatcher(Vertx vertx, Meters meters) {
@@ -46,7 +46,7 @@ public final class FileWatcher {
         meters.observe(Metric.CERTIFICATE_END, () -> endSeconds(WatchedFile.Kind.OUTBOUND_AUTHORITY), Label.OUTBOUND);
     }
 
-    /** Starts the timer with the first file, so a node that watches no files has no timer. */
+    /** Adds a file to the periodic check. The first file starts the timer, so a node that watches no files has no timer. */
     public void watch(WatchedFile<?> file) {
         if (!file.hasFiles()) {
             return;

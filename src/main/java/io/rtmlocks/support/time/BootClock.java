@@ -21,7 +21,10 @@ public final class BootClock implements LongSupplier {
     /** After a suspension the clock is wrong for at most this time. */
     private static final long COMPARISON_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Smaller gaps do not count as a suspension: the uptime's resolution or a correction of the wall clock can cause them. */
+    /**
+     * The reference clock must gain more than this on {@code nanoTime} to indicate a suspension. A smaller gain can come from the uptime's
+     * coarse resolution, or from a correction of the wall clock.
+     */
     private static final long TOLERANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final String UPTIME = "/proc/uptime";
@@ -82,8 +85,9 @@ public final class BootClock implements LongSupplier {
     }
 
     /**
-     * While the uptime cannot be read, as when the file system that provides it to a container has ended, the wall clock continues from the
-     * last reading. Every timer and deadline depends on this clock, so it never throws.
+     * Returns a clock that reads the uptime but never throws, because every timer and deadline depends on it. While the uptime is
+     * unreadable, the clock advances from its last reading at the pace of the wall clock. That can happen in a container, if the file
+     * system that provides {@code /proc/uptime} stops.
      */
     static LongSupplier withFallback(LongSupplier uptime, LongSupplier wallClock) {
         AtomicLong uptimeMinusWallClock = new AtomicLong();

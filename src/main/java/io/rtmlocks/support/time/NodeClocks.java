@@ -37,7 +37,11 @@ public record NodeClocks(LongSupplier utcMillis, LongSupplier nanos, LongSupplie
         return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
     }
 
-    /** Creates a clock for one context; see {@link ShardClock} for the argument. */
+    /**
+     * Creates a clock for timeouts, which does not count the time for which this process was paused. Only one thread may use it.
+     *
+     * @param graceMillis how much longer the clock stands still after a pause, so that clients have time to show that they are alive
+     */
     public ShardClock clock(long graceMillis) {
         return new ShardClock(utcMillis, nanos, PROCESS_PAUSE_MILLIS, graceMillis);
     }

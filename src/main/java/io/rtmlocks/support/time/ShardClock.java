@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * machine or a long garbage collection: no frame of a client could arrive then, so their timeouts must not expire.
  *
  * <p>If more than {@code pauseMillis} pass between two readings, the excess is a pause. After a pause the clock stands still for another
- * {@code graceMillis}, in which clients can report again. A pause within that time starts it again. The clock must be read regularly;
- * otherwise idle time counts as a pause.
+ * {@code graceMillis}, so that clients have time to show that they are alive. Another pause during this grace period restarts the grace
+ * period. The clock must be read regularly; otherwise idle time counts as a pause.
  *
  * <p>Confined to one thread.
  */

@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timers of the gateway's context. Actions that are due in the same tick run together, in the order in which they were scheduled, and
- * never early.
+ * The timers of one gateway, grouped into time slots of 25 ms that are called ticks. Actions that are due in the same tick run together, in
+ * the order in which they were scheduled, and never early.
  *
  * <p>Ticks let the event loop sleep: with separate timers for the heartbeats and idle timeouts of thousands of connections it would wake up
  * all the time.
@@ -27,7 +27,7 @@ public final class TimerWheel {
         /** The tick in which this action is due. */
         private @Nullable Tick tick;
 
-        /** Does nothing when the action has run. */
+        /** Cancels the action. Does nothing if it has already run. */
         public void cancel() {
             if (tick != null) {
                 tick.remove(this);
@@ -60,8 +60,9 @@ public final class TimerWheel {
     static final long TICK_MILLIS = 25;
 
     /**
-     * A tick that is further away than this is dropped when its last action is cancelled. Otherwise every login token would leave ticks in
-     * memory until it expires, which can take months. Nearer ticks are limited in number and often used again, so they are kept.
+     * A tick (a time slot with its actions) that is further in the future than this is dropped when its last action is cancelled. Otherwise
+     * the cancelled expiry timer of a login token would leave an empty tick in memory until the token expires, which can take months.
+     * Nearer ticks are limited in number and often used again, so they are kept.
      */
     private static final long DISTANT_MILLIS = 600_000;
 
@@ -84,7 +85,7 @@ public final class TimerWheel {
         this.monotonicMillis = monotonicMillis;
     }
 
-    /** The time for timeouts of clients, without pauses of the process. */
+    /** Monotonic time that does not count pauses of this process, so that a pause does not make clients time out. */
     public long millis() {
         return clock.millis();
     }
@@ -93,7 +94,7 @@ public final class TimerWheel {
         return clock.now().utcMillis();
     }
 
-    /** The time with the pauses of the process. Any thread may read it. */
+    /** Monotonic time that keeps running while this process is paused. Any thread may read it. */
     public long monotonicMillis() {
         return monotonicMillis.getAsLong();
     }

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class CurrentKeyManager extends X509ExtendedKeyManager {
     private final Supplier<Credentials> current;
 
-    /** A handshake asks for the key and the certificate separately, and they must match even if both are renewed in between. */
+    /**
+     * The credentials that handshakes have chosen, by alias. A handshake asks for the key and the certificate in separate calls, and this
+     * map gives it a matching pair even if the credentials are renewed between the calls.
+     */
     private final Map<String, Credentials> byAlias = new ConcurrentHashMap<>();
 
     public CurrentKeyManager(Supplier<Credentials> current) {

@@ -51,7 +51,10 @@ public final class DerivedCredentials {
         }
     }
 
-    /** An Ed25519 private key is its seed (RFC 8032 §5.1.5), so the generator needs exactly these random bytes. */
+    /**
+     * Derives the key pair by giving the generator the seed in place of random bytes. This works because an Ed25519 private key is simply
+     * those 32 bytes (RFC 8032 §5.1.5).
+     */
     static KeyPair keyPair(byte[] seed) throws GeneralSecurityException {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
         generator.initialize(255, new FixedRandom(seed));

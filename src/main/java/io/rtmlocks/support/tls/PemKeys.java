@@ -44,7 +44,7 @@ public final class PemKeys {
         throw new IllegalArgumentException("the private key is damaged, or is neither RSA nor EC nor EdDSA");
     }
 
-    /** The JDK reads only PKCS #8. */
+    /** Decodes a key according to its PEM label. The JDK reads only PKCS #8, so the other two formats use the parser of Vert.x. */
     private static KeySpec specOf(String label, byte[] bytes) {
         try {
             return switch (label) {

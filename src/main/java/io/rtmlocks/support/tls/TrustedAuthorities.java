@@ -16,8 +16,8 @@ import javax.net.ssl.X509TrustManager;
 
 /**
  * The certificate authorities that this program trusts when it connects to a server: those of Java and those of the operating system. The
- * latter are added because the Java runtime in the archive does not know them. A trust store in {@code javax.net.ssl.trustStore} replaces
- * both. All methods block while they read files.
+ * latter are added because the Java runtime that is bundled in the release archive does not read the system's authorities. A trust store in
+ * {@code javax.net.ssl.trustStore} replaces both. All methods block while they read files.
  */
 public final class TrustedAuthorities {
 
@@ -62,8 +62,8 @@ public final class TrustedAuthorities {
     }
 
     /**
-     * If the URL needs TLS, makes the JDK's clients in this process trust these authorities. Does nothing if the user has set a trust store
-     * or a key store, because only Java's default context reads those stores.
+     * If the URL needs TLS, makes the JDK's clients in this process trust the certificate authorities of both Java and the operating
+     * system. Does nothing if the user has set a trust store or a key store, because only Java's default context reads those stores.
      */
     public static void installFor(String url) {
         if (!url.matches("(?i)(https|wss):.*")

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Creates the watched files for a node's certificates and certificate authorities. The methods block while they read the files. */
 public final class WatchedCertificates {
-    /** What Java passes to a trust manager in TLS 1.3, whose cipher suites name no key exchange. */
+    /** The name of the key exchange that Java passes to a trust manager in TLS 1.3, where cipher suites do not specify one. */
     private static final String TLS_13_KEY_EXCHANGE = "UNKNOWN";
 
     private WatchedCertificates() {}
