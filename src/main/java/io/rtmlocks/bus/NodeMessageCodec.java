@@ -79,8 +79,8 @@ final class NodeMessageCodec {
                 return decode(bytes);
             }
         } catch (BadMessageException | RuntimeException e) {
-            // This is not a fault of this node: anything can arrive over the network. A failed decoding changes no
-            // state, so it is safe to continue.
+            // Expected: anything can arrive over the network. A failed decoding changes no state, so it is safe to
+            // continue.
             LogEvent.MESSAGE_UNREADABLE.on(LOG).setCause(e).log();
         }
         DROPPED_COUNT.increment();

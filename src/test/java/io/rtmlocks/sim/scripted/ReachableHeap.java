@@ -21,7 +21,7 @@ final class ReachableHeap {
 
     /** Leaves out the bus, which leads to the shards. */
     private static final Pattern FOLLOWED =
-            Pattern.compile("io[.]rtmlocks[.](gateway|budget|auth|time|lock[.]model)[.].*");
+            Pattern.compile("io[.]rtmlocks[.](gateway|auth|support[.]time|lock[.]model)[.].*");
 
     private static final int HEADER_BYTES = 16;
     private static final int FIELD_BYTES = 4;
