@@ -97,8 +97,8 @@ export function handleView(state, context) {
   else if (unsaved && problem?.text !== "saveFailed") shown.notes.unshift({ text: "unsaved" });
   // Say "saved" only if the handle has the value. Otherwise the app may have edits that the handle does not know about.
   else if (!unsaved && grant && value !== undefined && !drafts.length && !problem) shown.notes.unshift({ text: "saved" });
-  // Always report `acceptsInput`, or the bar would float at the top of the window whenever it is out of sight and the editor is read-only.
-  // A page can have many bars, so only a bar with a warning should float.
+  // A bar that is scrolled out of sight floats at the top of the window if it has a warning, or if `acceptsInput` is false. A page can have
+  // many read-only editors, whose bars should not all float, so `acceptsInput` is true even for those.
   return { ...shown, acceptsInput: true };
 }
 

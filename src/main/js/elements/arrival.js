@@ -25,13 +25,13 @@
 
 /**
  * Works out what a newly shown form may contain: the stored data, the values of a submission, or old values that the browser has restored.
- * `trail` is what earlier copies of the form in this tab have recorded, and `way` is how the user reached this copy.
+ * `trail` is what this tab recorded when it showed the form earlier, and `way` is how the user reached the form this time.
  * @param {Trail} trail
- * @param {{ basis: Basis, version?: string, values?: number }} rendering
+ * @param {{ basis: Basis, version?: string, values?: number }} rendering the form as it is now; `values` is a hash of its values
  * @param {object} way
  * @param {Navigation} [way.navigation] absent if a script has inserted the form
- * @param {string} [way.entry] absent if the browser does not name the entries of its history
- * @param {boolean} [way.isCopy] the form is a copy of an earlier one, as in Turbo's cache
+ * @param {string} [way.entry] identifies the current entry of the browser's history; absent if the browser does not name its entries
+ * @param {boolean} [way.isCopy] the form is a clone of an earlier one, as in Turbo's cache
  * @param {boolean} [way.isInPlace] the fields of the previous rendering are still there, as after morphing
  * @param {boolean} [way.mayFollowSubmission] a submission of the form, on the previous page, would have led here
  */

@@ -25,15 +25,15 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  *   values if it has no version
  *
  * @typedef {object} FieldId
- * @property {string} key
+ * @property {string} key identifies the field within its form
  * @property {string} kind fields of one kind can take each other's values
  * @property {string} [name]
  *
  * @typedef {FieldId & { value: unknown, isPrivate?: boolean, isPositional?: boolean, label: () => string, text: () => string,
- *   row?: () => Row | undefined }} Reading
+ *   row?: () => Row | undefined }} Reading a field with its current value
  *
- * Who has changed a value: the user, a script in answer to an earlier action of the user, the button "Use", or anything else.
- * @typedef {"user" | "answer" | "use" | "script"} Cause
+ * @typedef {"user" | "answer" | "use" | "script"} Cause who has changed a value: the user, a script in answer to an earlier action of the
+ *   user, the button "Use" that restores a draft, or anything else
  *
  * @typedef {object} Change
  * @property {string} label
@@ -46,11 +46,11 @@ import { isSecretName, looksLikePaymentData } from "./secrets.js";
  * @property {{ id: number, value: unknown, isReplaced?: boolean }} [sent] the latest submission that included this field, and the value
  *   that it sent. `isReplaced` means that a script or a restored draft has replaced that value since.
  *
- * @typedef {FieldId & Change} Edit
+ * @typedef {FieldId & Change} Edit the change of one field
  *
- * @typedef {object} Verdict
+ * @typedef {object} Verdict how a draft relates to the form as it is now
  * @property {Edit} draft
- * @property {boolean} canUse
+ * @property {boolean} canUse the draft can be restored; otherwise it is only shown for copying
  * @property {boolean} hasChanged the stored value of its field is not the one that the user began with
  * @property {boolean} isUnsaved the draft has certainly not been saved
  * @property {boolean} mayBeSaved it was submitted, and the data has changed since

@@ -52,7 +52,10 @@ final class GrantTimers {
 
     private final Grant grant;
 
-    /** When the owner is warned or, while {@link #isEnding}, when the grant expires; null without a limit. */
+    /**
+     * The next deadline of the lock's maximum hold time, or null if there is no maximum. It is first the time of the owner's warning, and
+     * then, while {@link #isEnding}, the time at which the grant expires.
+     */
     private @Nullable Deadline holdEnd;
 
     /** When the lease runs out; null for other grants. */

@@ -13,7 +13,7 @@ interface FrameTransport {
     /** Receives the client's input, and the changes in the state of the connection. */
     interface Receiver {
 
-        /** Called before the frames that were read together, unless they are pongs. */
+        /** The client has sent something other than a pong, so it is not idle. Called before that data is delivered. */
         void onDataReceived();
 
         /** @param fragment a part of a message, in UTF-8. The buffer of a final fragment is valid only during this call */

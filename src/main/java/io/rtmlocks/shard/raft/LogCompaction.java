@@ -14,17 +14,18 @@ import io.rtmlocks.wire.binary.SnapshotWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces applied log entries by a snapshot when there are many or large ones, or when the last snapshot keeps many replies in memory that
- * the table has forgotten. For a large table, the snapshot is postponed until it {@linkplain SnapshotTask#isWorthwhile is worthwhile}. The
- * log keeps some entries before the snapshot for followers that are slightly behind, and goes on while the snapshot is written.
+ * Replaces applied log entries by a snapshot when there are many or large ones. The last snapshot stays in memory, so it is also replaced
+ * when many of the cached replies in it have expired. For a large table, a snapshot is postponed until it
+ * {@linkplain SnapshotTask#isWorthwhile is worthwhile}. The log keeps some entries before the snapshot for followers that are slightly
+ * behind, and accepts new entries while the snapshot is written.
  *
  * <p>A snapshot is also due when the shard's format has been raised. A snapshot that fails, or for which the disk is not ready, is tried
  * again later: the log still has all its entries, so the replica goes on.
  *
  * <p>This replaces the snapshots of MicroRaft 0.9, which counts entries but not their size, see {@link LogCapacity}.
  *
- * <p>The log is kept in memory, where the garbage collector has to copy it, so it should be short. But each snapshot takes time in
- * proportion to the table.
+ * <p>The thresholds are a compromise. A long log costs garbage collection time, because it is kept in memory, while each snapshot takes
+ * time in proportion to the table.
  */
 final class LogCompaction {
 
