@@ -209,7 +209,7 @@ public final class CallFields {
         return fields.check(field).number(field);
     }
 
-    /** @return the name or the text; an empty string if the field is absent */
+    /** @return the value of a string field; an empty string if the field is absent */
     public String text(Field field) throws BadFrameException {
         return fields.check(field).text(field);
     }

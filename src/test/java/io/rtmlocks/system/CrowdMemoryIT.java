@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -61,7 +62,7 @@ class CrowdMemoryIT {
     private ProcessCluster nodes;
 
     @Test
-    void crowd_takesNoMoreHeapThanIsCounted_andCostsNoOwnerItsLock(@TempDir Path directory) {
+    void crowd_takesNoMoreHeapThanIsCounted_andCostsNoOwnerItsLock(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
         new Seeds(1, 1, 2).forEach(seed -> {
             int size = seed % 2 == 0 ? TestSize.of(1, 1, 3) : 1;
             try (ProcessCluster started =
