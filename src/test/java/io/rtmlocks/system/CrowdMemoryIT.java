@@ -62,7 +62,8 @@ class CrowdMemoryIT {
     private ProcessCluster nodes;
 
     @Test
-    void crowd_takesNoMoreHeapThanIsCounted_andCostsNoOwnerItsLock(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
+    void crowd_takesNoMoreHeapThanIsCounted_andCostsNoOwnerItsLock(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
         new Seeds(1, 1, 2).forEach(seed -> {
             int size = seed % 2 == 0 ? TestSize.of(1, 1, 3) : 1;
             try (ProcessCluster started =
