@@ -31,18 +31,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WorkCountsTest {
 
     private static final int OPERATIONS = 40;
-    private static final int BATCHES = 40;
-    private static final int BATCH_OPERATIONS = 5;
+    private static final int ALLOCATION_SAMPLES = 200;
     private static final JsonObject LEASE = JsonObject.of("lockName", "l", "seconds", 60, "create", true);
 
     /** With its log commands, the syncs of three nodes together, and the bytes that a single node allocates. */
     enum Work {
         /** An acquire and a release. */
-        PAIR(2, 6, 9_800),
+        PAIR(2, 6, 11_500),
         /** A page logs in, subscribes, takes a lock, and logs out. */
         PAGE_VIEW(3, 7.4, 56_000),
         /** A backend takes a lease and ends it. */
-        LEASE(2, 9.3, 34_600);
+        LEASE(2, 9.3, 33_000);
 
         final double commands;
         final double syncs;
@@ -105,8 +104,8 @@ class WorkCountsTest {
     }
 
     /**
-     * Test JVMs run without the optimizing compiler, so no allocation is optimized away. The timers of the node allocate more on a slow
-     * machine, so the lowest of many short batches counts.
+     * Test JVMs run without the optimizing compiler, so no allocation is optimized away. The node's timers also allocate, and on a slow
+     * machine they fire during many of the operations. So each operation is measured alone, and the 10th percentile counts.
      */
     @ParameterizedTest
     @EnumSource
@@ -116,16 +115,15 @@ class WorkCountsTest {
                 LocksClient staying = connect(node, "alice")) {
             Executable operation = operationOf(work, node, staying);
             long[] threads = eventLoopThreadsOf(node);
-            long bytesMin = Long.MAX_VALUE;
-            for (int batch = 0; batch < BATCHES; batch++) {
+            double[] bytes = new double[ALLOCATION_SAMPLES];
+            for (int i = 0; i < bytes.length; i++) {
                 long before = allocatedBy(threads);
-                for (int i = 0; i < BATCH_OPERATIONS; i++) {
-                    operation.execute();
-                }
-                bytesMin = Math.min(bytesMin, allocatedBy(threads) - before);
+                operation.execute();
+                bytes[i] = allocatedBy(threads) - before;
             }
+            Arrays.sort(bytes);
 
-            assertThat((double) bytesMin / BATCH_OPERATIONS).as("bytes").isCloseTo(work.bytes, withinPercentage(15));
+            assertThat(bytes[bytes.length / 10]).as("bytes").isCloseTo(work.bytes, withinPercentage(15));
         }
     }
 
