@@ -17,7 +17,7 @@ export type BarTextName =
 /** The options of a status bar. In React and Vue, they are props of `LockBar`. */
 export interface BarOptions {
   /**
-   * Lets a waiting user take the lock over, which needs the right `revoke`. A number says how many seconds the owner gets to finish before
+   * Lets a waiting user take the lock over, which needs the `revoke` right. A number says how many seconds the owner gets to finish before
    * losing the lock; true means 10.
    */
   takeOver?: boolean | number;

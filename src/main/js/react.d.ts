@@ -22,7 +22,10 @@ export interface LockState<Value = any>
    * free then.
    */
   ownerKnown: boolean;
-  /** The user ID of the owner, or an empty string if the lock is free. It needs the right `subscribe`, like the next three fields. */
+  /**
+   * The user ID of the owner, or an empty string if the lock is free. This field, `profile`, `otherTab` and `ownerOnline` require the
+   * `subscribe` right in the login token.
+   */
   owner: string;
   /** The owner's display name and avatar, if the service reads them from login tokens. */
   profile?: Profile;

@@ -125,7 +125,10 @@ const blocks = (other, claim, isEarlier) => {
   return other.isGuest || (!isSharing && ((isEarlier && !isOpenList(other)) || isAsking(other) || isHolding(other)));
 };
 
-/** Returns a claim of this client that has to leave before the given one can start, if there is any. @param {Claim} claim */
+/**
+ * Returns another lock request of this client that the given one must wait for in the client's own queue, if there is any.
+ * @param {Claim} claim
+ */
 export function blockerOf(claim) {
   if (!takesTurns(claim)) return undefined;
   for (const { claims } of claim.locks) {

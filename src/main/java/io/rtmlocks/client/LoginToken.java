@@ -70,7 +70,7 @@ final class LoginToken {
         return supplierCall;
     }
 
-    /** Whether the supplier has just made the current token. */
+    /** Whether the current token is new from the supplier, and the service has not accepted it yet. */
     boolean isFresh() {
         return isFresh;
     }

@@ -53,7 +53,7 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
         return new ShardBootstrap(id + RECOVERED + newId, List.of(member));
     }
 
-    /** Whether this bootstrap is a recovery of the other one. */
+    /** Whether this initial Raft group replaces the other one, because recoveries derived it from that. Each recovery extends the id. */
     public boolean supersedes(ShardBootstrap other) {
         return id.startsWith(other.id + RECOVERED);
     }

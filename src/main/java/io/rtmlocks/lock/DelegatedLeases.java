@@ -18,7 +18,7 @@ final class DelegatedLeases {
     /** Sorts sessions by id, so that their order does not depend on whether the table was restored from a snapshot. */
     private static final Comparator<Session> BY_ID = Comparator.comparing(session -> session.id);
 
-    /** For each user who has taken leases, the sessions of those leases and the number of grants and waits in each session. */
+    /** For each user who has requested leases on behalf of others, the sessions of those leases with their numbers of grants and waits. */
     private final Map<String, Map<Session, Integer>> byTaker = new HashMap<>();
 
     /**

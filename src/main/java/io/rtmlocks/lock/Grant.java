@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One session's ownership of one lock, identified by its fencing token. The session, or its user, is the <em>owner</em>.
  *
- * <p>{@link Tenure} says what keeps a grant alive. It expires when the owner has been offline for the ttl, or when one of its
- * {@link GrantTimers} runs out. With a {@link Keep} it outlives its session.
+ * <p>A grant expires when its owner has been offline for the ttl, or when its maximum hold time or lease runs out ({@link GrantTimers}). A
+ * lease needs no connection. A grant may also have a period in which the lock stays taken after the session has left ({@link Keep}).
+ * {@link Tenure} says whether the grant currently depends on a connection, a lease or that period.
  */
 final class Grant {
 

@@ -204,7 +204,7 @@ final class DataFolder extends VerticleBase {
         return log.segmentBytes();
     }
 
-    /** Whether the disk has not answered for seconds. */
+    /** Whether the disk hangs or takes seconds for each call, or has only just recovered from that. */
     boolean isStalled() {
         return log.status() == StorageStatus.STALLED;
     }

@@ -75,8 +75,8 @@ public record ProcessLimits(long fileDescriptors, long heapBytes, int cores) {
     private long connectionsForDescriptors(Config config) {
         long loops = shardLoops(config) + (config.cluster().isSingleNode() ? 0L : gateways(config));
         long free = fileDescriptors - RESERVED_DESCRIPTORS - DESCRIPTORS_PER_EVENT_LOOP * Math.max(0, loops - 2);
-        return Math.max(
-                1, free - free / 9); // a gateway accepts an eighth more connections, to tell them why it refuses
+        // A gateway accepts an eighth more connections, to tell them why it refuses.
+        return Math.max(1, free - free / 9);
     }
 
     /**

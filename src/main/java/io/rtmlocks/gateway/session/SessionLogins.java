@@ -105,7 +105,7 @@ public final class SessionLogins {
         return endedToken;
     }
 
-    /** The session comes from another node, where it was given this token. */
+    /** Records a login that moves the session here from another gateway. The resume token that the client used stays valid. */
     void onTransferred(long newCount, String usedToken, int usedAttempt) {
         previousResumeToken = usedToken;
         raise(newCount, usedAttempt);

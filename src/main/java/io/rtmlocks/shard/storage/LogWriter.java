@@ -83,7 +83,10 @@ final class LogWriter {
         onNewSegment = listener;
     }
 
-    /** Adds a step of a shard, or of the log itself with {@link LogRecord#ALL_SHARDS}. From any thread. */
+    /**
+     * Queues a task for the log's thread, and wakes that thread. Pass {@link LogRecord#ALL_SHARDS} if the task concerns the whole log. May
+     * be called from any thread.
+     */
     void add(int shard, LogStep step) {
         addQuietly(shard, step);
         wake();
