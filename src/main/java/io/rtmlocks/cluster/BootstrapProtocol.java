@@ -60,7 +60,7 @@ final class BootstrapProtocol {
     /** Gives an operator time to stop a node that started before its disk was mounted. */
     static final long RECOVERY_MILLIS = 30_000;
 
-    /** How long a replica that was a voter before a restart counts as one while it loads its files. */
+    /** How long a replica that was a voter before a restart counts as one while it loads, unless a leader says that it was removed. */
     static final long RESTORE_MILLIS_MAX = 600_000;
 
     private static final long NEVER = -1;
@@ -260,6 +260,7 @@ final class BootstrapProtocol {
         }
         if (next != null) {
             adoption.group = groupOf(next);
+            adoption.isRestoring &= leader() == null || adoption.group.nodes().contains(self.name());
             adoption.hasHeardOthers |= haveAllReported() && (members.size() > 1 || !expectsOthers(next));
         }
     }

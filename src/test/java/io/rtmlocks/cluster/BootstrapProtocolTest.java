@@ -49,6 +49,20 @@ class BootstrapProtocolTest {
         assertThat(protocol.bootstrap()).isEqualTo(bootstrap);
     }
 
+    /** A removed voter's copy would otherwise delay a recovery from the last real one. */
+    @ParameterizedTest
+    @CsvSource({"abc, 3, true", "bcd, 0, true", "bcd, 3, false"})
+    void loadingVoter_countsUntilALeaderReportsAGroupWithoutIt(String voters, int term, boolean counts) {
+        ShardBootstrap bootstrap = new ShardBootstrap("first@1", members("abc"));
+        BootstrapProtocol protocol = voterOf(bootstrap, group(0, "abc"));
+        protocol.onMembers(members("ab"));
+        protocol.onStatus(members("b").get(0), new ShardStatus(bootstrap, true, term, group(40, voters)));
+
+        protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
+
+        assertThat(protocol.status().isVoter()).isEqualTo(counts);
+    }
+
     /** An empty replica reports the initial group. If that made its node wait, the node could not move its other shards. */
     @Test
     void firstVoterHasHandedTheShardToAnotherOnlyVoter_itsNodeMayStillChangeGroups() {
