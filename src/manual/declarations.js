@@ -20,6 +20,7 @@ const TOP_LEVEL = new RegExp(String.raw`^${COMMENT}(?<code>[a-z].*(?:\n(?:[ }\])
 /** The same, one level further in. */
 const MEMBER = new RegExp(String.raw`^ {2}${COMMENT}(?<code>[\w"[].*(?:\n {2}[ }\])].*)*)`, "gm");
 const KEYWORDS = /^(?:(?:export|default|declare|abstract|interface|class|type|function|const|readonly|static|get) )*/;
+const METHOD = /^\w+\??[(<]/;
 const IMPORT = /^import (?<names>[^;]*) from "(?<module>[^"]*)\.js";/gm;
 const JAVA_DECLARATION = new RegExp(String.raw`^(?<indent> *)${COMMENT}(?:@.*\s+)*(?<code>public [^{;=]*)`, "gm");
 /** The methods of an interface are public without saying so. */
@@ -101,7 +102,7 @@ export function typeReference(sources) {
     };
     /** @param {import("./inheritance.js").Member} member */
     const rowOf = ({ name, declaration, owner, isOptional }) => [
-      `[\`${name}${isOptional ? "?" : ""}\`](${linkTo(owner, declaration.name)})`,
+      `[\`${name}${isOptional ? "?" : ""}${METHOD.test(declaration.signature) ? "()" : ""}\`](${linkTo(owner, declaration.name)})`,
       `[\`${owner.name}\`](${linkTo(owner)})`,
       proseOf(declaration.comment, "ts").split(/\n\n|\n- /)[0],
     ];

@@ -24,7 +24,9 @@ export interface BarOptions {
   /** What to call the document in a notice about unsaved changes. Defaults to the lock's name. */
   label?: string;
   /**
-   * Replaces messages and labels, as in `{ takeOver: "Übernehmen" }`. They are always shown as plain text. Some have placeholders:
+   * Replaces messages and labels, as in `{ takeOver: "Übernehmen" }`. They are always shown as plain text.
+   *
+   * Some have placeholders:
    *
    * - `{name}` in `waiting`, `readingWhileTaken`, `wanted` and `wantedWithMessage` is the other user's display name or ID, or the text
    *   `somebody` if that user is unknown.

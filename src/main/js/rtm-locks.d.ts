@@ -398,7 +398,7 @@ export interface AcquireOptions {
   retry?: boolean;
   /**
    * If true, a missing lock is created first. Such a lock is removed a few minutes after its last use, unless `setLock` makes it permanent.
-   * Defaults to `false`.
+   * Defaults to `false` in `acquireLock`, but to `true` in `keepLock`, handles and hooks.
    */
   create?: boolean;
   /** The ttl in seconds, if this request creates the lock. */

@@ -199,11 +199,11 @@ test("type_listsItsInheritedMembers", () => {
   const inherited = page.split('<h2 id="').slice(1).map((section) =>
     [section.split('"')[0], [...section.matchAll(/<tr>\n<td><a [^>]*><code>([^<]*)/g)].map(([, name]) => name)]);
   assert.deepEqual(Object.fromEntries(inherited), {
-    named: ["saveAfterMs?", "open"],
+    named: ["saveAfterMs?", "open()"],
     omitted: ["saveAfterMs?"],
     picked: ["name?", "saveAfterMs?"],
     redeclared: ["name", "saveAfterMs?"],
-    combined: ["saveAfterMs?", "open"],
+    combined: ["saveAfterMs?", "open()"],
     either: [],
   });
   assertContains(page, 'href="handle.md#optionssaveafterms"', "<td>Saves after this long.</td>");
