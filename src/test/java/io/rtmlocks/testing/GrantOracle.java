@@ -91,6 +91,7 @@ final class GrantOracle {
 
     /** A client gets this frame. */
     void onDelivered(JsonObject frame) {
+        noteNearEnd(frame);
         Long token = frame.getLong("fencingToken");
         if ("LOCK_LOST".equals(frame.getString("type"))) {
             heardLosses.add(token);
@@ -151,8 +152,14 @@ final class GrantOracle {
     void watchEnds() {
         query().stream()
                 .flatMap(lock -> Stream.concat(Stream.of(lock), objects(lock, "holders")))
-                .filter(owner -> owner.getLong("endsInMs", Long.MAX_VALUE) <= EARLY_MILLIS_MAX)
-                .forEach(owner -> nearEndMillis.put(owner.getLong("fencingToken"), clock.nowMillis()));
+                .forEach(this::noteNearEnd);
+    }
+
+    /** Also reads the frames to clients, because a grant can begin, and have its end postponed, between two queries. */
+    private void noteNearEnd(JsonObject grant) {
+        if (grant.getLong("endsInMs", Long.MAX_VALUE) <= EARLY_MILLIS_MAX) {
+            nearEndMillis.put(grant.getLong("fencingToken"), clock.nowMillis());
+        }
     }
 
     /** The service has taken the grant, or was about to just now. */
