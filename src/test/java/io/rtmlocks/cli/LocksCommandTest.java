@@ -101,14 +101,14 @@ class LocksCommandTest {
     }
 
     @Test
-    void shardWithoutLeader_listAndWatchSayOnceThatLocksAreMissing() throws IOException {
-        String reply = "{'locks':[],'shardsWithoutLeader':1,'complete':false,'missingShards':[3]}";
+    void shardsWithoutLeaderAtAnEarlierRelease_listAndWatchSayOnceThatLocksAreMissing() throws IOException {
+        String reply = "{'locks':[],'shardsWithoutLeader':16,'silentNodes':[]}";
 
         assertThat(runAgainst(List.of(reply), "locks list")).isEqualTo(ExitStatus.FAILED);
         assertThat(err.toString().lines())
                 .singleElement()
                 .asString()
-                .contains("Incomplete: no answer from shard 3", "nodes list");
+                .contains("Incomplete: no answer from some shards", "nodes list");
 
         runAgainst(List.of(reply, reply, "{'locks':[],'shardsWithoutLeader':0}"), "locks watch --every 10ms --times 3");
         assertThat(err.toString().lines()).hasSize(2);

@@ -18,12 +18,17 @@ public record Gaps(boolean isComplete, List<Integer> missingShards, List<String>
 
     public static final Gaps NONE = new Gaps(true, List.of(), List.of());
 
-    /** Reads the gaps from a response. One without these fields is complete. */
+    /**
+     * Reads the gaps from a response. A node of an earlier release reports only the number of missing shards, and only in the lists of
+     * locks and channels. The command line can be pointed at such a node.
+     */
     public static Gaps of(JsonObject body) {
+        List<String> silentNodes = listOf(body, "silentNodes", String.class);
+        Integer missingCount = body.getInteger("shardsWithoutLeader");
         return new Gaps(
-                body.getBoolean("complete", true),
+                body.getBoolean("complete", missingCount == null ? silentNodes.isEmpty() : missingCount == 0),
                 listOf(body, "missingShards", Integer.class),
-                listOf(body, "silentNodes", String.class));
+                silentNodes);
     }
 
     private static <T> List<T> listOf(JsonObject body, String field, Class<T> type) {
