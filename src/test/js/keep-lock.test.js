@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { DOC, inMemory } from "./support/in-memory.js";
 import { inWorld } from "./support/page.js";
 import { LOCK, turn } from "./support/scripted-server.js";
 
@@ -357,4 +358,20 @@ test("sharedLock_ofTwoKeepLocks_isWaitedForOnce_andReleasedByTheLast", inWorld(a
   world.last.expectNothing();
   endSecond();
   world.last.expect("releaseLock", HELD);
+}));
+
+test("grantThatRunsOutAfterAnUnsubscribe_isAskedForOnceASecond_untilANewOneComes", inMemory(async ({ advance, alice, ops }) => {
+  const tokens = [];
+  await alice.subscribe(DOC.channel);
+  alice.lock.keepLock({ ...DOC, ttl: 300 }, (grant) => tokens.push(grant?.fencingToken));
+  await advance(1900);
+  await alice.unsubscribe(DOC.channel);
+  await advance(290_000);
+  ops();
+
+  await advance(12_000);
+
+  assert.ok(ops().filter((op) => op === "acquireLock").length <= 12);
+  assert.equal(tokens.length, 3);
+  assert.ok(tokens[2] > tokens[0]);
 }));

@@ -24,7 +24,7 @@
  * | HOLDING | a page's time limits or note differ from what the service has | HOLDING: they are sent |
  * | HOLDING | a page can no longer trust a grant that the service may still have | QUEUED, in its place |
  * | HOLDING | a page's grant reaches its deadline | DONE |
- * | HOLDING | a page's grant ends in another way | PAUSED |
+ * | HOLDING | a page's grant ends in another way, or has already ended when it arrives | PAUSED |
  * | HOLDING | the grant of a call, of a task or of a page that does not wait ends | DONE |
  * | PAUSED | the pause is over | QUEUED |
  * | any | the grant that a page has lost turns out to have ended at its deadline | DONE |
@@ -149,8 +149,8 @@ export function createLockMachine() {
     end(claim, new LockLostError({ cause: "DEADLINE" }));
   };
 
-  /** @param {Claim} claim @param {Lock} lock @param {string} cause */
-  const lose = (claim, lock, cause) => {
+  /** @param {Claim} claim @param {Lock} lock @param {string} cause @param {boolean} hasEndedOnArrival */
+  const lose = (claim, lock, cause, hasEndedOnArrival) => {
     switch (claim.policy.afterLoss(claim, cause)) {
       case "LEAVE_LOCK":
         leave(claim, lock);
@@ -165,7 +165,8 @@ export function createLockMachine() {
       case "END":
         return end(claim);
       case "RETRY":
-        return move(claim, "QUEUED");
+        // After an unsubscribe, the service returns the same unusable grant until its ttl is over. Asking at once would be a busy loop.
+        return move(claim, hasEndedOnArrival ? "PAUSED" : "QUEUED");
       case "PAUSE":
         return move(claim, "PAUSED");
     }
@@ -438,7 +439,7 @@ export function createLockMachine() {
     onGrantEnd(ref, cause, only) {
       const lock = open(ref);
       for (const claim of lock.claims.filter((each) => !only || each === only)) {
-        if (isHolding(claim)) lose(claim, lock, cause);
+        if (isHolding(claim)) lose(claim, lock, cause, !!only);
         else if (claim.isGuest) claim.isGuest = claim.hasGrant = false;
       }
     },
