@@ -360,7 +360,7 @@ test("sharedLock_ofTwoKeepLocks_isWaitedForOnce_andReleasedByTheLast", inWorld(a
   world.last.expect("releaseLock", HELD);
 }));
 
-test("grantThatRunsOutAfterAnUnsubscribe_isAskedForOnceASecond_untilANewOneComes", inMemory(async ({ advance, alice, ops }) => {
+test("grantThatRunsOutAfterAnUnsubscribe_isAskedForAtMostOnceASecond_untilItIsReplaced", inMemory(async ({ advance, alice, ops }) => {
   const tokens = [];
   await alice.subscribe(DOC.channel);
   alice.lock.keepLock({ ...DOC, ttl: 300 }, (grant) => tokens.push(grant?.fencingToken));
