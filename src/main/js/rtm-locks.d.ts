@@ -376,7 +376,7 @@ export interface SetLockOptions {
 
 /** Options for acquiring a lock. */
 export interface AcquireOptions {
-  // generated from RequestFields: acquireLock single except maxHoldSeconds withWaiters keepSeconds timeoutMs withPosition takeOver
+  // generated from RequestFields: acquireLock single except maxHoldSeconds withWaiters keepSeconds timeoutMs withPosition takeOver create
   /**
    * Whether to own the lock alone, or to share it with others who ask for the shared mode. An owner that asks for the other mode is refused
    * with -14007. Defaults to `"exclusive"`.
@@ -396,16 +396,16 @@ export interface AcquireOptions {
   renew?: boolean;
   /** If true, the request waits in the queue while the lock is busy. Otherwise it fails immediately with -14007. Defaults to `false`. */
   retry?: boolean;
-  /**
-   * If true, a missing lock is created first. Such a lock is removed a few minutes after its last use, unless `setLock` makes it permanent.
-   * Defaults to `false` in `acquireLock`, but to `true` in `keepLock`, handles and hooks.
-   */
-  create?: boolean;
   /** The ttl in seconds, if this request creates the lock. */
   ttl?: number;
   /** How many sessions may share the lock, if this request creates it. 0 means no limit. Must be 0 to 1,000,000. Defaults to `0`. */
   maxHolders?: number;
   // end of generated part
+  /**
+   * If true, a missing lock is created first. Such a lock is removed a few minutes after its last use, unless `setLock` makes it permanent.
+   * Defaults to `false` in `acquireLock`, but to `true` in `keepLock`, handles and hooks.
+   */
+  create?: boolean;
   /** The maximum time to wait in the queue when `retry` is set, up to one hour. `Infinity`, or any value above 2^31-1, means no limit. */
   timeoutMs?: number;
   /**
