@@ -461,13 +461,17 @@ export class RtmLockElement extends BaseElement {
     if (!showsSameData(form.rendering, latest)) return false;
     const known = form.stored ?? form.rendering;
     let outdated = this.#freshness.comparesValues ? form.edits.outdatedFields(known, latest) : [];
-    const suspects = possibleTokens(known, latest);
-    if (outdated.length && outdated.every((name) => suspects.includes(name))) {
+    let suspects = possibleTokens(known, latest);
+    const restless = new Set();
+    while (outdated.length && outdated.every((name) => suspects.includes(name))) {
       await new Promise((resolve) => setTimeout(resolve, CLOCK_TICK_MS));
       const next = form === this.#form && this.isConnected && (await this.#fetchLatest(form).catch(() => undefined));
       if (!next || !showsSameData(form.rendering, next)) return false;
-      const restless = possibleTokens(latest, next).filter((name) => suspects.includes(name));
-      outdated = form.edits.outdatedFields(known, next).filter((name) => !restless.includes(name));
+      for (const name of possibleTokens(latest, next)) if (suspects.includes(name)) restless.add(name);
+      // A time in seconds may have changed for the first time only now, so it needs a further fetch.
+      suspects = possibleTokens(known, next).filter((name) => !outdated.includes(name));
+      outdated = form.edits.outdatedFields(known, next).filter((name) => !restless.has(name));
+      latest = next;
     }
     const [changed] = outdated;
     if (changed) warnOnce(`the field '${changed}' has changed without a new lock_version. If it is not stored, give it data-rtm-ignore.`);

@@ -372,6 +372,25 @@ class FormDraftsTest extends FormTests {
     }
 
     @Test
+    void hiddenTimeThatFirstChangesDuringTheCheck_doesNotMakeTheFormStale() {
+        site.record.fields += StoredRecord.RESTLESS_FIELDS.replace("SECONDS", "1700000000");
+        Page alice = openRecord("alice", "editing");
+        Page bob = openRecord("bob", "waiting");
+        String key = bob.inputValue("[name=attachments]");
+        bob.route("**/record*", route -> {
+            var response = route.fetch();
+            site.record.fields = site.record.fields.replace("1700000000", "SECONDS");
+            route.fulfill(new Route.FulfillOptions().setResponse(response));
+        });
+
+        alice.locator("rtm-lock").evaluate("(lock) => lock.remove()");
+
+        expectState(bob, "editing");
+        bob.locator("rtm-lock").evaluate("(lock) => lock.ticket()");
+        assertThat(bob.inputValue("[name=attachments]")).isEqualTo(key);
+    }
+
+    @Test
     void fieldNamedMatches_doesNotPreventDrafts() {
         // A field hides the method of its form that has the same name.
         site.record.fields += """
