@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -267,7 +268,11 @@ public final class NodeBus {
         }
 
         void runLater(Consumer<T> call) {
-            context.runOnContext(v -> FailureScope.STREAM.run(() -> call.accept(endpoint)));
+            try {
+                context.runOnContext(v -> FailureScope.STREAM.run(() -> call.accept(endpoint)));
+            } catch (RejectedExecutionException e) {
+                // The node is stopping, and the receiver's event loop has ended before the sender's.
+            }
         }
     }
 }
