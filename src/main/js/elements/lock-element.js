@@ -72,7 +72,7 @@ const START_MS = 20_000;
 /** If an automatic reload has not replaced the form after this time, the element offers the reload button. */
 const RELOAD_MS = 5000;
 /**
- * To find hidden fields that change without a save, the element fetches the form twice, with this pause in between. It is long enough for a
+ * To find hidden fields that change without a save, the element fetches the form again, with this pause in between. It is long enough for a
  * timestamp in seconds to change.
  */
 const CLOCK_TICK_MS = 1000;
@@ -453,7 +453,7 @@ export class RtmLockElement extends BaseElement {
 
   /**
    * Whether the form still matches `latest`, the copy fetched from the server. If the only differences are hidden values that look like
-   * tokens, this fetches the form once more. A value that has changed again, such as a random key or the current time, is no evidence of a
+   * tokens, this fetches the form again. A value that has changed again, such as a random key or the current time, is no evidence of a
    * save.
    * @param {Form} form @param {Rendering} latest
    */
