@@ -76,6 +76,7 @@ const RELOAD_MS = 5000;
  * timestamp in seconds to change.
  */
 const CLOCK_TICK_MS = 1000;
+const CLOCK_TICKS_MAX = 2;
 
 /** @template T @param {Promise<T>} promise @param {number} ms @param {Error} error @returns {Promise<T>} */
 const inTime = (promise, ms, error) => new Promise((resolve, reject) => {
@@ -463,7 +464,7 @@ export class RtmLockElement extends BaseElement {
     let outdated = this.#freshness.comparesValues ? form.edits.outdatedFields(known, latest) : [];
     let suspects = possibleTokens(known, latest);
     const restless = new Set();
-    while (outdated.length && outdated.every((name) => suspects.includes(name))) {
+    for (let tick = 0; tick < CLOCK_TICKS_MAX && outdated.length && outdated.every((name) => suspects.includes(name)); tick++) {
       await new Promise((resolve) => setTimeout(resolve, CLOCK_TICK_MS));
       const next = form === this.#form && this.isConnected && (await this.#fetchLatest(form).catch(() => undefined));
       if (!next || !showsSameData(form.rendering, next)) return false;

@@ -13,6 +13,7 @@ import io.rtmlocks.harness.Tags;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -388,6 +389,26 @@ class FormDraftsTest extends FormTests {
         expectState(bob, "editing");
         bob.locator("rtm-lock").evaluate("(lock) => lock.ticket()");
         assertThat(bob.inputValue("[name=attachments]")).isEqualTo(key);
+    }
+
+    @Test
+    void hiddenValuesThatComeAndGoInTurn_doNotKeepTheCheckRunning() {
+        site.record.fields += "<input type=hidden name=a value=KEY0><input type=hidden name=b value=KEY1>";
+        Page alice = openRecord("alice", "editing");
+        Page bob = openRecord("bob", "waiting");
+        var fetches = new AtomicInteger();
+        bob.route("**/record*", route -> {
+            var response = route.fetch();
+            int turn = fetches.incrementAndGet();
+            String body =
+                    response.text().replace("KEY" + turn % 2, "key" + turn).replaceAll("KEY.", "''");
+            route.fulfill(new Route.FulfillOptions().setResponse(response).setBody(body));
+        });
+
+        bob.waitForConsoleMessage(
+                new Page.WaitForConsoleMessageOptions()
+                        .setPredicate(message -> message.text().contains("without a new lock_version")),
+                () -> alice.locator("rtm-lock").evaluate("(lock) => lock.remove()"));
     }
 
     @Test
