@@ -24,6 +24,7 @@ import io.rtmlocks.shard.storage.StorageSettings;
 import io.rtmlocks.support.time.AlignedTimers;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.time.Slices;
+import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Future;
@@ -313,6 +314,11 @@ final class DataFolder extends VerticleBase {
         @Override
         public void warned(String message) {
             LogEvent.DATA_REPAIRED.log(LOG, "what", message);
+        }
+
+        @Override
+        public void taskFailed(Throwable cause) {
+            Failures.endProcessIfError(cause);
         }
 
         @Override

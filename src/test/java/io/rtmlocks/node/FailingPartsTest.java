@@ -12,6 +12,7 @@ import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ShardLog;
@@ -21,9 +22,11 @@ import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.RecordedExit;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -102,6 +106,25 @@ class FailingPartsTest {
             });
 
             await().until(() -> exit.reasons().contains("an internal error"));
+        }
+    }
+
+    /** A failed folder ends the process too, but with the exit status and the log line of a broken disk. */
+    @Test
+    void errorOnAThreadOfTheDataFolder_processEndsBeforeTheFolderCountsAsFailed(@TempDir Path folder) throws Exception {
+        DataFolder data = DataFolder.open(Config.of(Map.of("data.dir", folder.toString())));
+        try {
+            RunningNode.await(data.synced());
+            Future<List<String>> earlierReasons = data.failed().map(v -> List.copyOf(exit.reasons()));
+            data.onSync(nanos -> {
+                throw new OutOfMemoryError("planted");
+            });
+
+            data.noteUsedVersion(FormatVersion.CURRENT + 1);
+
+            assertThat(RunningNode.await(earlierReasons)).containsExactly("Java ran out of memory or threads");
+        } finally {
+            data.close();
         }
     }
 

@@ -122,21 +122,24 @@ final class LogContext {
         }
         try {
             task.run();
-        } catch (IOException | UncheckedIOException e) {
-            fail("the disk under " + disk + " failed, stop the node and check it: " + e);
-        } catch (RuntimeException e) {
-            fail("the log in " + disk + " failed: " + e);
+        } catch (IOException | RuntimeException e) {
+            fail(e);
         } catch (Error e) {
             // The task may have stopped half-way: nothing may be written on top of it.
-            fail("the log in " + disk + " failed: " + e);
+            fail(e);
             throw e;
         }
     }
 
-    private synchronized void fail(String message) {
+    /** Builds the message last, because the heap may be exhausted. */
+    private synchronized void fail(Throwable cause) {
         if (ended == null) {
             ended = StorageStatus.FAILED;
-            listener.statusChanged(StorageStatus.FAILED, message);
+            listener.taskFailed(cause);
+            String message = cause instanceof IOException || cause instanceof UncheckedIOException
+                    ? "the disk under " + disk + " failed, stop the node and check it: "
+                    : "the log in " + disk + " failed: ";
+            listener.statusChanged(StorageStatus.FAILED, message + cause);
         }
     }
 }

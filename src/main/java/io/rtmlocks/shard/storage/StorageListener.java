@@ -21,6 +21,9 @@ public interface StorageListener {
     /** Reports a problem that does not stop the log, such as an unfinished write that was truncated, or damage that affects no shard. */
     default void warned(String message) {}
 
+    /** A task has thrown. {@link #statusChanged} then reports {@link StorageStatus#FAILED}, unless this call ends the process. */
+    default void taskFailed(Throwable cause) {}
+
     /** The status changed; the message says why and what to do. */
     default void statusChanged(StorageStatus status, String message) {}
 
