@@ -27,9 +27,10 @@ class FormSearch extends FormTests {
 
     private static final int STEPS = 80;
     private static final List<String> FIELDS = List.of("title", "body");
+    private static final String IS_ERROR_PAGE = "document.body?.innerText.includes('Server error')";
     private static final String IS_SETTLED = """
-            () => !window.isLeft && document.readyState === "complete" && (document.body.innerText.includes("Server error")
-              || /reading|waiting|editing|stale/.test(document.querySelector("rtm-lock")?.state))""";
+            () => !window.isLeft && document.readyState === "complete"
+              && (%s || /reading|waiting|editing|stale/.test(document.querySelector("rtm-lock")?.state))""".formatted(IS_ERROR_PAGE);
     private static final String BAR = "document.querySelector('rtm-lock').shadowRoot";
 
     @ParameterizedTest
@@ -145,7 +146,7 @@ class FormSearch extends FormTests {
                 case "type" -> type();
                 case "typeAtOnce" -> typeBeforeTheServiceAnswers();
                 case "save" -> save();
-                case "use" -> evaluate(BAR + ".querySelector('[part~=use-draft]')?.click(), 0");
+                case "use" -> onTheForm(BAR + ".querySelector('[part~=use-draft]')?.click(), 0");
                 case "reload" -> evaluate("(window.isLeft = true), location.reload(), 0");
                 case "back" -> evaluate("navigation.canGoBack && ((window.isLeft = true), history.back(), 0)");
                 default -> reopenAndCheck();
@@ -169,16 +170,22 @@ class FormSearch extends FormTests {
             }
         }
 
+        /** A submission that waits for the lock is posted later, so its error page can replace the form during any action. */
+        private void onTheForm(String expression) {
+            evaluate("%s || (%s)".formatted(IS_ERROR_PAGE, expression));
+        }
+
         /** Presses whatever the bar offers until the form can be edited. */
         private void claimTheForm() {
             page.waitForFunction("""
                     () => {
+                      if (%s) return true;
                       const { editable, state, shadowRoot } = document.querySelector("rtm-lock") ?? {};
                       const button = shadowRoot?.querySelector(":is([part~=reload], [part~=take-over], [part~=move-here]):not([hidden])");
                       if (editable || window.isLeft || !button) return editable;
                       window.isLeft = state === "stale";
                       button.click();
-                    }""");
+                    }""".formatted(IS_ERROR_PAGE));
         }
 
         private void typeBeforeTheServiceAnswers() {
@@ -196,7 +203,7 @@ class FormSearch extends FormTests {
         }
 
         private void type() {
-            evaluate(focusOnAField());
+            onTheForm(focusOnAField());
             typeAWord();
         }
 
@@ -214,7 +221,7 @@ class FormSearch extends FormTests {
             site.record.outcome =
                     pick(random, List.of(Outcome.SAVED, Outcome.SAVED, Outcome.SAVED, Outcome.INVALID, Outcome.FAILED));
             String secondClick = pick(random, List.of("0", "setTimeout(() => form.requestSubmit(), 20)"));
-            evaluate("(window.isSaving = true), form.requestSubmit(), " + secondClick);
+            onTheForm("(window.isSaving = true), form.requestSubmit(), " + secondClick);
             page.waitForFunction("!window.isSaving || %s.textContent.includes('Nothing was saved')".formatted(BAR)
                     + " || !document.querySelector('rtm-lock').editable");
         }
