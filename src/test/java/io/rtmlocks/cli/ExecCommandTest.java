@@ -351,21 +351,6 @@ class ExecCommandTest {
         assertThat(left.destroyForcibly()).isTrue();
     }
 
-    /** As with sudo, its variables do not tell where it comes from, and its parent has ended. */
-    @Test
-    @Tag(Tags.ROOT)
-    void processOfAnotherUser_endsBeforeTheRelease() throws Exception {
-        assertThat(System.getProperty("user.name"))
-                .as("only root can change its user")
-                .isEqualTo("root");
-        String asNobody = "env -i setpriv --reuid=65534 --clear-groups " + background("started") + "; sleep 0.2";
-
-        assertThat(exec("--create", "c/l", "--", "sh", "-c", asNobody)).isZero();
-
-        assertThat(err.toString()).contains("Terminating 1 background process of the command");
-        awaitEnd(Long.parseLong(readFile("started")));
-    }
-
     private String background(String pidFile) {
         return "sleep 600 & echo $! > " + directory.resolve(pidFile);
     }

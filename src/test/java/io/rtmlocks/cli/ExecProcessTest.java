@@ -301,6 +301,26 @@ class ExecProcessTest {
                 .contains(environment.entrySet().stream().map(Object::toString).toList());
     }
 
+    /**
+     * As with sudo, only its process group tells where the orphan comes from. The test needs a group of its own, or an {@code exec} in
+     * another test would claim the orphan too.
+     */
+    @Test
+    @Tag(Tags.ROOT)
+    void processOfAnotherUser_endsBeforeTheRelease() throws Exception {
+        Path pidFile = directory.resolve("pid");
+        Process exec = run("""
+                env -i setpriv --reuid=65534 --clear-groups sleep 600 & echo $! > '%s'
+                while grep -qvx sleep /proc/$!/comm; do sleep 0.1; done; echo ready""".formatted(pidFile));
+
+        assertThat(exec.waitFor()).isZero();
+
+        assertThat(output()).contains("Terminating 1 background process of the command");
+        long orphanId = Long.parseLong(Files.readString(pidFile).strip());
+        assertThat(ProcessStatus.of(orphanId).filter(status -> !status.hasEnded()))
+                .isEmpty();
+    }
+
     private static void awaitEnd(List<ProcessHandle> family) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
