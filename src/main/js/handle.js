@@ -65,6 +65,16 @@ export function lockHandle(rtm, initial) {
     return current.editing;
   };
 
+  /** Falls back on the lock that is just being closed, because a component may report its last edit while it unmounts. */
+  const latestEditing = () => current?.editing ?? [...closing.values()].at(-1);
+
+  /** @param {unknown} value @param {boolean} replaces */
+  const edit = (value, replaces) => {
+    const editing = latestEditing();
+    if (editing) editing.edit(value, replaces);
+    else warnOnce("an edit was ignored, because its handle is off or its component is gone. Pass each change to edit without a delay.");
+  };
+
   return {
     get state() {
       return store.get();
@@ -85,12 +95,9 @@ export function lockHandle(rtm, initial) {
     acquire: async () => current?.editing.acquire() ?? null,
     release: async () => current?.editing.release("RELEASE") ?? true,
     save: async () => current?.editing.save() ?? true,
-    edit(value) {
-      // Fall back on the lock that is just being closed, because a component may report its last edit while it unmounts.
-      const editing = current?.editing ?? [...closing.values()].at(-1);
-      if (editing) editing.edit(value);
-      else warnOnce("an edit was ignored, because its handle is off or its component is gone. Pass each change to edit without a delay.");
-    },
+    edit: (value) => edit(value, false),
+    replace: (value) => edit(value, true),
+    discard: () => latestEditing()?.discard(),
     touch: () => current?.editing.touch(),
     takeOver: (how) => current?.editing.takeOver(how),
     cancelTakeOver: () => current?.editing.cancelTakeOver(),

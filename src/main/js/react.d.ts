@@ -14,7 +14,10 @@ export type KeptLockRef<Value = any> = HandleOptions<Value>;
  */
 export interface LockState<Value = any>
   extends HandleState<Value>,
-    Pick<LockHandle<Value>, "acquire" | "release" | "save" | "edit" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give"> {
+    Pick<
+      LockHandle<Value>,
+      "acquire" | "release" | "save" | "edit" | "replace" | "discard" | "touch" | "takeOver" | "cancelTakeOver" | "ask" | "give"
+    > {
   /** Whether this page holds the lock: `status` is `held` or `ending`. */
   mine: boolean;
   /**

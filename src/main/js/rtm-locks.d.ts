@@ -1300,7 +1300,7 @@ export interface HandleOptions<Value = any>
    * lock, before a logout, before an announced end of its grant, before a `withLock` of the same client uses its grant, and when the page
    * is hidden.
    */
-  save?: (grant: Grant, data: Versioned<Value>) => unknown;
+  save?: (grant: Grant, data: Versioned<Value> & { readonly signal?: AbortSignal }) => unknown;
   /**
    * Whether the handle saves by itself. Defaults to true. With false, `save` runs only when you call the handle's `save()`, and edits that
    * are never saved end up in `drafts`. Because no time is reserved for a last automatic save, the user can edit and save until `endsAt`.
@@ -1368,6 +1368,11 @@ export interface HandleState<Value = any> {
   autosave?: boolean;
   /** The value to show: the user's edited value while there are unsaved edits, otherwise the stored value. Undefined until one is known. */
   value: Value | undefined;
+  /**
+   * Changes whenever the handle replaces `value`: with another document, with somebody else's text, or through `replace` or `discard`. The
+   * user's own edits and saves leave it alone. Mount an editor that keeps its own state under this key.
+   */
+  contentKey?: string;
   /** This user's values for this lock that could not be saved, also those of earlier pages in this tab. The oldest is first. */
   drafts: Draft<Value>[];
   /** The version on which `value` is based, if `load` has returned one. */
@@ -1453,9 +1458,16 @@ export interface LockHandle<Value = any> {
   save(): Promise<boolean>;
   /**
    * Replaces the value with the user's edited value. The handle saves it, or else keeps it as a draft. The idle time starts again, and an
-   * `idle` handle asks for the lock.
+   * `idle` handle asks for the lock. A value that equals the stored one causes no save.
+   *
+   * The handle copies the value, so you can change the same object and pass it again. `save` gets the copy, with the same types. Only an
+   * instance of a class is passed on as it is, if it has not changed since.
    */
   edit(value: Value): void;
+  /** Like `edit`, for a value that does not come from the editor, such as a draft. It also changes `contentKey`. */
+  replace(value: Value): void;
+  /** Drops the unsaved edits and deletes the drafts, for Cancel or Delete. It does not undo a save that has already been sent. */
+  discard(): void;
   /**
    * Reports an edit without passing the value, for an app that keeps the text itself. Once you have called `edit`, `touch` only reports
    * that the user is active.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What becomes of a user's edits: the rows of the table in working-copy.js, and the other writers of a tab. */
+/** What becomes of a user's edits: the rows of the table in save-machine.js, and the other writers of a tab. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { clearDrafts, lockHandle } from "../../main/js/handle.js";

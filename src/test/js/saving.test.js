@@ -72,7 +72,7 @@ test("redirectedSave_withANewVersion_isConfirmed", withBackend(async ({ backend,
   const handle = await open();
   backend.PUT = (serve) => ({ ...serve(), redirected: true });
   handle.type("mine");
-  assert.deepEqual([await handle.save(), backend.requests.length], [true, 2]);
+  assert.deepEqual([await handle.save(), backend.requests.at(-1).method], [true, "PUT"]);
 }));
 
 test("redirectedSave_thatShowsAnotherWrite_leavesADraft", withBackend(async ({ backend, open }) => {
@@ -159,7 +159,7 @@ test("keepalive_isOnlyForWhatABrowserAllows", withBackend(async ({ backend, open
     handle.type("ä".repeat(length));
     await handle.save();
   }
-  assert.deepEqual(backend.requests.slice(1).map(({ keepalive }) => keepalive), [true, false, true]);
+  assert.deepEqual(backend.requests.slice(-3).map(({ keepalive }) => keepalive), [true, false, true]);
 }));
 
 test("saveButton_worksUntilItsCountdownEnds_evenIfLoadNeedsNoTicket", withBackend(async ({ advance, backend, open, bob }) => {

@@ -40,5 +40,5 @@ export const NEXT_RENDER = Symbol.for("rtm-locks.nextRender");
 /** The state of a handle without a lock. @type {import("../rtm-locks.js").HandleState} */
 export const OFF = {
   lock: null, status: "idle", phase: "idle", editable: false, value: undefined, drafts: [], grant: null, position: 0, waiters: [],
-  unsaved: false, saving: false, takingOver: false,
+  unsaved: false, saving: false, takingOver: false, contentKey: "",
 };

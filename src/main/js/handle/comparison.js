@@ -1,12 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Compares JSON values. The order of an object's keys never matters, because databases change it. */
+/**
+ * Compares JSON values, and tells a handle's own saves from somebody else's. The order of an object's keys never matters, because databases
+ * change it.
+ * @format
+ */
+import { contentOf } from "./content.js";
 /** @import { Json } from "../base/internal.js" */
+/** @import { Content } from "./content.js" */
+/** @import { Base, Doubt, Stored } from "./save-machine.js" */
+
+/** A larger version is a time, and says nothing about the number of writes. */
+const COUNTER_MAX = 1e9;
 
 /** @param {unknown} value @returns {value is Record<string, unknown>} */
 export const isRecord = (value) => !!value && typeof value === "object" && !Array.isArray(value);
 
 /** @param {string} _key @param {unknown} value */
-const sortKeys = (_key, value) => (isRecord(value) ? Object.fromEntries(Object.keys(value).sort().map((key) => [key, value[key]])) : value);
+const sortKeys = (_key, value) =>
+  isRecord(value)
+    ? Object.fromEntries(
+        Object.keys(value)
+          .sort()
+          .map((key) => [key, value[key]]),
+      )
+    : value;
 
 /** @param {unknown} a @param {unknown} b */
 export const isSameValue = (a, b) => JSON.stringify(a, sortKeys) === JSON.stringify(b, sortKeys);
@@ -21,60 +38,114 @@ export const changedFields = (before, after) => Object.keys({ ...before, ...afte
 const parseTrimmed = (json = "null") =>
   JSON.parse(json, (_key, value) => (typeof value === "string" ? value.replaceAll("\r\n", "\n").trim() : value));
 
-/**
- * Whether the stored data is the result of a save that got no answer. The comparison allows for a backend that trims strings. Fields that
- * the save did not change, such as a timestamp, may differ only if a version counter shows that there was no other write.
- * @param {string | undefined} sentJson
- * @param {{ json?: string, version: unknown }} base what the save was based on
- * @param {{ json?: string, version: unknown }} stored
- */
-export function isResultOf(sentJson, base, stored) {
-  const [before, sent, after] = [base.json, sentJson, stored.json].map(parseTrimmed);
-  if (isSameValue(sent, after)) return true;
-  const isOnlyWrite = Number(stored.version) - Number(base.version) === 1;
-  if (!isOnlyWrite || ![before, sent, after].every(isRecord)) return false;
-  const written = changedFields(before, sent).filter((key) => key in sent);
-  return written.length > 0 && written.every((key) => isSameValue(sent[key], after[key]));
-}
-
-/** Like `parseTrimmed`, but also collapses repeated spaces. */
-const parseCollapsed = (json = "null") => parseTrimmed(json.replace(/ +/g, " "));
-
 /** @param {string | undefined} a @param {string | undefined} b */
-export const isSameExceptForSpace = (a, b) => isSameValue(parseCollapsed(a), parseCollapsed(b));
+const isSameTrimmed = (a, b) => isSameValue(parseTrimmed(a), parseTrimmed(b));
+
+/** @param {unknown} a @param {unknown} b */
+const isSameExceptForSpace = (a, b) => isSameTrimmed(JSON.stringify(a)?.replace(/ +/g, " "), JSON.stringify(b)?.replace(/ +/g, " "));
+
+/** Reduces a value to its letters and digits, to ignore a backend's changes to white space, case and markup. @param {unknown} value */
+const lettersOf = (value) => `${JSON.stringify(value, sortKeys)}`.toLowerCase().replace(/\\[nrt]|<[^<>]*>|&#?\w+;|[^\p{L}\p{N}]/gu, "");
+
+/** @param {Content} a @param {Content} b */
+export const isSameContent = (a, b) => a === b || (!!a.json && !a.isOpaque && !b.isOpaque && isSameJson(a.json, b.json));
 
 /**
- * Copies the fields that the backend changed during a save into the user's newer edits, so that the next save does not revert them.
- * @param {string | undefined} sentJson @param {string | undefined} storedJson
- * @param {unknown} edited @returns {unknown} the merged value, or undefined if the user has changed one of those fields too
+ * Parses values as records. Unless all are records, each becomes a record with one field.
+ * @param {(string | undefined)[]} all
+ * @returns {Record<string, unknown>[]}
  */
-export function carryOver(sentJson, storedJson, edited) {
-  const [sent, stored, mine] = [sentJson, storedJson, JSON.stringify(edited)].map(parseTrimmed);
-  if (isSameValue(sent, stored)) return edited;
-  const fields = changedFields(sent, stored);
-  if (!isRecord(edited) || fields.some((key) => !isSameValue(sent[key], mine[key]))) return undefined;
-  const exact = JSON.parse(storedJson ?? "{}");
-  return { ...edited, ...Object.fromEntries(fields.map((key) => [key, exact[key]])) };
+function recordsOf(...all) {
+  const values = all.map((json = "null") => JSON.parse(json));
+  return values.every(isRecord) ? values : values.map((value) => ({ value }));
 }
 
 /**
- * Reduces a value to its letters and digits, so that a comparison ignores the backend's changes to whitespace, case or markup.
- * @param {unknown} value
+ * Lists the fields that a save changes, each as it was stored before, as it was sent, and as it is now.
+ * @param {Base} base
+ * @param {string | undefined} sentJson
+ * @param {string | undefined} storedJson
  */
-const lettersOf = (value) =>
-  `${JSON.stringify(value, sortKeys)}`.toLowerCase().replace(/\\[nrt]|<[^<>]*>|&#?\w+;|[^\p{L}\p{N}]/gu, "");
+function writtenFields(base, sentJson, storedJson) {
+  const [shown, before, sent, now] = recordsOf(base.content.json, base.stored ?? base.content.json, sentJson, storedJson);
+  return changedFields(shown, sent)
+    .filter((key) => key in sent)
+    .map((key) => ({ key, before: before[key], sent: sent[key], now: now[key] }));
+}
+
+/** @typedef {ReturnType<typeof writtenFields>[number]} WrittenField */
+
+const hasChanged = (/** @type {WrittenField} */ { before, now }) => !isSameValue(before, now);
+const isStoredTrimmed = (/** @type {WrittenField} */ { sent, now }) => isSameTrimmed(JSON.stringify(sent), JSON.stringify(now));
+const isStoredRewritten = (/** @type {WrittenField} */ field) =>
+  isSameExceptForSpace(field.sent, field.now) || (hasChanged(field) && lettersOf(field.sent) === lettersOf(field.now));
 
 /**
- * Whether the document in the response to a redirected save lacks the changes that were sent. That is the case if a changed field still has
- * its old value, or has other text than was sent. After a redirect to another path (`hasMoved`), only the old value counts: the save has
- * most likely arrived at that path, and the backend may have rewritten the text.
- * @param {{ body?: unknown, hasMoved?: boolean }} response @param {string | undefined} baseJson @param {string | undefined} sentJson
+ * Whether the response to a redirected save shows that it was stored. The redirect may have led to a sign-in page, or to a GET of the
+ * document. After a redirect to another path (`hasMoved`), the save has most likely arrived there, so any change of a field counts.
+ * @param {Base} base
+ * @param {Content} sent
+ * @param {{ version: unknown, body?: unknown, hasMoved?: boolean }} response
  */
-export function lacksChanges({ body, hasMoved }, baseJson, sentJson) {
-  const values = [baseJson, sentJson, JSON.stringify(body)].map(parseCollapsed);
-  if (!body || typeof body !== typeof values[1]) return false;
-  /** @type {Record<string, unknown>[]} */
-  const [before, sent, shown] = values.every(isRecord) ? values : values.map((value) => ({ value }));
-  return changedFields(before, sent).filter((key) => key in sent && key in shown)
-    .some((key) => isSameValue(before[key], shown[key]) || (!hasMoved && lettersOf(sent[key]) !== lettersOf(shown[key])));
+export function provesSave(base, sent, { version, body, hasMoved }) {
+  const fields = writtenFields(base, sent.json, JSON.stringify(body));
+  if (`${version ?? base.version}` === `${base.version}`)
+    return !!version && fields.every((field) => isSameExceptForSpace(field.before, field.sent));
+  const isDocument = !!body && typeof body === typeof sent.value;
+  return !isDocument || fields.every((field) => field.now === undefined || isStoredRewritten(field) || (hasMoved && hasChanged(field)));
+}
+
+/**
+ * Copies the fields that the backend has set during a save, such as a timestamp, into the edit, so that the next save does not revert them.
+ * @param {Base} base
+ * @param {Doubt} doubt the save
+ * @param {Content} stored
+ * @param {Content} edit
+ * @returns {Content | undefined} nothing if the user has changed one of those fields too
+ */
+function carryOver(base, { json }, stored, edit) {
+  const written = new Set(writtenFields(base, json, stored.json).map(({ key }) => key));
+  const [before, sent, now, mine] = recordsOf(base.stored ?? base.content.json, json, stored.json, edit.json);
+  const keys = changedFields(before, now).filter((key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]));
+  if (!keys.length) return edit;
+  const [merged, theirs] = [edit.copy(), Object(stored.copy())];
+  if (!isRecord(merged) || keys.some((key) => !isSameValue(sent[key], mine[key]))) return undefined;
+  return contentOf({ ...merged, ...Object.fromEntries(keys.map((key) => [key, theirs[key]])) });
+}
+
+/**
+ * Compares what is stored with the base, the edit and the doubts.
+ * @param {{ base: Base, edit?: Content, doubts: Doubt[] }} known
+ * @param {Stored} stored
+ * @param {boolean} isAlone whether nobody else has had the lock since the base was read
+ * @returns {{ landed: Doubt[], mine?: Content, isStored?: boolean }} `landed` has the doubts that explain what is stored. `mine` is the
+ *   value that the user goes on with, and is missing if the stored value replaces it. `isStored` says whether `mine` is what is stored.
+ */
+export function compare({ base, edit, doubts }, { content, version }, isAlone) {
+  const isSameVersion = isSameValue(version, base.version);
+  const writes = Number(version) < COUNTER_MAX ? Number(version) - Number(base.version) : NaN;
+  const isSaveOf = (/** @type {string | undefined} */ json) =>
+    !!content.json && (isSameJson(json, content.json) || ((isAlone || writes <= 1) && isSameTrimmed(json, content.json)));
+  const isBase = base.stored ? isSameJson(base.stored, content.json) : isSaveOf(base.content.json);
+  if (!edit) return { landed: [], mine: isBase ? base.content : undefined, isStored: true };
+
+  // Other fields may differ only if there is more evidence for the save: a counter that shows no other write, or its redirect.
+  const hasLanded = (/** @type {Doubt} */ { json, outcome }) => {
+    const fields = isAlone && outcome !== "refused" ? writtenFields(base, json, content.json) : [];
+    if (outcome === "redirected") return isSaveOf(json) || (fields.length > 0 && fields.every(isStoredRewritten));
+    return isSaveOf(json) || (writes === 1 && fields.some(hasChanged) && fields.every(isStoredTrimmed));
+  };
+  const exact = doubts.filter(({ json }) => !!json && isSameJson(json, content.json));
+  const landed = isBase && isSameVersion ? [] : (exact.length ? exact : doubts).filter(hasLanded);
+  if (isSameContent(edit, content)) return { landed, mine: edit, isStored: true };
+  if (landed.length) {
+    const [mine, ...others] = landed.map((doubt) => carryOver(base, doubt, content, edit));
+    const isClear = others.every((other) => other?.json === mine?.json);
+    return { landed, mine: isClear ? mine : undefined, isStored: landed.some(({ json }) => json === edit.json) };
+  }
+
+  // A save may have been stored, and then reverted by somebody else.
+  const mayHaveLanded = doubts.some(({ outcome }) => (isAlone ? outcome === "unknown" : outcome !== "refused"));
+  const mayBeReverted = mayHaveLanded && (writes > 1 || (!writes && !isSameVersion && !isAlone));
+  return { landed, mine: (isBase && !mayBeReverted) || (isSameVersion && version !== undefined) ? edit : undefined };
 }

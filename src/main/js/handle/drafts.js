@@ -12,12 +12,14 @@
 import { forEachListener } from "../base/events.js";
 import { keyOf, lockOfKey } from "../base/lock-ref.js";
 import { keysIn, tryTo } from "../base/storage.js";
+/** @import { Backup } from "./save-machine.js" */
 
 /**
  * A stored value: either the backup of edits that are still in progress, or a draft, which holds edits that were left unsaved.
  * @typedef {object} Entry
  * @property {string} json
  * @property {string} [base] the stored value on which it was based, as JSON
+ * @property {Backup["sent"]} [sent] the saves whose outcome is unknown, which the next page settles
  * @property {string} [editor] the editor that backed it up; the entry is a draft unless that editor belongs to this page
  * @property {number} [at] the time from which its lifetime counts
  */
@@ -59,7 +61,7 @@ function sweep() {
   });
 }
 
-const withoutBases = (/** @type {Entry[]} */ entries) => JSON.stringify(entries.map(({ base, ...entry }) => entry));
+const withoutBases = (/** @type {Entry[]} */ entries) => JSON.stringify(entries.map(({ base, sent, ...entry }) => entry));
 
 /**
  * Calls `store`. If the storage is full, removes every draft's `base` (its copy of the document before the edits) and tries again, because
@@ -154,13 +156,20 @@ export function createDrafts(client, kind, lock) {
 
     /**
      * Replaces this editor's backup. A value that `clearDrafts` has deleted is left out until it changes.
-     * @param {string[]} all @param {string} [base]
+     * @param {string[]} all @param {Omit<Backup, "json">} [details]
      */
-    backUp(all, base) {
+    backUp(all, details) {
       const cleared = (backup.clearings === clearings ? backup.cleared : backup.all).filter((json) => all.includes(json));
       backup = { all, cleared, clearings };
-      const own = all.filter((json) => !cleared.includes(json)).map((json) => ({ json, base, editor, at: Date.now() }));
+      const own = all.filter((json) => !cleared.includes(json)).map((json) => ({ json, ...details, editor, at: Date.now() }));
       write([...read().filter((entry) => entry.editor !== editor), ...own]);
+    },
+
+    /** Returns the backup of an earlier page that was left during a save. From then on, it is an ordinary draft. */
+    takeBackup() {
+      const backups = read().filter((entry) => isDraft(entry) && entry.sent);
+      write(read().map((entry) => (backups.includes(entry) ? { ...entry, sent: undefined } : entry)));
+      return backups.at(-1);
     },
 
     /** Turns the backup of this editor's edits into drafts that the app can offer to restore, because the edits will not be saved. */

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The state machine of a handle for one lock. It decides when the handle asks for the lock, loads, saves and releases it. The *claim* is
- * the handle's request for the lock (shared-claims.js), and the *working copy* is its copy of the protected data. A *refresh* brings that
- * copy up to date with the app's `isCurrent` or `load`.
+ * The state machine of a handle for one lock. It decides when the handle asks for the lock and releases it, and save-machine.js decides
+ * about loads and saves. The *claim* is the handle's request for the lock (shared-claims.js).
  *
  * | state | what happens | next state | function |
  * | --- | --- | --- | --- |
@@ -10,8 +9,8 @@
  * | IDLE | the handle had stopped for lack of a login or a valid token, and the client now has one | ASKING | `joinClaim` |
  * | ASKING | the lock is granted | LOADING | `takeGrant` |
  * | ASKING | the request is refused permanently, or the lock is busy with `wait: false` | IDLE | `leaveClaim` |
- * | LOADING | the working copy is current, at once or after a refresh | HOLDING | `hold` |
- * | LOADING | the refresh fails; a temporary failure is first retried for `RETRYING_MS_MAX` | IDLE | `leaveClaim` |
+ * | LOADING | the data is current, at once or after a load | HOLDING | `hold` |
+ * | LOADING | the load fails; a temporary failure is first retried for `RETRYING_MS_MAX` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | `isCurrent` says no, and there is no `load` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | the grant is lost or handed over | ASKING | `loseGrant` |
  * | LOADING, HOLDING | the same with `wait: false` or at a deadline, or a `manual` handle hands it over | IDLE | `leaveClaim` |
@@ -19,8 +18,8 @@
  *
  * In HOLDING, the handle saves `saveAfterMs` after an edit. It also saves when the app calls `save`, the page is hidden, a task such as
  * `withLock` begins under the same lock, somebody begins to take the lock over, or the grant is near its *latest end* (the end of its
- * maximum hold time or of a take-over's notice). With `autosave: false`, it saves only when the app calls `save`. The handle refreshes its
- * copy when other code in the page has written, or when a save conflicts.
+ * maximum hold time or of a take-over's notice). With `autosave: false`, it saves only when the app calls `save`. The handle loads
+ * again when other code in the page has written, or when a save conflicts.
  *
  * A *departure* is the wait for the last save before the handle gives up the lock. It is separate from the state, because it can begin in
  * ASKING or LOADING too: edits made there still need the grant to be saved. The handle gives up after `RETRYING_MS_MAX`, or after
@@ -33,7 +32,7 @@
  * | GIVE_WAY | no activity for `idleMs` while somebody waits | IDLE | keeps the lock | `acquire`, `takeOver`, `touch`, `edit` |
  * | SAVE | `give` or `logout`, which then end the grant themselves | keeps the lock | keeps the lock | |
  *
- * The `status` that the app sees is derived, because it also depends on the claim, the grant's signal and the working copy:
+ * The `status` that the app sees is derived, because it also depends on the claim, the grant's signal and the saver:
  *
  * | state | status |
  * | --- | --- |
@@ -42,8 +41,7 @@
  * | LOADING | pending |
  * | HOLDING | held; ending during a departure or `give`, or near the latest end; pending while `load` replaces the app's own text |
  *
- * working-copy.js owns the data and the edits. A handle that ends with unsaved edits tells the app once, and stays listed in
- * unsaved.js until they are discarded.
+ * A handle that ends with unsaved edits tells the app once, and stays listed in unsaved.js until they are discarded.
  */
 import { startTimer } from "../base/clock.js";
 import { BUSY, FAILED, FORBIDDEN, TOKEN_REFUSED } from "../base/errors.js";
@@ -51,15 +49,15 @@ import { guarded } from "../base/events.js";
 import { deferred, ignore } from "../base/promises.js";
 import { createDraftList } from "./draft-list.js";
 import { createLatestSettings } from "./options.js";
-import { createPreviews } from "./previews.js";
+import { OPENING, createPreviews } from "./previews.js";
 import { createProblems } from "./problems.js";
 import { isTemporary } from "./results.js";
-import { createSaveRequests } from "./save-requests.js";
+import { NOT_SAVED, shownContent } from "./save-machine.js";
+import { createSaver } from "./saver.js";
 import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
 import { createTickets } from "./tickets.js";
 import { createTimetable } from "./timetable.js";
 import { reportSaved, reportUnsaved } from "./unsaved.js";
-import { createWorkingCopy } from "./working-copy.js";
 /** @import { Timer } from "../base/internal.js" */
 /** @import { Deferred } from "../base/promises.js" */
 /** @import { Grant, HandleState, LockPhase, LockStatus, Name, RtmError, TakeOver } from "../rtm-locks.js" */
@@ -86,6 +84,8 @@ import { createWorkingCopy } from "./working-copy.js";
 /** How long a handle keeps others waiting while it retries its first load or its last save. */
 const RETRYING_MS_MAX = 30_000;
 
+let editings = 0;
+
 /**
  * @param {import("../api/handle-port.js").HandlePort} port
  * @param {import("./drafts.js").Drafts} drafts
@@ -94,6 +94,7 @@ const RETRYING_MS_MAX = 30_000;
 export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const { listeners, writers, now, LockLostError, refusal } = port;
   const { lock } = firstSettings;
+  const id = ++editings;
 
   /** Assigned only in the section "Transitions". @type {State} */
   let state = { name: "IDLE" };
@@ -107,6 +108,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
    * draft.
    */
   let hasLostText = false;
+  /** The latest edit whose loss the app has been told about. @type {object | undefined} */
+  let reportedEdit;
 
   // Calls of the app that are in progress. Each can span several states.
   /** The result of `acquire`. @type {Deferred<Grant | null> | undefined} */
@@ -121,22 +124,21 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   let advanceTimer;
   /** The timer that tells the app about invalid options, after its call has returned. @type {Timer} */
   let refusalTimer;
-  let isAwaitingTurn = false;
 
   const settings = createLatestSettings(firstSettings);
   const { options, waits, nextRender } = settings;
-  const hasTimeLimit = () => !!departure || state.name === "LOADING";
-  const copy = createWorkingCopy(port, drafts, { lock, options, onConflict, hasTimeLimit, onChange: advance });
-  const { edits } = copy;
-  const problems = createProblems(options, copy.hasEditedValue);
-  const previews = createPreviews(copy.preview, { options, problems, onChange });
+  const saver = createSaver(port, drafts, {
+    lock, options, nextRender, grant: () => state.grant, standing, onConflict, onLoadFailed, onSaved, onChange: advance,
+  });
+  const { dispatch, maySave, usesEdit } = saver;
+  const problems = createProblems(options, usesEdit);
+  const previews = createPreviews(lock, (content) => dispatch({ type: "offered", content }), { options, problems, onChange });
   const draftList = createDraftList(drafts, (draft) => guarded(options().onDraft ?? ignore)(draft));
   const tickets = createTickets(port, { saves: () => !!options().save, onChange: advance });
-  const saveRequests = createSaveRequests(now);
   const unregister = writers.register(lock);
 
   const busy = () => refusal("acquireLock", BUSY, "somebody else has the lock", "BUSY");
-  const notSaved = () => refusal("save", FAILED, "the latest edits could not be saved", "NOT_SAVED");
+  const notSaved = () => refusal("save", FAILED, NOT_SAVED, "NOT_SAVED");
 
   // Queries
 
@@ -146,17 +148,23 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const isReleasing = () => departure?.reason === "RELEASE" || departure?.reason === "CLOSE";
   const isNearLatestEnd = () => state.name === "HOLDING" && state.timetable.isLastSaveDue();
 
-  const { isUnsaved } = edits;
-  const maySave = () => !!options().save && (options().autosave !== false || saveRequests.exist());
+  /** @returns {Pick<import("./save-machine.js").Situation, "lock" | "leaving">} */
+  function standing() {
+    const stages = /** @type {const} */ ({ IDLE: "away", ASKING: isWaiting() ? "away" : "asking", LOADING: "loading", HOLDING: "holding" });
+    return { lock: stages[state.name], leaving: (departure && "now") ?? (isNearLatestEnd() ? "soon" : undefined) };
+  }
+
+  const isUnsaved = () => !!saver.state().edit;
+  const isSaving = () => !!saver.state().request?.sent;
   const owesSave = () => isUnsaved() && maySave();
   /**
    * Whether edits are known to be unsaved. If the app uses neither `edit` nor the option `save`, it may have saved them without the handle
    * knowing.
    */
-  const isSurelyUnsaved = () => isUnsaved() && (!!options().save || copy.hasEditedValue());
+  const isSurelyUnsaved = () => isUnsaved() && (!!options().save || usesEdit());
 
   /** The grant to show in the handle's state. It is hidden while `load` replaces the text in the app's editor, and after it has ended. */
-  const shownGrant = () => (state.name === "HOLDING" && !copy.replacingUnder() && !state.grant.signal.reason ? state.grant : undefined);
+  const shownGrant = () => (state.name === "HOLDING" && !saver.isReplacing() && !state.grant.signal.reason ? state.grant : undefined);
 
   /** @returns {LockStatus} */
   const status = () => {
@@ -177,8 +185,11 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     return granted && !granted.signal.reason ? "loading" : "connecting";
   };
 
+  /** While the handle has the lock, what has happened to the data matters most. */
+  const currentError = () => (state.grant && saver.state().problem?.error) ?? problems.error() ?? saver.state().problem?.error;
+
   /** The error to show in the state. A missing login token takes precedence, because it makes everything else fail. */
-  const shownError = () => (state.claim && port.tokenError()) ?? problems.error() ?? settings.error() ?? state.claim?.state.obstacle;
+  const shownError = () => (state.claim && port.tokenError()) ?? currentError() ?? settings.error() ?? state.claim?.state.obstacle;
 
   // Transitions
 
@@ -191,15 +202,16 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /** ASKING → LOADING @param {Asking} from @param {Grant} given the claim's grant, which other handles may share */
   const takeGrant = ({ claim }, given) => {
     grantTickets = tickets.of(given);
-    const grant = { ...given, changedHands: !copy.follows(given), ticket: grantTickets.get };
+    const grant = { ...given, changedHands: !saver.follows(given), ticket: grantTickets.get };
     state = { name: "LOADING", claim, grant, until: now() + RETRYING_MS_MAX };
     problems.onGrant(grant);
-    edits.forgetFailures();
+    dispatch({ type: "dismissed" });
+    dispatch({ type: "restarted" });
   };
 
   /** LOADING → HOLDING: the data is up to date, so the user may edit. @param {Loading} from */
   const hold = ({ claim, grant }) => {
-    copy.verify(grant);
+    saver.trust(grant);
     if (isUnsaved()) grantTickets?.renewSpare();
     state = { name: "HOLDING", claim, grant, timetable: createTimetable(now) };
   };
@@ -227,7 +239,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const costsEdits = !keepsEdits && abandonEdits();
     // An app without `load` has to keep its data current by itself if it uses `wait: false`, or has released the lock with everything
     // saved. So forget the last grant. Otherwise the next grant could report a conflict just because somebody else had the lock in between.
-    if (!options().load && (!waits() || (finished?.reason === "RELEASE" && isSaved))) copy.forget();
+    if (!options().load && (!waits() || (finished?.reason === "RELEASE" && isSaved))) dispatch({ type: "assumed" });
     listen("delete");
     const released = claim?.leave(member, staysReserved);
     if (!finished) return costsEdits;
@@ -247,6 +259,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (departure && departure.reason !== "SAVE") stay();
     if (state.name !== "IDLE") return;
     problems.setError(settings.error());
+    dispatch({ type: "dismissed" });
     // Like a refusal by the service, invalid options reach the app's callbacks only after its call has returned.
     if (settings.error()) refusalTimer ??= startTimer(refuseInvalidOptions, 0);
     else joinClaim();
@@ -281,10 +294,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
    */
   const abandonEdits = () => {
     if (!isSurelyUnsaved()) return false;
-    saveRequests.failAll();
-    const isNews = edits.report();
-    if (copy.hasEditedValue() || !waits()) copy.giveUp();
-    hasLostText = !copy.hasEditedValue();
+    const isNews = reportedEdit !== saver.state().edit;
+    reportedEdit = saver.state().edit;
+    if (usesEdit() || !waits()) dispatch({ type: "abandoned" });
+    hasLostText = !usesEdit();
     draftList.show();
     return isNews;
   };
@@ -301,6 +314,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       const isOver = !waits() || (!!lost.detail.to && !!options().manual);
       const hadGrant = loseGrant();
       problems.replaceWithLoss(lost);
+      dispatch({ type: "dismissed" });
       // Other code of the app has ended the grant, for example with `commitLock`, and may have changed the data.
       if (lost.detail.cause === "RELEASED" && !lost.detail.to) writers.noteWrite(lock);
       const costsEdits = isOver && leaveClaim(true);
@@ -322,23 +336,23 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const watcher = {
     onWrite: advance,
     onTask() {
-      if (!maySave()) return copy.expectWrite();
+      if (!maySave()) return dispatch({ type: "sentByApp" });
       if (!isUnsaved()) return;
-      edits.hurry();
-      takeTurn();
+      dispatch({ type: "hurried" });
+      saver.takeTurn();
     },
   };
 
   const onHidden = () => {
     if (!isUnsaved()) return;
-    edits.hurry();
+    dispatch({ type: "hurried" });
     advance();
   };
 
   const onLeaving = () => state.grant && grantTickets?.onLeaving();
 
   /** Saves pending edits before a logout, which waits for the returned promise. */
-  const onLogout = () => (state.name === "HOLDING" && (owesSave() || edits.isSaving()) ? depart("SAVE") : undefined);
+  const onLogout = () => (state.name === "HOLDING" && (owesSave() || isSaving()) ? depart("SAVE") : undefined);
 
   /** @param {"add" | "delete"} change */
   const listen = (change) => {
@@ -353,7 +367,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     holding()?.timetable.touch();
     if (state.name === "HOLDING") grantTickets?.renewSpare();
     // An error normally lasts until the next save. Without `save`, the next edit clears it.
-    if (state.name === "HOLDING" && !options().save && !problems.isTellingConflict()) problems.clearError();
+    if (state.name === "HOLDING" && !options().save && !problems.isTellingConflict()) {
+      problems.clearError();
+      dispatch({ type: "dismissed" });
+    }
     reportEditDuringLoad();
     if (isReleasing()) advance();
     else want();
@@ -361,109 +378,44 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   /** Reports a conflict for every edit during a `load`, so that the app can copy its latest text before `load` replaces it. */
   const reportEditDuringLoad = () => {
-    const under = copy.replacingUnder();
-    if (!under || !isUnsaved() || problems.isTellingConflict()) return;
+    if (!saver.isReplacing() || problems.isTellingConflict()) return;
     const rendered = nextRender();
-    if (rendered) rendered.then(() => isUnsaved() && (copy.conflict(under), advance()));
-    else copy.conflict(under);
+    if (rendered) rendered.then(() => (dispatch({ type: "questioned" }), advance()));
+    else dispatch({ type: "questioned" });
   };
+
+  // Loading and saving
 
   /** @param {Grant} under @param {RtmError} error */
   function onConflict(under, error) {
-    problems.setError(error);
-    saveRequests.failAll();
-    hasLostText = !!options().save && !copy.hasEditedValue();
+    hasLostText = !!options().save && !usesEdit();
     if (departure) departure.hasConflict = true;
     problems.tellConflict(under, error);
   }
 
-  // Loading and saving
+  /** @param {Grant} under @param {RtmError} error */
+  function onLoadFailed(under, error) {
+    const isRetried = state.name === "LOADING" ? isTemporary(error) && now() < state.until : !!options().load || isTemporary(error);
+    // Do not stop the handle if the grant's signal has aborted, which may have caused the failure. Either the grant is lost, which `onLoss`
+    // handles, or the service confirms the grant and the load is retried.
+    if (state.grant === under && !isRetried && !under.signal.aborted) stop(error);
+  }
 
-  /**
-   * Whether the handle is still loading after a grant, and its current error is a conflict. Retries of the load must keep that error,
-   * because it tells the user that their text was replaced.
-   */
-  const showsConflict = () => state.name === "LOADING" && Object(problems.error()).detail?.cause === "CONFLICT";
-
-  /** @param {Grant} grant */
-  const refresh = async (grant) => {
-    const areProblemsUnchanged = problems.mark();
-    try {
-      await copy.refresh(grant, () => state.grant === grant);
-      // A successful refresh makes the current error obsolete in two cases: the error came from an earlier attempt to load, or from a save
-      // that turned out to be stored after all.
-      const isResolved = !showsConflict() && (state.name === "LOADING" || !isUnsaved());
-      if (state.grant === grant && areProblemsUnchanged() && isResolved) problems.clearError();
-    } catch (thrown) {
-      const error = /** @type {RtmError} */ (thrown);
-      if (state.grant !== grant) return;
-      const isRetried = state.name === "LOADING" ? isTemporary(error) && now() < state.until : !!options().load || isTemporary(error);
-      // Do not stop the handle if the grant's signal has aborted, which may have caused the failure. Either the grant is lost, which
-      // `onLoss` handles, or the service confirms the grant and the refresh is retried.
-      if (!isRetried && !grant.signal.aborted) return stop(error);
-      if (state.name === "HOLDING" || !(grant.signal.aborted || showsConflict())) problems.setError(error);
-      saveRequests.failAll();
-      edits.fail(error);
-    }
-  };
-
-  /** @param {Grant} grant */
-  const save = (grant) => copy.save(grant, (error) => {
-    if (holding()?.grant === grant) problems.setError(error);
-    if (error) saveRequests.failAll();
-    else {
-      hasLostText = false;
-      reportSaved(lock);
-    }
-  });
-
-  /** @returns `refresh` or `save`, if one of them is due */
-  const dueWork = () => {
-    if (state.name === "HOLDING" && !options().save && !copy.hasValue()) copy.acceptWrites();
-    const { grant } = state;
-    if (!grant || grant.signal.reason || edits.isPaused() || (departure && !isUnsaved())) return undefined;
-    if (copy.needsRefresh(grant)) return refresh;
-    const isUrgent = !!departure || isNearLatestEnd() || saveRequests.exist();
-    return state.name === "HOLDING" && maySave() && edits.isDue(isUrgent) ? save : undefined;
-  };
-
-  /** Waits until no other code in the page is loading or saving under this lock, and then runs the refresh or save that is due. */
-  const takeTurn = () => {
-    if (isAwaitingTurn) return;
-    isAwaitingTurn = true;
-    writers.inTurn(lock, async () => {
-      for (let rendered = nextRender(); rendered; rendered = nextRender()) await rendered;
-      isAwaitingTurn = false;
-      const work = dueWork();
-      if (!work || !state.grant) return;
-      await work(state.grant);
-      advance();
-    });
-  };
-
-  const answerSaveRequests = () => {
-    saveRequests.resolveSaved();
-    const canSave = edits.isSaving() || (!!options().save && state.name !== "IDLE" && !isWaiting());
-    if (!saveRequests.exist() || (canSave && now() < saveRequests.deadline())) return;
-    problems.setError(problems.error() ?? notSaved());
-    saveRequests.failAll();
-  };
+  function onSaved() {
+    if (state.grant) problems.clearError();
+    hasLostText = false;
+    reportSaved(lock);
+  }
 
   const requestSave = () => {
-    const result = (latestSave = saveRequests.add(edits.mark()));
-    edits.forgetFailures();
+    const result = (latestSave = new Promise((caller) => dispatch({ type: "asked", caller })));
     advance();
     return result;
   };
 
   const discard = () => {
-    if (isSurelyUnsaved()) {
-      saveRequests.failAll();
-      copy.giveUp();
-      // Mark the copy as outdated, so that `load` runs again and replaces the discarded text in the app's editor.
-      if (!copy.hasEditedValue()) copy.forget();
-      problems.clearError();
-    }
+    if (isSurelyUnsaved()) problems.clearError();
+    dispatch({ type: "discarded" });
     hasLostText = false;
     draftList.discardAll();
     advance();
@@ -496,7 +448,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       advance();
       return Promise.resolve(isSaved);
     }
-    if (!departure) edits.forgetFailures();
+    if (!departure) dispatch({ type: "restarted" });
     if (!departure || !isReleasing()) departure = { done: deferred(), ...departure, reason, until: now() + RETRYING_MS_MAX };
     const { done } = departure;
     advance();
@@ -507,11 +459,11 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const mustWait = ({ reason, until, hasConflict }) => {
     const { name, grant } = state;
     // Wait for a pending reload of the data too: it may show that the app has saved the edits by itself, so that nothing is lost.
-    const maySettle = owesSave() || (isSurelyUnsaved() && !!grant && copy.needsRefresh(grant));
-    const canSave = maySettle && edits.hasTriesLeft() && !isWaiting() && (name === "HOLDING" || isReleasing());
+    const maySettle = owesSave() || (isSurelyUnsaved() && !!grant && saver.needsLoad(grant));
+    const canSave = maySettle && saver.state().retry.triesLeft > 0 && !isWaiting() && (name === "HOLDING" || isReleasing());
     const needsTicket = reason === "CLOSE" && name === "HOLDING" && !options().save && tickets.isInGrace();
-    const needsText = hasConflict && !!copy.replacingUnder();
-    return now() < until && (edits.isSaving() || canSave || needsTicket || needsText);
+    const needsText = hasConflict && saver.isReplacing();
+    return now() < until && (isSaving() || canSave || needsTicket || needsText);
   };
 
   /** @param {Departure} departure */
@@ -534,7 +486,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   };
 
   const tellNotSaved = () => {
-    problems.setError(problems.error() ?? notSaved());
+    problems.setError(currentError() ?? notSaved());
     problems.tellLost(notSaved(), true);
   };
 
@@ -543,7 +495,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     isGiving = true;
     try {
       if (state.name !== "HOLDING") throw refusal("releaseLock", FAILED, "this page does not have the lock");
-      if (!(await depart("SAVE"))) throw problems.error() ?? notSaved();
+      if (!(await depart("SAVE"))) throw currentError() ?? notSaved();
       await holding()?.grant.handOver(userId);
     } finally {
       isGiving = false;
@@ -562,7 +514,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const isWanted = claim.state.waiters.some(({ online }) => online);
     const needsTicket = !!options().save && tickets.areUsed();
     const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options(), end ?? {}, { isWanted, needsTicket });
-    if (isNewEnd && end?.revokedBy) edits.hurry();
+    if (isNewEnd && end?.revokedBy) dispatch({ type: "hurried" });
     if (end && timetable.shown.endsAt && options().autosave === false) grantTickets?.renewSpare(true);
     // The same user is taking the lock over in another tab, so hand it over without waiting for the notice period.
     if (isNewEnd && end?.revokedBy === grant.owner) queueMicrotask(() => give(grant.owner).catch(ignore));
@@ -583,6 +535,12 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const { claim } = asking;
     const needsGrant = !departure || (owesSave() && moment < departure.until);
     if (claim.state.grant && needsGrant && !claim.isAwaitingLastSave(member)) takeGrant(asking, claim.state.grant);
+  };
+
+  const previewPosition = () => {
+    if (state.name === "ASKING" && isWaiting()) return state.claim.state.position;
+    const isOpening = (state.name === "ASKING" || state.name === "LOADING") && !saver.state().base.read;
+    return isOpening && firstSettings.previewsAtOnce ? OPENING : undefined;
   };
 
   const notifyApp = () => {
@@ -609,13 +567,12 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     }
     if (isWaiting() && !waits() && !isTakingOver) return stop(/** @type {RtmError} */ (problems.error()) ?? busy());
     if (state.name === "ASKING") takeGrantIfReady(state, startedAt);
-    copy.followOption(!!state.grant);
-    previews.update(state.name === "ASKING" && isWaiting() ? state.claim.state.position : undefined);
-    answerSaveRequests();
-    if (state.name === "LOADING" && !copy.needsRefresh(state.grant)) hold(state);
-    const moments = [...(state.name === "HOLDING" ? followTimetable(state) : []), saveRequests.deadline()];
-    if (dueWork()) takeTurn();
-    if (state.grant) moments.push(...edits.moments());
+    saver.update();
+    previews.update(previewPosition());
+    if (state.name === "LOADING" && !saver.needsLoad(state.grant) && !saver.state().isSettling) hold(state);
+    const moments = state.name === "HOLDING" ? followTimetable(state) : [];
+    if (saver.isDue()) saver.takeTurn();
+    moments.push(...saver.moments());
     if (departure && !mustWait(departure)) {
       finishDeparture(departure);
       return advance();
@@ -623,13 +580,14 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (departure) moments.push(departure.until, tickets.graceEndsAt());
     clearTimeout(advanceTimer);
     const nextMoment = Math.min(...moments.filter((moment) => moment > startedAt));
-    if (state.name !== "IDLE" || saveRequests.exist()) advanceTimer = startTimer(advance, nextMoment - now());
+    if (nextMoment < Infinity) advanceTimer = startTimer(advance, nextMoment - now());
     notifyApp();
   }
 
   return {
     lock,
     give,
+    discard,
     save: requestSave,
     start: () => (options().manual ? advance() : want()),
 
@@ -643,14 +601,15 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
         phase: phase(),
         editable: isEditable(),
         autosave: !!options().save && options().autosave !== false,
-        value: copy.value(),
-        version: copy.version(),
+        value: shownContent(saver.state()).value,
+        contentKey: `${id}.${saver.state().replacements}`,
+        version: saver.state().base.version,
         drafts: draftList.get(),
         grant: shownGrant() ?? null,
         position: claim?.state.position ?? 0,
         waiters: held?.claim.state.waiters ?? NO_WAITERS,
         unsaved: isUnsaved(),
-        saving: saveRequests.exist(),
+        saving: saver.state().callers.length > 0,
         takingOver: !!claim?.isTakingOver(),
         expiresAt: held?.timetable.shown.expiresAt,
         endsAt: held?.timetable.shown.endsAt,
@@ -689,13 +648,13 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     },
 
     touch() {
-      copy.touch();
+      saver.touch();
       onActivity();
     },
 
-    /** @param {unknown} value */
-    edit(value) {
-      copy.edit(value);
+    /** @param {unknown} value @param {boolean} [replaces] */
+    edit(value, replaces) {
+      saver.edit(value, replaces);
       onActivity();
     },
 

@@ -1,44 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The `load`, `preview` and `save` of a document that the app's backend keeps. handle.d.ts describes the requests. */
-import { VERSION_HEADER, bodyOf, saveResponses } from "./results.js";
+import { rememberDigits, restoreDigits } from "./long-numbers.js";
+import { VERSION_HEADER, bodyOf, isConflict, runningCalls } from "./results.js";
 /** @import { DocumentOptions, DocumentUrl } from "../handle.js" */
 /** @import { Grant, LockRef, Versioned } from "../rtm-locks.js" */
 
 const TICKET_HEADER = "Lock-Ticket";
-/** The HTTP statuses that report a version conflict: Conflict and Precondition Failed. */
-const CONFLICTS = [409, 412];
 const EXPLANATION_LENGTH_MAX = 300;
-/**
- * How many bytes of saves may be in flight with `keepalive`, which lets a request outlive its page. Browsers allow 64 KiB in total, and the
- * rest is left for `sendBeacon`.
- */
+/** The largest save that is sent with `keepalive`, which lets it outlive its page. Browsers allow 64 KiB for all such requests together. */
 const KEEPALIVE_BYTES_MAX = 60_000;
 
-let keepaliveBytes = 0;
-
-/** @param {string | URL} url @param {RequestInit} request */
-async function exchange(url, request) {
-  const response = await fetch(url, request);
-  return { response, text: await response.text() };
-}
-
 /**
- * Sends a save so that it outlives the page, if its size permits. Losing the lock aborts it, but leaving the page does not.
- * @param {string | URL} url @param {RequestInit & { body?: string }} request
+ * Sends a request and reads its response. Losing the lock aborts it, and so does the time limit. Leaving the page does not abort a save.
+ * @param {string | URL} url @param {RequestInit} request @param {AbortSignal} [timeout]
  */
-async function exchangeBeyondPage(url, { signal, ...request }) {
+async function exchange(url, request, timeout) {
   const controller = new AbortController();
-  const onLoss = () => signal?.reason?.detail?.cause === "PAGE_HIDDEN" || controller.abort(signal?.reason);
-  if (signal?.reason) onLoss();
-  signal?.addEventListener("abort", onLoss);
-  const bytes = new Blob([request.body ?? ""]).size;
-  const keepalive = keepaliveBytes + bytes <= KEEPALIVE_BYTES_MAX;
-  if (keepalive) keepaliveBytes += bytes;
+  const [sources, isSave] = [[request.signal, timeout], request.method === "PUT"];
+  const follow = () => sources.map((source) => source?.reason)
+    .forEach((reason) => reason && !(isSave && reason.detail?.cause === "PAGE_HIDDEN") && controller.abort(reason));
+  follow();
+  for (const source of sources) source?.addEventListener("abort", follow);
+  const signal = isSave || timeout ? controller.signal : request.signal;
   try {
-    return await exchange(url, { ...request, keepalive, signal: controller.signal });
+    // Other code of the page may have used up the quota for `keepalive`. The browser reports that like a network failure.
+    const response = await fetch(url, { ...request, signal }).catch((error) =>
+      request.keepalive && !signal?.aborted ? fetch(url, { ...request, signal, keepalive: false }) : Promise.reject(error));
+    return { response, text: await response.text() };
   } finally {
-    if (keepalive) keepaliveBytes -= bytes;
-    signal?.removeEventListener("abort", onLoss);
+    for (const source of sources) source?.removeEventListener("abort", follow);
   }
 }
 
@@ -52,19 +42,27 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
    */
   async function send(method, lock, { body, version } = {}) {
     const target = typeof url === "function" ? url(lock) : url;
+    const call = runningCalls.get(lock);
+    if (json && body) body = restoreDigits(`${target}`, body);
+    const keepalive = body !== undefined && new Blob([body]).size <= KEEPALIVE_BYTES_MAX;
+    if (call) call.isRepeatable = keepalive && version !== undefined;
     const headers = new Headers(typeof appHeaders === "function" ? await appHeaders() : appHeaders);
     if (lock.ticket) headers.set(TICKET_HEADER, await lock.ticket());
     if (version !== undefined && version !== null) headers.set(VERSION_HEADER, `${version}`);
     if (json && body !== undefined && !headers.has("Content-Type")) headers.set("Content-Type", "application/json");
-    const transport = method === "PUT" ? exchangeBeyondPage : exchange;
-    const { response, text } = await transport(target, { method, headers, body, credentials, signal: lock.signal, cache: "no-store" });
+    const request = { method, headers, body, credentials, keepalive, signal: lock.signal };
+    const { response, text } = await exchange(target, { ...request, cache: "no-store" }, call?.signal);
     const { ok, status, redirected } = response;
     const details = () => ({ status, body: bodyOf(response, text), redirected });
     const pathOf = (/** @type {string | URL} */ address) => new URL(address, globalThis.document?.baseURI ?? response.url).pathname;
     const hasMoved = redirected && !!response.url && pathOf(response.url) !== pathOf(target);
-    if (method === "PUT") saveResponses.set(lock, { ...details(), hasMoved });
+    if (call && method === "PUT") call.response = { ...details(), hasMoved };
     const storedVersion = response.headers.get(VERSION_HEADER);
-    if (ok && storedVersion !== null) return { text, version: storedVersion };
+    if (ok && storedVersion !== null) {
+      // A preview may arrive late, with older numbers than those that are being edited.
+      if (json && lock.ticket) rememberDigits(`${target}`, body ?? text);
+      return { text, version: storedVersion };
+    }
 
     // A response without the version header is a failure even with status 200. It may be a sign-in page, or a development server's fallback
     // page for unknown paths.
@@ -82,7 +80,7 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
 
   return {
     load: read,
-    preview: read,
+    preview: Object.assign(read, { onlyReads: true }),
 
     /** @param {Grant} grant @param {Partial<Versioned>} data */
     async save(grant, { value, version } = {}) {
@@ -91,7 +89,7 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
       try {
         return (await send("PUT", grant, { body, version })).version;
       } catch (error) {
-        if (CONFLICTS.includes(Object(error).status)) return "conflict";
+        if (isConflict(error)) return "conflict";
         throw error;
       }
     },

@@ -9,6 +9,7 @@ import { asRef } from "../base/values.js";
  * @typedef {object} HandleSettings
  * @property {LockRef} lock
  * @property {HandleOptions} options
+ * @property {boolean} previewsAtOnce whether `preview` may run beside `load`; an app's own may show the text itself, and arrive last
  * @property {ClaimOptions | RtmError} acquire the options of the acquire request, or why they are invalid
  */
 
@@ -29,7 +30,7 @@ export function readHandleOptions({ readDuration, readPageClaim }, given) {
   for (const name of FLAGS) define(name, () => given[name] !== "false" && (given[name] ?? undefined));
   const fields = Object.fromEntries(Object.entries(given).filter(([name]) => !OWN.includes(name)));
   if (!fields.keepSeconds && !fields.minHoldSeconds) fields.keepSeconds = fields.minHoldSeconds = undefined;
-  return { lock, options, acquire: readPageClaim(fields) };
+  return { lock, options, previewsAtOnce: !!given.preview?.onlyReads, acquire: readPageClaim(fields) };
 }
 
 /** The latest settings of a handle. The app may replace them at any time. @param {HandleSettings} first */

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Calls the app's `preview` while a handle waits for the lock, and again whenever its position in the queue changes. */
 import { startTimer } from "../base/clock.js";
-import { isTemporary } from "./results.js";
+import { contentOf } from "./content.js";
+import { fieldOf, isTemporary, requireSuccess } from "./results.js";
 /** @import { HandleOptions } from "../rtm-locks.js" */
 
 /** The pause after a temporary failure, doubled after each further one. */
 const RETRY_MS = 2000;
 const RETRY_MS_MAX = 30_000;
 
+/** The position of a handle that has nothing to show yet. A failure there is ignored, because a load or another preview follows. */
+export const OPENING = -1;
+
 /**
- * @param {(isWanted: () => boolean) => Promise<void>} preview calls the app's `preview`, and shows the result if it is still wanted
+ * @param {import("../rtm-locks.js").LockRef} lock
+ * @param {(content: import("./content.js").Content) => void} show
  * @param {{ options: () => HandleOptions, problems: import("./problems.js").Problems, onChange: () => void }} handle
  */
-export function createPreviews(preview, { options, problems, onChange }) {
+export function createPreviews(lock, show, { options, problems, onChange }) {
   /**
    * Identifies the latest call of `preview`, so that the results of earlier calls can be ignored.
    * @type {{ position: number } | undefined}
@@ -28,10 +33,11 @@ export function createPreviews(preview, { options, problems, onChange }) {
     const started = (latest = { position });
     const isWanted = () => latest === started;
     try {
-      await preview(isWanted);
+      const result = await requireSuccess("preview", await options().preview?.(lock));
+      if (isWanted()) show(contentOf(fieldOf(result, "value")));
       if (isWanted() && failure && problems.error() === failure) problems.clearError();
     } catch (error) {
-      if (!isWanted()) return;
+      if (!isWanted() || position === OPENING) return;
       problems.setError((failure = /** @type {Error} */ (error)));
       if (isTemporary(error)) retryTimer = startTimer(() => start(position, Math.min(RETRY_MS_MAX, 2 * pauseMs)), pauseMs);
     }
@@ -39,7 +45,7 @@ export function createPreviews(preview, { options, problems, onChange }) {
   };
 
   return {
-    /** @param {number | undefined} position in the queue, or `undefined` if the handle is not waiting */
+    /** @param {number | undefined} position in the queue, or `undefined` if no preview is wanted */
     update(position) {
       if (latest?.position === position) return;
       clearTimeout(retryTimer);

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What has gone wrong in a handle, and how the app learns of it: `lost` and `error` in the state, and `onLost` and `onConflict`. */
+/**
+ * What has gone wrong with a handle's lock, and how the app learns of it: `lost` and `error` in the state, and `onLost` and `onConflict`.
+ * The failures of loads and saves are in save-machine.js.
+ */
 import { guarded } from "../base/events.js";
 /** @import { Grant, HandleOptions, HandleState, LockLostError, RtmError } from "../rtm-locks.js" */
 
 /** @param {() => HandleOptions} options @param {() => boolean} hasEditedValue whether unsaved edits can become a draft */
 export function createProblems(options, hasEditedValue) {
-  /** Every change creates a new object, so that `mark` can detect changes by identity. @type {Pick<HandleState, "lost" | "error">} */
+  /** @type {Pick<HandleState, "lost" | "error">} */
   let current = {};
   /** The latest grant of the handle, even after it has ended. @type {Grant | undefined} */
   let latestGrant;
@@ -42,12 +45,6 @@ export function createProblems(options, hasEditedValue) {
     onGrant(grant) {
       latestGrant = grant;
       current = {};
-    },
-
-    /** @returns {() => boolean} whether nothing has been set or cleared since this call */
-    mark() {
-      const marked = current;
-      return () => current === marked;
     },
 
     /** Calls `onConflict`, or `onLost` if the app has only that. @param {Grant} under @param {RtmError} error */

@@ -12,11 +12,17 @@ const ERROR_STATUS = /^[45]\d\d$/;
 const TEMPORARY_STATUS = /^(408|429|5\d\d)$/;
 
 /**
- * The details of the last response to a `save` of `documentAt`, by grant. They are kept here because `save` returns only a version or
- * "conflict". `hasMoved` means that the request was redirected to another path, for example to add a trailing slash.
- * @type {WeakMap<object, { status: number, body: unknown, redirected: boolean, hasMoved: boolean }>}
+ * @typedef {{ status: number, body: unknown, redirected: boolean, hasMoved: boolean }} SaveResponse `hasMoved` means that the request was
+ *   redirected to another path, for example to add a trailing slash
+ *
+ * @typedef {object} Call what a handle and `documentAt` tell each other about a load or a save, even if the app has wrapped the functions
+ * @property {AbortSignal} signal aborts at the time limit
+ * @property {boolean} [isRepeatable] whether the save obeys the signal, and is too small to be slow because of its size
+ * @property {SaveResponse} [response]
  */
-export const saveResponses = new WeakMap();
+
+/** By grant. @type {WeakMap<object, Call>} */
+export const runningCalls = new WeakMap();
 
 /**
  * Whether a retry may succeed. `fetch` reports a network failure as a `TypeError`, and a timeout as a `TimeoutError`.
@@ -27,8 +33,14 @@ export function isTemporary(error) {
   return !!(retryable ?? (TEMPORARY_STATUS.test(`${status}`) || name === "TypeError" || name === "TimeoutError"));
 }
 
-/** Whether the backend has refused a request, and so has certainly not stored it. @param {unknown} error */
-export const isClientError = (error) => /^4\d\d$/.test(`${Object(error).status}`);
+/** Whether the status reports a version conflict: Conflict or Precondition Failed. @param {unknown} error */
+export const isConflict = (error) => [409, 412].includes(Object(error).status);
+
+/** Whether the backend objects to the value itself: Content Too Large or Unprocessable Content. @param {unknown} error */
+export const isInvalid = (error) => [413, 422].includes(Object(error).status);
+
+/** Whether the backend has not stored a save. A conflict does not show that, because browsers resend requests. @param {unknown} error */
+export const isRefusal = (error) => /^4\d\d$/.test(`${Object(error).status}`) && !isConflict(error);
 
 /** The body of a response: parsed if it is JSON, and otherwise its text. @param {Response} response @param {string} text */
 export const bodyOf = ({ headers }, text) =>

@@ -185,6 +185,8 @@ const NO_ACTIONS = {
   release: async () => true,
   save: async () => true,
   edit() {},
+  replace() {},
+  discard() {},
   touch() {},
   takeOver() {},
   cancelTakeOver() {},
@@ -261,6 +263,8 @@ export function lockStore(rtm, firstOptions, rerender) {
   const actions = {
     acquire: async () => run(handle.acquire),
     edit: (value) => void run(() => handle.edit(value)),
+    replace: (value) => void run(() => handle.replace(value)),
+    discard: handle.discard,
     touch,
     takeOver: (how) => void run(() => handle.takeOver(how)),
     // When StrictMode resubscribes the component, `run` repeats the actions that were called in between. Include a release only if it

@@ -18,9 +18,11 @@ const DYNAMIC_IMPORT = /\bawait import\("(\..*?)"\)/g;
 const EXPORT = /^export (?:default )?((?:async )?(?:const|class|function) (\w+))/gm;
 const EXPORT_LIST = /^export \{(.*)\};$/gm;
 
-function compile(name, globalNames) {
+export const sourceOf = (name) => readFileSync(join(SDK, name), "utf8");
+
+function compile(name, globalNames, read) {
   const filename = join(SDK, name);
-  const text = readFileSync(filename, "utf8");
+  const text = read(name);
   const loading = (from) => `loadModule("${posix.join(name, "..", from)}")`;
   const exported = [...text.matchAll(EXPORT), ...text.matchAll(EXPORT_LIST)].map((found) => found.at(-1));
   const body = text
@@ -34,15 +36,16 @@ function compile(name, globalNames) {
 
 /**
  * @param {string[]} globalNames the globals that each page replaces with its own
+ * @param {(name: string) => string} read gives the text of a module
  * @returns {(globals?: object) => (name: string) => any} starts a page, and gives the exports of its modules by their paths in the SDK
  */
-export function sdkModules(globalNames = []) {
+export function sdkModules(globalNames = [], read = sourceOf) {
   const compiled = new Map();
   return (globals) => {
     const values = globalNames.map((name) => globals[name]);
     const instances = new Map();
     return function loadModule(name) {
-      if (!compiled.has(name)) compiled.set(name, compile(name, globalNames));
+      if (!compiled.has(name)) compiled.set(name, compile(name, globalNames, read));
       if (!instances.has(name)) instances.set(name, compiled.get(name)(loadModule, ...values));
       return instances.get(name);
     };

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Takes a snapshot of a value when it enters a handle, because the app may change its object in place, or reuse it for another document.
+ * @format
+ */
+import { tryTo } from "../base/storage.js";
+
+/**
+ * @typedef {object} Content
+ * @property {unknown} [value] the app's own object, which is only handed back for display
+ * @property {string} [json] what comparisons and drafts use; missing if the app keeps the text itself
+ * @property {() => unknown} copy returns the value as it was, with its types
+ * @property {boolean} [isOpaque] whether it has parts that JSON does not show, such as a `Set` or a `File`
+ */
+
+/** @param {unknown} value @param {() => void} onOpaque @returns {() => unknown} */
+function snapshot(value, onOpaque) {
+  if (!value || typeof value !== "object") return () => value;
+  const prototype = Object.getPrototypeOf(value);
+  const isPlain = !prototype || !Object.getPrototypeOf(prototype);
+  if (!isPlain && !Array.isArray(value) && !("toJSON" in value) && !Object.keys(value).length) onOpaque();
+  if ([Date, Map, Set].includes(prototype?.constructor) || ArrayBuffer.isView(value)) {
+    const clone = (/** @type {object} */ from) =>
+      tryTo(() => prototype.constructor.from?.(from) ?? new prototype.constructor(from)) ?? from;
+    return clone.bind(null, clone(value));
+  }
+  const parts = "toJSON" in value ? undefined : Object.entries(value).map(([key, part]) => ({ key, copy: snapshot(part, onOpaque) }));
+  const fields = () => Object.fromEntries(parts?.map(({ key, copy }) => [key, copy()]) ?? []);
+  if (parts && Array.isArray(value)) return () => Object.assign([], fields());
+  if (parts && isPlain) return fields;
+
+  // An instance of a class may have private fields, which no copy can have. So it stands for itself until it changes.
+  const json = JSON.stringify(value);
+  const rebuild = () => (parts ? Object.setPrototypeOf(fields(), prototype) : JSON.parse(json));
+  return () => (tryTo(() => JSON.stringify(value)) === json ? value : rebuild());
+}
+
+/** @param {unknown} [value] @returns {Content} */
+export function contentOf(value) {
+  let isOpaque = false;
+  return { value, json: JSON.stringify(value), copy: snapshot(value, () => (isOpaque = true)), isOpaque };
+}
+
+/** @param {string | undefined} json */
+export const contentOfJson = (json) => contentOf(json && JSON.parse(json));
+
+/**
+ * Whether a value is an empty form or document: it has only zeros, white space, tags without attributes, and the `type` of empty nodes.
+ * @param {unknown} value parsed JSON
+ * @returns {boolean}
+ */
+export const isBlank = (value) =>
+  value && typeof value === "object"
+    ? Object.entries(value).every(([key, part]) => key === "type" || isBlank(part))
+    : !`${value || ""}`.replace(/<\/?\w+ ?\/?>/g, "").trim();

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Keeps the digits of numbers that JavaScript rounds, such as 64-bit IDs. The app sees the rounded number, and a save writes the original
+ * digits wherever it finds that number again.
+ * @format
+ */
+/** @import { Json } from "../base/internal.js" */
+
+/**
+ * @typedef {object} Place
+ * @property {string} digits
+ * @property {string} field the rounded number and its path, without the positions in lists
+ * @property {string} row the JSON of the object that contains it
+ */
+
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|(-?\d[\d.eE+-]*)/g;
+/** Every shorter number survives JavaScript. */
+const LONG = /\d[\d.]{15}/;
+/** Limits the memory of a long-running program. The document that has been unused longest is forgotten. */
+const DOCUMENTS_MAX = 10_000;
+
+/** The long numbers by URL. They are kept here because a component calls `documentAt` again in each render. @type {Map<string, Place[]>} */
+const documents = new Map();
+
+/** Lists the numbers of a JSON text. @param {string} text */
+function placesIn(text) {
+  /** @param {Json} parent @param {Json} quoted the same, with the numbers as strings @param {string} path @returns {Place[]} */
+  const visit = (parent, quoted, path, row = "") =>
+    Object.entries(parent).flatMap(([key, value]) => {
+      const field = `${path}/${Array.isArray(parent) ? "" : key}`;
+      if (typeof value === "number") return { digits: quoted[key], field: `${field} ${value}`, row: (row ||= JSON.stringify(parent)) };
+      return value && typeof value === "object" ? visit(value, quoted[key], field) : [];
+    });
+  return visit([JSON.parse(text)], [JSON.parse(text.replace(STRING_OR_NUMBER, (token, number) => (number ? `"${token}"` : token)))], "");
+}
+
+/** @template Key @param {Place[]} places @param {(place: Place) => Key} keyOf */
+function groupBy(places, keyOf) {
+  /** @type {Map<Key, Place[]>} */
+  const groups = new Map(places.map((place) => [keyOf(place), []]));
+  for (const place of places) groups.get(keyOf(place))?.push(place);
+  return groups;
+}
+
+/**
+ * Finds the originals of numbers that look the same, as neighbouring IDs do. An unchanged row has its own, and the others keep their order.
+ * @param {Place[]} places
+ * @param {Place[]} originals
+ */
+function match(places, originals) {
+  if (originals.every(({ digits }) => digits === originals[0].digits)) return places.map((place) => originals[0] ?? place);
+  const [before, after] = [originals, places].map((all) => groupBy(all, ({ row }) => row));
+  const kept = new Set([...after.keys()].filter((row) => before.get(row)?.length === after.get(row)?.length));
+  const [left, changed] = [originals, places].map((all) => all.filter(({ row }) => !kept.has(row)));
+  if (changed.length && changed.length !== left.length) {
+    throw new RangeError(
+      `the document has several numbers that JavaScript reads as ${places[0].digits}: let the backend send them as strings`,
+    );
+  }
+  return places.map((place) => (kept.has(place.row) ? before.get(place.row) : left)?.shift() ?? place);
+}
+
+/** @param {string} url @param {string} text the document as it is stored */
+export function rememberDigits(url, text) {
+  const places = LONG.test(text) ? placesIn(text).filter(({ digits }) => LONG.test(digits)) : [];
+  // A number that is gone may return with an undo or a draft.
+  const present = new Set(places.map(({ digits }) => digits));
+  const all = [
+    ...places,
+    ...(documents.get(url) ?? []).filter(({ digits }) => !present.has(digits)).map((place) => ({ ...place, field: "" })),
+  ];
+  documents.delete(url);
+  if (all.some(({ digits }) => digits !== `${Number(digits)}`)) documents.set(url, all);
+  if (documents.size > DOCUMENTS_MAX) documents.delete([...documents.keys()][0]);
+}
+
+/**
+ * Puts the original digits into the result of `JSON.stringify`, or throws if it cannot tell which they are.
+ * @param {string} url
+ * @param {string} text
+ */
+export function restoreDigits(url, text) {
+  const known = documents.get(url);
+  if (!known) return text;
+  const [places, byField, byNumber] = [
+    placesIn(text),
+    groupBy(known, ({ field }) => field),
+    groupBy(known, ({ digits }) => Number(digits)),
+  ];
+  for (const [field, group] of groupBy(places, (place) => place.field)) {
+    const number = Number(group[0].digits);
+    const here = byField.get(field) ?? [];
+    // An ID may have come from another field. A short decimal in a new place is more likely to have been typed.
+    const hasMoved = here.length < group.length && Math.abs(number) > Number.MAX_SAFE_INTEGER;
+    match(group, (hasMoved && byNumber.get(number)) || here).forEach(({ digits }, i) => (group[i].digits = digits));
+  }
+  let index = 0;
+  return text.replace(STRING_OR_NUMBER, (token, number) => (number ? places[index++].digits : token));
+}

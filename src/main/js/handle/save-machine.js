@@ -1,0 +1,474 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides about the loads and saves of one document. `step` is pure, and saver.js carries out its effects.
+ *
+ * | event | what follows |
+ * | --- | --- |
+ * | `edited` | The value is the edit, unless it equals the base and there is no doubt. |
+ * | `offered` | A value that was read without the lock is the base, unless there is an edit. |
+ * | `asked` | A save is due at once, and its caller gets an answer. |
+ * | `turn` | The load or save that is due begins. One request runs at a time. |
+ * | `answered` | What was sent is the base. After a conflict or an unproven redirect it is a doubt instead, and a load is due. |
+ * | `loaded` | `compare` finds the edit (saved), the base or a doubt (save again), or anything else (the edit becomes a draft). |
+ * | `failed` | What was sent is a doubt, and a pause begins. |
+ * | `tick` | A request that is overdue is aborted, and has failed. |
+ * | `abandoned`, `discarded` | The edit becomes a draft, or is dropped. |
+ *
+ * The other events are described in `TRANSITIONS`. save-machine.test.js checks these invariants in every order of events:
+ *
+ * 1. Each edit is stored, under way, or visibly unsaved.
+ * 2. A document only gets values that the user gave to that document.
+ * 3. A user who is alone has no conflict, and her own save never changes the text that she is typing.
+ * 4. Somebody else's change is never overwritten unseen. Where 3 and 4 cannot be told apart, 4 wins.
+ * 5. A user who changes nothing causes no save, draft or warning.
+ * @format
+ */
+import { compare, isSameContent, isSameJson, isSameValue, provesSave } from "./comparison.js";
+import { contentOf, contentOfJson, isBlank } from "./content.js";
+import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
+/** @import { Content } from "./content.js" */
+/** @import { SaveResponse } from "./results.js" */
+
+/**
+ * @typedef {object} State
+ * @property {Base} base
+ * @property {Content} [edit] the user's value while it is unsaved
+ * @property {Doubt[]} doubts the values that were sent since the base, and were not confirmed
+ * @property {{ since: number, sent?: Content, token?: number, isAbandoned?: boolean, isOvertaken?: boolean }} [request] a load, or a save
+ * @property {{ at: number, latest: number }} due when the edit is saved, and how far more typing can postpone that
+ * @property {{ at: number, failures: number, triesLeft: number, isRepeat?: boolean }} retry the pause after a failure
+ * @property {{ caller: unknown, until: number, isSent: boolean }[]} callers the calls of `save()` that have no result yet
+ * @property {{ error: Error, isKept?: boolean }} [problem] one that is kept outlasts loads and grants, as long as there is an edit
+ * @property {boolean} [isSettling] whether the edit comes from the tab's previous page, and is saved before editing begins
+ * @property {number} limitMs the time limit of a request
+ * @property {number} replacements how often the value has been replaced by something that the user did not type
+ *
+ * @typedef {object} Base what the edit is based on
+ * @property {Content} content the stored value as the user knows it
+ * @property {string} [stored] its JSON as last read, which differs if the backend has normalized her save
+ * @property {unknown} [version]
+ * @property {Partial<Access>} [read] under which it was known to be current
+ * @property {{ token?: number, response?: SaveResponse }} [disputed] the answer to a save that only a load can explain
+ *
+ * @typedef {{ json?: string, outcome: "unknown" | "conflict" | "redirected" | "refused" }} Doubt
+ * @typedef {{ token: number, previousToken?: number, otherPages: number, stamp: number }} Access a grant, with the counters of writers.js
+ *
+ * @typedef {object} Situation what the handle and its options say at the moment of an event
+ * @property {number} now
+ * @property {"away" | "asking" | "loading" | "holding"} lock a handle is away if it is idle or in the queue
+ * @property {Access} [access] missing unless the handle has a grant that it can trust
+ * @property {"soon" | "now"} [leaving] whether the grant is near its end, or the handle only waits for its last save
+ * @property {{ load: boolean, check: boolean, save: boolean, autosave: boolean, cutShort?: boolean }} can `check` stands for `isCurrent`
+ * @property {(cause: "CONFLICT" | "NOT_SAVED" | "TIMEOUT", reason: string) => Error} errorOf
+ */
+
+/**
+ * @typedef {{ content: Content, version?: unknown }} Stored
+ * @typedef {{ json: string, base?: string, sent?: { doubts: Doubt[], stored?: string, version?: unknown, token?: number } }} Backup
+ * @typedef {{ type: "load" | "abort" | "keepDraft" | "saved" }
+ *   | { type: "save", sent: Content, version: unknown }
+ *   | { type: "removeDraft", json?: string }
+ *   | { type: "answer", caller: unknown, isSaved: boolean }
+ *   | { type: "conflict" | "loadFailed", error: Error }} Effect
+ * @typedef {Situation & { emit: (...effects: Effect[]) => void }} Context
+ * @typedef {{ [Type in keyof typeof TRANSITIONS]: { type: Type } & FieldsOf<(typeof TRANSITIONS)[Type]> }} Events
+ * @typedef {Events[keyof Events]} Event
+ */
+/** @template T @typedef {T extends (state: State, context: Context, event: infer Fields) => State ? Fields : never} FieldsOf */
+
+/** The time limit of `save()`, and the first one of a request. The latter doubles after each timeout, so that a slow request succeeds. */
+const LIMIT_MS = 30_000;
+/** The time limit of a last save that can be cut short. It leaves time for a second attempt, and for a load that finds either. */
+const LAST_SAVE_LIMIT_MS = 12_000;
+/** The pause after a failure, doubled after each further one. */
+const PAUSE_MS = 1000;
+const PAUSE_MS_MAX = 30_000;
+/** The longest pause while others wait for the first load or the last save. */
+const URGENT_PAUSE_MS_MAX = 4000;
+/** An edit is saved after this multiple of `saveAfterMs` at the latest, even if the user keeps typing. */
+const LONGEST_WAIT = 5;
+/** The backup is written at each keystroke, so it has only the latest doubts. */
+const BACKUP_DOUBTS_MAX = 4;
+
+const [NEVER, AT_ONCE] = [Infinity, 0].map((at) => ({ at, latest: at }));
+/** The last save before a release is tried three times. Temporary failures do not count. */
+const NO_FAILURES = { at: 0, failures: 0, triesLeft: 3 };
+
+export const CHANGED = "the latest edits were not saved, because somebody else may have changed the data";
+export const NOT_ACCEPTED = "the backend did not accept the latest edits";
+export const NOT_SAVED = "the latest edits could not be saved";
+
+/** @type {State} */
+export const INITIAL = {
+  base: { content: contentOf() },
+  doubts: [],
+  due: NEVER,
+  retry: NO_FAILURES,
+  callers: [],
+  limitMs: LIMIT_MS,
+  replacements: 0,
+};
+
+// Queries
+
+/** @param {State} state */
+export const shownContent = ({ edit, base }) => edit ?? base.content;
+
+/** @param {Base} base @param {Access} access */
+const isAlone = ({ read }, { token, previousToken }) => read?.token !== undefined && [token, previousToken].includes(read.token);
+
+/**
+ * Whether no other owner and no other page of the tab has had the lock since the base was read.
+ * @param {State} state
+ * @param {Access} access
+ */
+export const follows = ({ base }, access) => isAlone(base, access) && base.read?.otherPages === access.otherPages;
+
+/** @param {State} state @param {Situation["can"]} can @param {Access} access */
+export const needsLoad = (state, can, access) =>
+  !!state.base.disputed ||
+  (follows(state, access)
+    ? state.base.read?.stamp !== access.stamp && (can.load || (can.check && !!state.edit))
+    : can.load || can.check || state.base.read?.token !== undefined);
+
+/** @param {State} state @param {Situation["can"]} can */
+export const maySave = ({ callers }, can) => can.save && (can.autosave || callers.length > 0);
+
+/** The request that should begin now, if any. @param {State} state @param {Situation} situation */
+export function dueRequest(state, { now, lock, access, leaving, can }) {
+  if (!access || state.request || now < state.retry.at || (leaving === "now" && !state.edit)) return undefined;
+  if (needsLoad(state, can, access)) return "load";
+  const isDue = state.isSettling || (lock === "holding" && (!!leaving || state.callers.length > 0 || now >= state.due.at));
+  return state.edit && isDue && maySave(state, can) ? "save" : undefined;
+}
+
+/** @param {State} state @param {Situation} situation */
+const limitOf = ({ limitMs }, { leaving, can }) => (leaving === "now" && can.cutShort ? LAST_SAVE_LIMIT_MS : limitMs);
+
+/** The moments at which the machine needs a `tick`. @param {State} state @param {Situation} situation */
+export const momentsOf = (state, situation) => [
+  (state.request?.since ?? Infinity) + limitOf(state, situation),
+  state.callers[0]?.until ?? Infinity,
+  ...(situation.access ? [state.due.at, state.retry.at] : []),
+];
+
+/** @param {Doubt[]} doubts @param {Doubt} doubt */
+const withDoubt = (doubts, doubt) => [
+  ...doubts.filter(({ json, outcome }) => outcome !== doubt.outcome || (json !== doubt.json && outcome !== "refused")),
+  doubt,
+];
+
+/** The doubts, with that of the save that is running. @param {State} state @param {Doubt["outcome"]} outcome */
+const doubtsAfter = ({ doubts, request }, outcome) =>
+  request?.sent && !request.isAbandoned ? withDoubt(doubts, { json: request.sent.json, outcome }) : doubts;
+
+/** The saves that may have been stored, or may yet be. A refused one is only remembered in case a load finds it. @param {State} state */
+const openDoubts = (state) => doubtsAfter(state, "unknown").filter(({ outcome }) => outcome !== "refused");
+
+/** What the next page of the tab needs. A doubt that equals the edit has no `json`. @param {State} state @returns {Backup | undefined} */
+export function backupOf(state) {
+  const { content, stored, version, read } = state.base;
+  const json = state.edit?.json;
+  const doubts = openDoubts(state)
+    .slice(-BACKUP_DOUBTS_MAX)
+    .map((doubt) => (doubt.json === json ? { outcome: doubt.outcome } : doubt));
+  const sent = { doubts, stored: stored === content.json ? undefined : stored, version, token: read?.token };
+  return json ? { json, base: content.json, sent: doubts.length ? sent : undefined } : undefined;
+}
+
+// Parts of transitions
+
+/** @param {Base} base @returns {Base} */
+const outdated = (base) => ({ ...base, read: { ...base.read, stamp: undefined } });
+
+/** @param {State} state @param {Context} context @param {boolean} isSaved @returns {State} */
+function answer(state, { emit }, isSaved) {
+  const isOpen = (/** @type {State["callers"][0]} */ { isSent }) => isSaved && !!state.edit && !isSent;
+  for (const { caller } of state.callers.filter((each) => !isOpen(each))) emit({ type: "answer", caller, isSaved });
+  return { ...state, callers: state.callers.filter(isOpen) };
+}
+
+/** @param {State} state @returns {State} */
+const withoutEdit = (state) => ({ ...state, edit: undefined, due: NEVER, retry: NO_FAILURES, isSettling: false });
+
+/** Makes the edit the base if there is nothing to save. @param {State} state @param {Context} context @returns {State} */
+function dropIfUnchanged(state, context) {
+  const { base, edit } = state;
+  // Without `load`, the handle cannot know that its last save is still what is stored.
+  const isUnchanged = edit && isSameContent(edit, base.content) && (context.can.load || base.stored) && !openDoubts(state).length;
+  return isUnchanged ? answer({ ...withoutEdit(state), base: { ...base, content: edit }, problem: undefined }, context, true) : state;
+}
+
+/**
+ * Shows the base instead of the edit. A load follows unless the base is known to be stored.
+ * @param {State} state
+ * @param {Context} context
+ * @returns {State}
+ */
+function revert(state, context) {
+  const base = { ...state.base, content: contentOf(state.base.content.copy()) };
+  const isKnown = state.edit?.json && base.content.json && !openDoubts(state).length;
+  return answer({ ...withoutEdit(state), base: isKnown ? base : outdated(base), replacements: state.replacements + 1 }, context, false);
+}
+
+/**
+ * Makes the edit a draft. Later edits are not based on it, so its saves count as somebody else's.
+ * @param {State} state
+ * @param {Context} context
+ * @returns {State}
+ */
+function abandon(state, context) {
+  context.emit({ type: "keepDraft" });
+  return { ...revert(state, context), doubts: [], request: state.request && { ...state.request, isAbandoned: !!state.request.sent?.json } };
+}
+
+/** @param {State} state @param {Context} context @returns {State} */
+function conflict(state, context) {
+  const [next, error] = [abandon(state, context), context.errorOf("CONFLICT", CHANGED)];
+  context.emit({ type: "conflict", error });
+  return { ...next, problem: { error, isKept: true } };
+}
+
+/** Ends the request with a failure. @param {State} state @param {Context} context @param {Error} error @returns {State} */
+function fail(state, context, error) {
+  const { request, retry, problem, callers, edit } = state;
+  const { now, lock, leaving, access } = context;
+  // A failure that comes with the loss of the lock is no news, unless somebody waits for the result.
+  const isNews = access && access.token === request?.token && (lock === "holding" || !problem?.isKept) && (edit || !request.sent);
+  const pauseMs = Math.min(leaving === "now" || lock === "loading" ? URGENT_PAUSE_MS_MAX : PAUSE_MS_MAX, PAUSE_MS * 2 ** retry.failures);
+  return {
+    ...answer(state, context, false),
+    request: undefined,
+    doubts: doubtsAfter(state, isRefusal(error) ? "refused" : "unknown"),
+    due: edit ? AT_ONCE : NEVER,
+    retry: { ...retry, at: now + pauseMs, failures: retry.failures + 1, triesLeft: retry.triesLeft - (isTemporary(error) ? 0 : 1) },
+    problem: isNews || callers.length ? { error, isKept: callers.length > 0 } : problem,
+    isSettling: false,
+  };
+}
+
+/**
+ * @param {State} state
+ * @param {Context} context
+ * @param {{ error: Error, isTimeout?: boolean }} event
+ * @returns {State}
+ */
+function failed(state, context, { error, isTimeout }) {
+  const [next, sent] = [fail(state, context, error), state.request?.sent];
+  if (!sent) context.emit({ type: "loadFailed", error });
+  if (sent?.json && state.base.version !== undefined && (isTimeout || isConflict(error))) return { ...next, base: outdated(next.base) };
+  if (!sent || !isInvalid(error) || !next.edit || !isSameContent(sent, next.edit)) return dropIfUnchanged(next, context);
+
+  // The same value can only become valid through a change in the backend, so it is offered again rarely.
+  const failures = isInvalid(state.problem?.error) ? state.retry.failures : 0;
+  return { ...next, retry: { at: context.now + PAUSE_MS_MAX * 2 ** failures, failures: failures + 1, triesLeft: 0 } };
+}
+
+/** Ends a load that has succeeded. @param {State} state @param {Context} context @param {{ access: Access }} event @returns {State} */
+const confirmed = (state, { lock }, { access }) => ({
+  ...state,
+  base: { ...state.base, read: access, disputed: undefined },
+  request: undefined,
+  problem: state.problem?.isKept || (lock === "holding" && state.edit) ? state.problem : undefined,
+});
+
+/**
+ * Takes over an edit that the tab's previous page was saving, unless somebody else may have changed the document since.
+ * @param {State} state
+ * @param {Context} context
+ * @param {{ stored: Stored, access: Access, backup?: Backup }} event
+ * @returns {State}
+ */
+function inherit(state, { can, emit }, { stored, access, backup }) {
+  if (!backup?.sent || state.edit || !can.save || !stored.content.json) return state;
+  const { doubts, token, ...rest } = backup.sent;
+  const base = { ...rest, content: contentOfJson(backup.base), read: { token } };
+  const known = { base, edit: contentOfJson(backup.json), doubts: doubts.map((doubt) => ({ json: backup.json, ...doubt })) };
+  const { mine, isStored } = compare(known, stored, isAlone(base, access));
+  if (!mine || !(isStored || isAlone(base, access) || stored.version !== undefined)) return state;
+  emit({ type: "removeDraft", json: backup.json });
+  const replacements = state.replacements + (isSameContent(mine, state.base.content) ? 0 : 1);
+  return { ...state, ...known, replacements, isSettling: can.autosave };
+}
+
+/** @param {State} state @param {Context} context @param {{ stored: Stored, access: Access }} event @returns {State} */
+function loaded(state, context, { stored, access }) {
+  const { content, version } = stored;
+  const { base, edit, retry } = state;
+  const { landed, mine, isStored } = compare(state, stored, isAlone(base, access));
+  const isSameVersion = isSameValue(version, base.version);
+  /** A save can still arrive while the version is the one that it expects. @param {State} from @param {Content} shown @returns {State} */
+  const rebase = (from, shown) => ({
+    ...confirmed(from, context, { access }),
+    base: { content: isSameJson(shown.json, content.json) ? content : shown, stored: content.json, version, read: access },
+    doubts: isSameVersion ? from.doubts.filter((doubt) => !landed.includes(doubt)) : [],
+    retry: isSameVersion ? from.retry : NO_FAILURES,
+  });
+  context.emit({ type: "removeDraft", json: content.json });
+
+  if (!edit?.json) {
+    const isOwnSave = isSameVersion && version !== undefined && !base.stored;
+    const isReplaced = !mine && !isOwnSave && content.json !== base.content.json;
+    return { ...rebase(state, (!edit && mine) || content), replacements: state.replacements + (isReplaced ? 1 : 0) };
+  }
+  if (!mine) return rebase(conflict(state, context), content);
+  if (isStored && !openDoubts(rebase(state, mine)).length) {
+    return answer({ ...withoutEdit(rebase(state, mine)), problem: undefined }, context, true);
+  }
+  const next = { ...rebase(state, content), edit: mine };
+  if (landed.length) return landed.at(-1) === state.doubts.at(-1) ? answer(next, context, true) : next;
+  if (base.disputed?.token !== access.token) return next;
+
+  // Nobody has changed the value, so the backend has refused the save. A new version of the same value explains that once.
+  if (!isSameVersion && !retry.isRepeat) return { ...next, retry: { ...NO_FAILURES, isRepeat: true } };
+  const error = Object.assign(context.errorOf("NOT_SAVED", NOT_ACCEPTED), base.disputed.response);
+  return fail({ ...next, retry, request: state.request }, context, error);
+}
+
+/**
+ * @param {State} state
+ * @param {Context} context
+ * @param {{ sent: Content, version?: unknown, dispute?: "conflict" | "redirected", response?: SaveResponse }} event
+ * @returns {State}
+ */
+function answered(state, context, { sent, version, dispute, response }) {
+  const { base, edit, request } = state;
+  // A new version proves nothing if an earlier save can have caused it.
+  if (dispute && (dispute === "conflict" || state.doubts.length || !provesSave(base, sent, { ...response, version }))) {
+    const disputed = { token: request?.token, response };
+    return { ...state, base: { ...base, disputed }, request: undefined, doubts: doubtsAfter(state, dispute), due: edit ? AT_ONCE : NEVER };
+  }
+  context.emit({ type: "removeDraft", json: sent.json }, { type: "saved" });
+  if (request?.isAbandoned) return { ...state, request: undefined };
+  const isLatest = edit && isSameContent(edit, sent) && !request?.isOvertaken;
+  const next = {
+    ...(isLatest ? withoutEdit(state) : state),
+    base: {
+      content: (sent.json && (isLatest ? edit : contentOf(sent.copy()))) || base.content,
+      version: base.version === undefined ? undefined : (version ?? base.version),
+      // An app may show the text in its `load`, which has not seen the edit of the previous page.
+      read: (state.isSettling ? outdated(base) : base).read,
+    },
+    doubts: request?.isOvertaken ? state.doubts : [],
+    replacements: state.replacements + (edit ? 0 : 1),
+  };
+  return answer({ ...next, request: undefined, retry: NO_FAILURES, problem: undefined }, context, true);
+}
+
+/**
+ * @param {State} state
+ * @param {Context} context
+ * @param {{ content: Content, saveAfterMs?: number, replaces?: boolean }} event
+ * @returns {State}
+ */
+function edited(state, context, { content, saveAfterMs = Infinity, replaces }) {
+  const { now, can } = context;
+  // Rich-text editors report their empty content when they open, before there is a document to edit.
+  const isOpening = can.load && !can.check && !state.base.read && !shownContent(state).json;
+  if (isOpening && content.json && !content.isOpaque && isBlank(JSON.parse(content.json))) return state;
+  const next = { ...state, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
+  if (state.edit && isSameContent(content, state.edit)) return next;
+  const latest = Math.min(state.due.latest, now + LONGEST_WAIT * saveAfterMs);
+  const isCorrection = isInvalid(state.problem?.error) && state.retry.at > now;
+  const due = isCorrection
+    ? { at: now + Math.min(saveAfterMs, PAUSE_MS_MAX), latest: Infinity }
+    : { at: Math.min(latest, now + saveAfterMs), latest };
+  const result = dropIfUnchanged({ ...next, due, retry: isCorrection ? NO_FAILURES : state.retry }, context);
+  return state.edit ? result : { ...result, problem: state.problem, retry: state.retry };
+}
+
+/** @satisfies {Record<string, (state: State, context: Context, event: never) => State>} */
+const TRANSITIONS = {
+  edited,
+  answered,
+  failed,
+  loaded: (state, context, /** @type {Parameters<typeof inherit>[2]} */ event) => loaded(inherit(state, context, event), context, event),
+  abandoned: abandon,
+  discarded: (state, context) => ({ ...(state.edit ? revert(state, context) : state), problem: undefined }),
+
+  offered(state, { access, emit }, /** @type {{ content: Content }} */ { content }) {
+    const { base, edit, replacements } = state;
+    if (edit || !content.json) return state;
+    emit({ type: "removeDraft", json: content.json });
+    if (isSameJson(content.json, base.content.json)) return { ...state, base: { ...base, content } };
+    if (compare(state, { content }, true).mine) return state;
+    // Under the lock, a new value may be the app's own state, which it is about to pass to `edit`.
+    const stored = access && base.content.json ? undefined : content.json;
+    return { ...state, base: { ...outdated(base), content, stored, version: undefined }, replacements: replacements + 1 };
+  },
+
+  asked(state, context, /** @type {{ caller: unknown }} */ { caller }) {
+    const { edit, request } = state;
+    const isSent = !!edit && !!request?.sent && !request.isAbandoned && isSameContent(edit, request.sent);
+    const next = { ...state, retry: NO_FAILURES, callers: [...state.callers, { caller, isSent, until: context.now + LIMIT_MS }] };
+    return edit ? next : answer(next, context, true);
+  },
+
+  turn(state, context) {
+    const type = dueRequest(state, context);
+    if (!type) return state;
+    const [request, sent] = [{ since: context.now, token: context.access?.token }, shownContent(state)];
+    context.emit({ type, sent, version: state.base.version });
+    if (type === "load") return { ...state, request };
+    return { ...state, request: { ...request, sent }, due: NEVER, callers: state.callers.map((each) => ({ ...each, isSent: true })) };
+  },
+
+  tick(state, context) {
+    const { request, callers, problem } = state;
+    const { now, lock, can, errorOf } = context;
+    const limitMs = limitOf(state, context);
+    if (request && now >= request.since + limitMs) {
+      context.emit({ type: "abort" });
+      const error = errorOf("TIMEOUT", `${request.sent ? "save" : "load"} did not finish within ${limitMs / 1000} seconds`);
+      return failed({ ...state, limitMs: Math.max(state.limitMs, 2 * limitMs) }, context, { error, isTimeout: true });
+    }
+    if (!callers.length || ((request?.sent || (can.save && lock !== "away")) && now < callers[0].until)) return state;
+    return answer({ ...state, problem: { error: problem?.error ?? errorOf("NOT_SAVED", NOT_SAVED), isKept: true } }, context, false);
+  },
+
+  /** The edit should be saved now, for example because the page is hidden. */
+  hurried: (state) => (state.edit ? { ...state, due: AT_ONCE, retry: { ...state.retry, at: 0 } } : state),
+  /** A grant or a departure begins, so earlier failures no longer count. */
+  restarted({ base, ...state }, { access }) {
+    const read = access && isAlone(base, access) ? { ...base.read, token: access.token } : base.read;
+    return { ...state, base: { ...base, read }, retry: NO_FAILURES };
+  },
+  /** Something newer has happened to the lock. */
+  dismissed: (state, { can }) => (state.problem?.isKept && state.edit && can.save ? state : { ...state, problem: undefined }),
+  /** The grant of a load has ended, so its result is of no use. */
+  cancelled: (state) => ({ ...state, request: undefined }),
+
+  // For apps that keep the text or save it themselves, or that have no versions
+
+  /** `isCurrent` has vouched for the base, or there is no `load` to ask. */
+  confirmed,
+  /** The stored data may have changed, and `load` begins or is running. An edit that cannot be compared with its result is a conflict. */
+  questioned: (state, context) => (state.edit && !(state.edit.json && context.can.load) ? conflict(state, context) : state),
+  /** `isCurrent` has answered, and `load` gets a time limit of its own. */
+  checked: (state, { now, can }) => ({
+    ...state,
+    base: can.load ? state.base : { ...state.base, disputed: undefined },
+    request: { ...state.request, since: now },
+  }),
+  /** The base counts as current under this access, or under none. */
+  assumed: (state, _, /** @type {{ access?: Partial<Access> }} */ { access }) => ({ ...state, base: { ...state.base, read: access } }),
+  /** The app may be saving the edit by itself. */
+  sentByApp: (state) =>
+    state.edit?.json ? { ...state, doubts: withDoubt(state.doubts, { json: state.edit.json, outcome: "conflict" }) } : state,
+  /** A save without a version has finished after its time limit, and may have overwritten later ones. */
+  overwritten: (state, _, /** @type {{ sent: Content }} */ { sent }) => ({
+    ...state,
+    edit: state.edit ?? (sent.json ? state.base.content : sent),
+    doubts: withDoubt(state.doubts, { json: sent.json, outcome: "unknown" }),
+    request: state.request && { ...state.request, isOvertaken: true },
+    due: AT_ONCE,
+  }),
+};
+
+/** @param {State} state @param {Event} event @param {Situation} situation @returns {{ state: State, effects: Effect[] }} */
+export function step(state, event, situation) {
+  /** @type {Effect[]} */
+  const effects = [];
+  const context = { ...situation, emit: effects.push.bind(effects) };
+  return { state: TRANSITIONS[event.type](state, context, /** @type {never} */ (event)), effects };
+}

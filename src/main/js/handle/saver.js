@@ -1,0 +1,258 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Drives save-machine.js for one handle. It calls the app's `isCurrent`, `load` and `save`, turns their results into events, and keeps the
+ * backup. Each handle has its own saver, because two handles of one lock may show different data. They share the drafts and writers.js.
+ *
+ * An app that calls `touch` instead of `edit` keeps the text in its own editor, where its `load` overwrites it. To the machine, such an
+ * edit is a content without JSON, which equals nothing else and leaves no draft.
+ * @format
+ */
+import { FAILED } from "../base/errors.js";
+import { warnOnce } from "../base/warnings.js";
+import { isSameJson } from "./comparison.js";
+import { contentOf } from "./content.js";
+import { fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, versionOf } from "./results.js";
+import { CHANGED, INITIAL, NOT_ACCEPTED, backupOf, dueRequest, follows, maySave, momentsOf, needsLoad, step } from "./save-machine.js";
+/** @import { Grant, HandleOptions, LockRef, RtmError, Versioned } from "../rtm-locks.js" */
+/** @import { Content } from "./content.js" */
+/** @import { Call } from "./results.js" */
+/** @import { Effect, Event, Situation } from "./save-machine.js" */
+
+/**
+ * @param {import("../api/handle-port.js").HandlePort} port
+ * @param {import("./drafts.js").Drafts} drafts
+ * @param {object} handle
+ * @param {LockRef} handle.lock
+ * @param {() => HandleOptions} handle.options
+ * @param {() => Promise<void> | undefined} handle.nextRender
+ * @param {() => Grant | undefined} handle.grant
+ * @param {() => Pick<Situation, "lock" | "leaving">} handle.standing
+ * @param {(under: Grant, error: RtmError) => void} handle.onConflict called after the edits have been given up
+ * @param {(under: Grant, error: RtmError) => void} handle.onLoadFailed
+ * @param {() => void} handle.onSaved
+ * @param {() => void} handle.onChange
+ */
+export function createSaver({ now, refusal, writers }, drafts, { lock, options, ...handle }) {
+  let state = INITIAL;
+  /** The latest load or save. @type {Call & { under: Grant, abort: () => void, ended?: Promise<unknown> }} */
+  let call;
+  /**
+   * The call whose `load` is running. After a timeout, it stays set until that `load` ends or a later one does.
+   * @type {typeof call | undefined}
+   */
+  let loading;
+  /** The latest option `value`. It is new until it, or newer data, has become the base. @type {{ content: Content, isNew?: boolean }} */
+  let option = { content: contentOf() };
+  /** The stamp that this handle's latest save gave the lock, and the stamp of the last write by other code. */
+  let ownWrite = { stamp: NaN, after: NaN };
+  let [usesEdit, isLoadMisshapen, isAwaitingTurn] = [false, false, false];
+
+  const stamp = () => (writers.stampOf(lock) === ownWrite.stamp ? ownWrite.after : writers.stampOf(lock));
+
+  /** @param {Grant} grant */
+  const accessOf = ({ fencingToken, previousToken }) => ({
+    token: fencingToken,
+    previousToken,
+    otherPages: writers.otherPages(),
+    stamp: stamp(),
+  });
+
+  const can = ({ load, isCurrent, save, autosave } = options()) => ({
+    load: !!load,
+    check: !!isCurrent,
+    save: !!save,
+    autosave: autosave !== false,
+    cutShort: autosave !== false && call?.isRepeatable,
+  });
+
+  /** @type {Situation["errorOf"]} */
+  const errorOf = (cause, reason) => refusal(cause === "TIMEOUT" && !state.request?.sent ? "load" : "save", FAILED, reason, cause);
+
+  /** @returns {Situation} */
+  const situation = (grant = handle.grant()) => ({
+    ...handle.standing(),
+    now: now(),
+    access: grant && !grant.signal.reason ? accessOf(grant) : undefined,
+    can: can(),
+    errorOf,
+  });
+
+  /** @param {Event} event */
+  function dispatch(event) {
+    const [before, next] = [state, step(state, event, situation())];
+    state = next.state;
+    usesEdit ||= !!state.edit?.json;
+    next.effects.forEach(carryOut);
+    if (state.edit === before.edit && state.request === before.request && state.doubts === before.doubts) return;
+    const { json, ...rest } = backupOf(state) ?? {};
+    drafts.backUp(json ? [json] : [], rest);
+    if (isLoadMisshapen && usesEdit) {
+      warnOnce(
+        "load did not return { value, version }, so the handle has no value to show, and an edit replaces all of the stored data. " +
+          "If load shows the data itself, return { version } or nothing.",
+      );
+    }
+  }
+
+  /** @param {Effect} effect */
+  function carryOut(effect) {
+    switch (effect.type) {
+      case "load":
+        return begin(load);
+      case "save":
+        return begin((mine) => save(mine, effect));
+      case "abort":
+        return call.abort();
+      case "answer":
+        return /** @type {(isSaved: boolean) => void} */ (effect.caller)(effect.isSaved);
+      case "keepDraft":
+        return drafts.giveUp();
+      case "removeDraft":
+        option.isNew = false;
+        return drafts
+          .list()
+          .filter((json) => isSameJson(json, effect.json))
+          .forEach(drafts.remove);
+      case "saved":
+        return handle.onSaved();
+      case "conflict":
+        return handle.onConflict(call.under, /** @type {RtmError} */ (effect.error));
+      case "loadFailed":
+        return handle.onLoadFailed(call.under, /** @type {RtmError} */ (effect.error));
+    }
+  }
+
+  /** Runs a request, and reports its result unless it has been aborted. @param {(mine: typeof call) => Promise<Event>} run */
+  function begin(run) {
+    const controller = new AbortController();
+    const { signal } = controller;
+    const mine = (call = { under: /** @type {Grant} */ (handle.grant()), signal, abort: () => controller.abort() });
+    runningCalls.set(mine.under, mine);
+    // A promise can be rejected without a reason.
+    const result = run(mine).catch(
+      (error) => /** @type {Event} */ ({ type: "failed", error: error || errorOf("NOT_SAVED", NOT_ACCEPTED) }),
+    );
+    call.ended = Promise.race([
+      result.then((event) => signal.aborted || dispatch(state.request?.sent || isWanted(mine) ? event : { type: "cancelled" })),
+      new Promise((resolve) => signal.addEventListener("abort", resolve)),
+    ]).finally(() => runningCalls.delete(mine.under));
+  }
+
+  const isWanted = (/** @type {typeof call} */ { under, signal }) => handle.grant() === under && !signal.aborted;
+
+  /** @param {typeof call} mine @returns {Promise<Event>} */
+  async function load(mine) {
+    const { under } = mine;
+    const access = accessOf(under);
+    const isVouched = !state.base.disputed && can().check && (await writers.call(() => options().isCurrent?.(under)));
+    if (isWanted(mine)) loading = undefined;
+    if (isVouched || !isWanted(mine)) return { type: "confirmed", access };
+    dispatch({ type: "checked" });
+    if (can().check && !can().load) throw errorOf("CONFLICT", CHANGED);
+    dispatch({ type: "questioned" });
+    if (!can().load || !isWanted(mine)) return { type: "confirmed", access };
+    loading = mine;
+    handle.onChange();
+    const run = async () => requireSuccess("load", await options().load?.(under));
+    const result = await writers.call(run).finally(() => loading === mine && (loading = undefined));
+    // A late `load` may have put outdated text into the app's editor.
+    if (!isWanted(mine) && !usesEdit) report({ type: "assumed" });
+    isLoadMisshapen = isMisshapen(result);
+    const stored = { content: contentOf(fieldOf(result, "value")), version: fieldOf(result, "version") };
+    return { type: "loaded", stored, access, backup: isWanted(mine) ? drafts.takeBackup() : undefined };
+  }
+
+  /** @param {typeof call} mine @param {{ sent: Content, version: unknown }} effect @returns {Promise<Event>} */
+  async function save(mine, { sent, version }) {
+    const { under, signal } = mine;
+    under.signal.throwIfAborted();
+    const hasData = !!(sent.json ?? state.base.content.json) || version !== undefined;
+    // The signal is not enumerable, because apps send the whole object.
+    const data = hasData ? [Object.defineProperty({ value: sent.copy(), version }, "signal", { value: signal })] : [];
+    const result = await requireSuccess("save", await writers.call(() => options().save?.(under, .../** @type {[Versioned]} */ (data))));
+    if (signal.aborted && version === undefined && !under.signal.aborted && state.base.read?.stamp === stamp()) {
+      report({ type: "overwritten", sent });
+    }
+    const answer = /** @type {const} */ ({ type: "answered", sent, version: versionOf(result), response: mine.response });
+    if (hasData && result === "conflict") return { ...answer, dispute: "conflict" };
+    if (Object(mine.response ?? result).redirected === true) {
+      if (sent.json && state.base.content.json && version !== undefined && can().load) return { ...answer, dispute: "redirected" };
+      warnOnce('save was redirected, and counts as stored. If a redirect can lead to a sign-in page, pass redirect: "error" to fetch.');
+    }
+    if (looksLikeFailure(result, version)) {
+      warnOnce("save returned something that does not look like a version, but the edits count as stored. To report a failure, throw.");
+    }
+    return answer;
+  }
+
+  /** @param {Event} event */
+  function report(event) {
+    dispatch(event);
+    handle.onChange();
+  }
+
+  /** Waits until no other code in the page is loading or saving under this lock, and then runs the request that is due. */
+  function takeTurn() {
+    if (isAwaitingTurn) return;
+    isAwaitingTurn = true;
+    writers.inTurn(lock, async () => {
+      while (handle.nextRender()) await handle.nextRender();
+      isAwaitingTurn = false;
+      dispatch({ type: "turn" });
+      const { request } = state;
+      if (!request) return;
+      queueMicrotask(handle.onChange);
+      await call.ended;
+      const after = stamp();
+      if (request.sent) writers.noteWrite(lock);
+      ownWrite = { stamp: writers.stampOf(lock), after };
+      handle.onChange();
+    });
+  }
+
+  return {
+    dispatch,
+    takeTurn,
+    state: () => state,
+    moments: () => momentsOf(state, situation()),
+    isDue: () => !!dueRequest(state, situation()),
+    maySave: () => maySave(state, can()),
+    follows: (/** @type {Grant} */ grant) => follows(state, accessOf(grant)),
+    needsLoad: (/** @type {Grant} */ grant) => needsLoad(state, can(), accessOf(grant)),
+    /** Counts the base as current under this grant. */
+    trust: (/** @type {Grant} */ grant) => dispatch({ type: "assumed", access: { ...accessOf(grant), stamp: state.base.read?.stamp } }),
+    /** Whether the app has passed a value to `edit`. Only then does the handle have something to keep as a draft. */
+    usesEdit: () => usesEdit,
+    /** Whether a running `load` may replace the text in the app's editor. */
+    isReplacing: () => !usesEdit && !!loading,
+
+    /** Tells the machine the time, and what has changed in the options. */
+    update() {
+      const { value, load, save } = options();
+      const content = value === option.content.value ? option.content : contentOf(value);
+      if (content.json !== option.content.json) option = { content, isNew: true };
+      if (option.isNew && !(handle.grant() && load)) dispatch({ type: "offered", content: option.content });
+      // An app that keeps and saves its text by itself knows what the page has written.
+      if (handle.standing().lock === "holding" && !save && !usesEdit && !state.base.content.json && !loading) {
+        dispatch({ type: "assumed", access: { ...state.base.read, stamp: stamp() } });
+      }
+      dispatch({ type: "tick" });
+    },
+
+    touch() {
+      const { save, load, isCurrent, onConflict, saveAfterMs } = options();
+      const { value } = state.base.content;
+      if (!usesEdit && (save || load || isCurrent || onConflict))
+        dispatch({ type: "edited", content: { value, copy: () => value }, saveAfterMs });
+    },
+
+    /** @param {unknown} value @param {boolean} [replaces] */
+    edit(value, replaces) {
+      const content = contentOf(value);
+      if (!content.json) throw new TypeError("edit needs a value that JSON can represent");
+      usesEdit = true;
+      dispatch({ type: "edited", content, replaces, saveAfterMs: options().saveAfterMs });
+      drafts.remove(content.json);
+    },
+  };
+}
