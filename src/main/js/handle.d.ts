@@ -18,10 +18,13 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * has sent while trying to save them. Otherwise the edits become a draft, and `error` has the cause `CONFLICT` until the next save. Drafts
  * belong to a user and a lock, so give each separately edited value its own lock.
  *
- * Values are compared without regard to the order of keys. If a save got no answer and the page has had the lock ever since, the handle
- * recognizes that save in the stored data even if the backend has trimmed its strings. It also accepts fields that the backend has set,
- * such as a timestamp, provided that the version is a counter that has grown by exactly one, and that every field that the save changed is
- * stored. The backend's fields are then copied into the user's newer edits. Any other difference is a conflict.
+ * Values are compared without regard to the order of keys. If a save got no answer, the handle recognizes it in the stored data even if the
+ * backend has trimmed its strings, and leaves the user's text as she typed it. It also accepts fields that the backend has set, such as a
+ * timestamp, if nobody else has had the lock, the version is a counter that has grown by exactly one, and the save's changes are visible.
+ * Those fields are copied into the user's newer edits. Whatever could be somebody else's change is a conflict.
+ *
+ * A value that equals the stored one is not saved. An empty text or form that is passed to `edit` before the first value has been loaded
+ * is ignored, because editors report that when they open.
  *
  * **Saving.** The handle saves before `release`, `give`, an `update` to another lock, an idle release, `logout` and a `withLock` that uses
  * the handle's grant, and waits for that save. It also saves two seconds before an announced end of its grant. If the app uses tickets, it
@@ -33,8 +36,12 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * handle keeps a recent one for this moment, and for the last three seconds of a grant. Edits made during a save that is still running
  * cannot be sent, because their version is not known yet. The status bar asks the user before the page is left with unsaved edits.
  *
+ * If a page is left during a save, the tab's next page for that document finds out what was stored, and saves the rest before editing
+ * begins. With `autosave: false`, it shows the rest as unsaved edits. All other edits that a page leaves behind become a draft.
+ *
  * **Failures.** A failed `load` or `save` sets `error`. So does a `"conflict"` after which `load` finds no change, with the cause
- * `NOT_SAVED`. While the user can edit, the handle tries again with growing pauses.
+ * `NOT_SAVED`. While the user can edit, the handle tries again with growing pauses. After the status 413 or 422, the first pause
+ * lasts 30 seconds, unless the user changes the value.
  *
  * Others have to wait for the first load and for the last save before a release, so those are retried for at most 30 seconds, and only if
  * the failure is *temporary*. That means an error with `retryable: true`, one with the `status` 408, 429 or 5xx, or a `TypeError` or
@@ -42,6 +49,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * its edits become a draft. If it was only releasing because of `idleMs`, it keeps the lock instead.
  *
  * Any `load` or `save` fails after 30 seconds with the cause `TIMEOUT`. That limit doubles each time, so a slow one succeeds in the end.
+ * `documentAt` then aborts its request, and your own `save` can pass `data.signal` to `fetch`. A last save of `documentAt` with at most
+ * 60,000 bytes is aborted after 12 seconds, which leaves time to try again.
  *
  * **Keeping the text yourself.** If your editor's content cannot be passed to `edit`, call `touch` for each of the user's changes. Your
  * `load` then shows the text itself, and your `save` reads it from the page; both can still use a version. The handle keeps no drafts, and
@@ -74,6 +83,9 @@ export interface DocumentOptions {
   /**
    * Send and receive the value as JSON; in Express, use `express.json()`. Pass the whole changed record to the handle's `edit`. By default,
    * the value is a string and travels as plain text.
+   *
+   * A number that JavaScript rounds, such as a 64-bit ID, is saved with its original digits. If several round to the same value and the
+   * edit leaves unclear which is which, the save fails. Send such IDs as strings if you can.
    */
   json?: boolean;
   /** Further headers, such as `Authorization` or a CSRF token. A function is called for each request. */

@@ -1308,7 +1308,8 @@ export interface HandleOptions<Value = any>
   autosave?: boolean;
   /**
    * Like `load`, but without the lock, so that a waiting user can read the data. It runs when the handle begins to wait and whenever its
-   * `position` changes. It needs `load`, and never replaces unsaved edits. It gets no grant, so it cannot send a ticket.
+   * `position` changes. It needs `load`, and never replaces unsaved edits. It gets no grant, so it cannot send a ticket. The `preview` of
+   * `documentAt` also runs while the lock is first requested, so that the text appears sooner.
    */
   preview?: (lock: LockRef) => LoadResult<Value>;
   /** Also save once the user has made no edit for this long. If the user keeps editing, save after five times this long at the latest. */

@@ -41,7 +41,7 @@ test("sizes_areReported_andAnAppShipsOnlyWhatItImports", (context) => {
   const client = 'export { default } from "./rtm-locks.js";';
   const sizes = {
     client: sizeOfApp(client),
-    withHandle: sizeOfApp(`${client} export * from "./handle.js";`),
+    withHandle: sizeOfApp(`${client} export { lockHandle } from "./handle.js";`),
     withHooks: sizeOfApp(`${client} export * from "./react.js";`),
     withBar: sizeOfApp(`${client} export * from "./react.js"; export * from "./react-bar.js";`),
     withElements: sizeOfApp('export * from "./elements.js";'),

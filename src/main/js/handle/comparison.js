@@ -4,6 +4,7 @@
  * change it.
  * @format
  */
+import { digitsOf } from "../base/values.js";
 import { contentOf } from "./content.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Content } from "./content.js" */
@@ -50,6 +51,9 @@ const lettersOf = (value) => `${JSON.stringify(value, sortKeys)}`.toLowerCase().
 /** @param {Content} a @param {Content} b */
 export const isSameContent = (a, b) => a === b || (!!a.json && !a.isOpaque && !b.isOpaque && isSameJson(a.json, b.json));
 
+/** A version is a string if it comes from a header. @param {Base} base @param {unknown} version */
+export const hasVersion = (base, version) => isSameValue(digitsOf(base.version), digitsOf(version));
+
 /**
  * Parses values as records. Unless all are records, each becomes a record with one field.
  * @param {(string | undefined)[]} all
@@ -89,7 +93,7 @@ const isStoredRewritten = (/** @type {WrittenField} */ field) =>
  */
 export function provesSave(base, sent, { version, body, hasMoved }) {
   const fields = writtenFields(base, sent.json, JSON.stringify(body));
-  if (`${version ?? base.version}` === `${base.version}`)
+  if (hasVersion(base, version ?? base.version))
     return !!version && fields.every((field) => isSameExceptForSpace(field.before, field.sent));
   const isDocument = !!body && typeof body === typeof sent.value;
   return !isDocument || fields.every((field) => field.now === undefined || isStoredRewritten(field) || (hasMoved && hasChanged(field)));
@@ -98,7 +102,7 @@ export function provesSave(base, sent, { version, body, hasMoved }) {
 /**
  * Copies the fields that the backend has set during a save, such as a timestamp, into the edit, so that the next save does not revert them.
  * @param {Base} base
- * @param {Doubt} doubt the save
+ * @param {{ json?: string }} sent
  * @param {Content} stored
  * @param {Content} edit
  * @returns {Content | undefined} nothing if the user has changed one of those fields too
@@ -109,7 +113,7 @@ function carryOver(base, { json }, stored, edit) {
   const keys = changedFields(before, now).filter((key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]));
   if (!keys.length) return edit;
   const [merged, theirs] = [edit.copy(), Object(stored.copy())];
-  if (!isRecord(merged) || keys.some((key) => !isSameValue(sent[key], mine[key]))) return undefined;
+  if (!isRecord(merged) || !isRecord(stored.value) || keys.some((key) => !isSameValue(sent[key], mine[key]))) return undefined;
   return contentOf({ ...merged, ...Object.fromEntries(keys.map((key) => [key, theirs[key]])) });
 }
 
@@ -122,12 +126,14 @@ function carryOver(base, { json }, stored, edit) {
  *   value that the user goes on with, and is missing if the stored value replaces it. `isStored` says whether `mine` is what is stored.
  */
 export function compare({ base, edit, doubts }, { content, version }, isAlone) {
-  const isSameVersion = isSameValue(version, base.version);
+  const isSameVersion = hasVersion(base, version);
   const writes = Number(version) < COUNTER_MAX ? Number(version) - Number(base.version) : NaN;
   const isSaveOf = (/** @type {string | undefined} */ json) =>
     !!content.json && (isSameJson(json, content.json) || ((isAlone || writes <= 1) && isSameTrimmed(json, content.json)));
   const isBase = base.stored ? isSameJson(base.stored, content.json) : isSaveOf(base.content.json);
-  if (!edit) return { landed: [], mine: isBase ? base.content : undefined, isStored: true };
+  const isConfirmedSave = isSameVersion && version !== undefined && !base.stored;
+  if (!edit && isConfirmedSave) return { landed: [], mine: carryOver(base, base.content, content, base.content) ?? content };
+  if (!edit) return { landed: [], mine: isBase ? base.content : undefined };
 
   // Other fields may differ only if there is more evidence for the save: a counter that shows no other write, or its redirect.
   const hasLanded = (/** @type {Doubt} */ { json, outcome }) => {

@@ -19,7 +19,7 @@ function snapshot(value, onOpaque) {
   const prototype = Object.getPrototypeOf(value);
   const isPlain = !prototype || !Object.getPrototypeOf(prototype);
   if (!isPlain && !Array.isArray(value) && !("toJSON" in value) && !Object.keys(value).length) onOpaque();
-  if ([Date, Map, Set].includes(prototype?.constructor) || ArrayBuffer.isView(value)) {
+  if (["Date", "Map", "Set"].includes(prototype?.constructor?.name) || ArrayBuffer.isView(value)) {
     const clone = (/** @type {object} */ from) =>
       tryTo(() => prototype.constructor.from?.(from) ?? new prototype.constructor(from)) ?? from;
     return clone.bind(null, clone(value));

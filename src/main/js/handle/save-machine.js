@@ -23,7 +23,7 @@
  * 5. A user who changes nothing causes no save, draft or warning.
  * @format
  */
-import { compare, isSameContent, isSameJson, isSameValue, provesSave } from "./comparison.js";
+import { compare, hasVersion, isSameContent, isSameJson, provesSave } from "./comparison.js";
 import { contentOf, contentOfJson, isBlank } from "./content.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
@@ -257,11 +257,14 @@ function failed(state, context, { error, isTimeout }) {
   const [next, sent] = [fail(state, context, error), state.request?.sent];
   if (!sent) context.emit({ type: "loadFailed", error });
   if (sent?.json && state.base.version !== undefined && (isTimeout || isConflict(error))) return { ...next, base: outdated(next.base) };
-  if (!sent || !isInvalid(error) || !next.edit || !isSameContent(sent, next.edit)) return dropIfUnchanged(next, context);
+  if (!sent || !isInvalid(error) || !next.edit || !isSameContent(sent, next.edit) || context.leaving) {
+    // The user may have undone the edit meanwhile. A caller of `save()` still needs the reason.
+    return { ...dropIfUnchanged(next, context), ...(state.callers.length > 0 && { problem: next.problem }) };
+  }
 
   // The same value can only become valid through a change in the backend, so it is offered again rarely.
   const failures = isInvalid(state.problem?.error) ? state.retry.failures : 0;
-  return { ...next, retry: { at: context.now + PAUSE_MS_MAX * 2 ** failures, failures: failures + 1, triesLeft: 0 } };
+  return { ...next, retry: { ...next.retry, at: context.now + PAUSE_MS_MAX * 2 ** failures, failures: failures + 1 } };
 }
 
 /** Ends a load that has succeeded. @param {State} state @param {Context} context @param {{ access: Access }} event @returns {State} */
@@ -296,7 +299,7 @@ function loaded(state, context, { stored, access }) {
   const { content, version } = stored;
   const { base, edit, retry } = state;
   const { landed, mine, isStored } = compare(state, stored, isAlone(base, access));
-  const isSameVersion = isSameValue(version, base.version);
+  const isSameVersion = hasVersion(base, version);
   /** A save can still arrive while the version is the one that it expects. @param {State} from @param {Content} shown @returns {State} */
   const rebase = (from, shown) => ({
     ...confirmed(from, context, { access }),
@@ -307,8 +310,7 @@ function loaded(state, context, { stored, access }) {
   context.emit({ type: "removeDraft", json: content.json });
 
   if (!edit?.json) {
-    const isOwnSave = isSameVersion && version !== undefined && !base.stored;
-    const isReplaced = !mine && !isOwnSave && content.json !== base.content.json;
+    const isReplaced = !mine && content.json !== base.content.json;
     return { ...rebase(state, (!edit && mine) || content), replacements: state.replacements + (isReplaced ? 1 : 0) };
   }
   if (!mine) return rebase(conflict(state, context), content);

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Wherever the SDK of a release stores what the user has typed, today's does too. The releases come from the Git history. This is a plain
+ * program, because the hooks of `node:test` slow down its many promises.
+ * @format
+ */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { PAGE_GLOBALS, REGRESSIONS, drawProgram, runProgram } from "../simulation/generated-editor.js";
+import { DOC } from "../support/in-memory.js";
+import { TabStorage } from "../support/page.js";
+import { mulberry32 } from "../support/random.js";
+import { SDK, sdkModules } from "../support/sdk-modules.js";
+import { forEachSeed } from "../support/seeds.js";
+
+async function sdkIn(folder) {
+  const { LockService } = await import(pathToFileURL(join(folder, "testing/index.js")));
+  return { LockService, newModules: sdkModules(PAGE_GLOBALS, (name) => readFileSync(join(folder, name), "utf8")) };
+}
+
+function sdkOf(commit) {
+  const folder = mkdtempSync(join(tmpdir(), "rtm-locks-"));
+  process.on("exit", () => rmSync(folder, { recursive: true }));
+  const input = execFileSync("git", ["archive", commit, "package.json", "src/main/js"], { maxBuffer: Infinity });
+  execFileSync("tar", ["-x", "-C", folder], { input });
+  return sdkIn(join(folder, "src/main/js"));
+}
+
+const TODAY = await sdkIn(SDK);
+const RELEASES = { "1.1.0": await sdkOf("8f203dc7"), "1.2.0": await sdkOf("dad90913") };
+
+const stores = (sdk, program) => runProgram(sdk, program).then(({ typed, stored }) => typed === stored);
+
+for (const [name, program] of Object.entries(REGRESSIONS)) {
+  const results = [await stores(RELEASES["1.1.0"], program), await stores(RELEASES["1.2.0"], program), await stores(TODAY, program)];
+  assert.deepEqual(results, [true, false, true], name);
+}
+
+for (const [version, release] of Object.entries(RELEASES)) {
+  const service = new TODAY.LockService({ fakeTimers: true });
+  const options = { ...DOC, load: () => ({ value: { text: "first" }, version: 1 }), save: () => 2, autosave: false };
+  const open = async ({ newModules }, sessionStorage) => {
+    const handle = newModules({ sessionStorage, setTimeout, console })("handle.js").lockHandle(service.client("alice"), options);
+    await service.advance(500);
+    return handle;
+  };
+  const storage = new TabStorage();
+  const earlier = await open(release, storage);
+  earlier.edit({ text: "given up" });
+  await earlier.release();
+  earlier.edit({ text: "backed up" });
+  const atReload = storage.copy();
+  earlier.update(null);
+  const { state } = await open(TODAY, atReload);
+  assert.deepEqual(
+    [state, ...state.drafts].map(({ value }) => value.text),
+    ["first", "given up", "backed up"],
+    `drafts of ${version}`,
+  );
+  await service.stop();
+}
+
+const counts = { programs: 0, today: 0 };
+await forEachSeed({ quick: 500, full: 3000 }, async (seed) => {
+  const program = drawProgram(mulberry32(seed));
+  const { typed, stored } = await runProgram(TODAY, program);
+  counts.programs++;
+  counts.today += typed === stored;
+  for (const [version, sdk] of Object.entries(RELEASES)) {
+    if (!(await stores(sdk, program))) continue;
+    counts[version] = (counts[version] ?? 0) + 1;
+    assert.ok(stored === typed, `${version} stores "${typed}", and today "${stored}": ${Object.values(program).join(" ")}`);
+  }
+}).finally(() => console.log("Stored whole:", counts));
