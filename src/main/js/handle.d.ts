@@ -37,7 +37,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * cannot be sent, because their version is not known yet. The status bar asks the user before the page is left with unsaved edits.
  *
  * If a page is left during a save, the tab's next page for that document finds out what was stored, and saves the rest before editing
- * begins. With `autosave: false`, it shows the rest as unsaved edits. All other edits that a page leaves behind become a draft.
+ * begins. With `autosave: false`, it shows the rest as unsaved edits. This needs a value of plain JSON and, unless you use
+ * `documentAt`, the same page address and one handle for the lock. Whatever a page leaves behind is a draft until it is stored.
  *
  * **Failures.** A failed `load` or `save` sets `error`. So does a `"conflict"` after which `load` finds no change, with the cause
  * `NOT_SAVED`. While the user can edit, the handle tries again with growing pauses. After the status 413 or 422, the first pause
@@ -50,7 +51,7 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  *
  * Any `load` or `save` fails after 30 seconds with the cause `TIMEOUT`. That limit doubles each time, so a slow one succeeds in the end.
  * `documentAt` then aborts its request, and your own `save` can pass `data.signal` to `fetch`. A last save of `documentAt` with at most
- * 60,000 bytes is aborted after 12 seconds, which leaves time to try again.
+ * 60,000 bytes is repeated after 12 seconds without an answer. Its version lets only one attempt succeed.
  *
  * **Keeping the text yourself.** If your editor's content cannot be passed to `edit`, call `touch` for each of the user's changes. Your
  * `load` then shows the text itself, and your `save` reads it from the page; both can still use a version. The handle keeps no drafts, and

@@ -1462,7 +1462,7 @@ export interface LockHandle<Value = any> {
    * `idle` handle asks for the lock. A value that equals the stored one causes no save.
    *
    * The handle copies the value, so you can change the same object and pass it again. `save` gets the copy, with the same types. Only an
-   * instance of a class is passed on as it is, if it has not changed since.
+   * instance of a class is passed on as it is, if it has not changed since, and so are the elements of a `Map` or a `Set`.
    */
   edit(value: Value): void;
   /** Like `edit`, for a value that does not come from the editor, such as a draft. It also changes `contentKey`. */

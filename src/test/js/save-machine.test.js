@@ -30,7 +30,7 @@ const FAULTS = {
   reloadForgetsItsLastSave: [APPS.autosave, /^[13].* reload /, "if (!backup?.sent ||", "if (true ||"],
   saveFailsSilently: [APPS.saveButton, /^1: save\(\) is false/, "isNews || callers.length ?", "isNews ?"],
   conflictLeavesNoDoubt: [APPS.normalizingBackend, /^[13]/, "doubtsAfter(state, dispute)", "state.doubts"],
-  timeoutDoesNotAbort: [APPS.autosave, /^1: a save competes/, 'context.emit({ type: "abort" });', ""],
+  timeoutDoesNotAbort: [APPS.autosave, /^1: a save competes/, /context.emit\(\{ type: "abort".*/, ""],
   invalidValueIsSentAgain: [APPS.autosave, /^1: an invalid/, "!isInvalid(error)", "true"],
   undoIgnoresTheRunningSave: [APPS.autosave, /^1: an edit is lost/, "base.stored) && !openDoubts(state).length", "base.stored)"],
   anyChangeIsOverwritten: [APPS.autosave, /^4: somebody/, "(isBase && !mayBeReverted)", "true"],

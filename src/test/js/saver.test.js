@@ -2,6 +2,7 @@
 /** What lies between an app and save-machine.js: copies, time limits, the backup and the key of the content. @format */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { keysIn } from "../../main/js/base/storage.js";
 import { restoreDigits, rememberDigits } from "../../main/js/handle/long-numbers.js";
 import { LockService } from "../../main/js/testing/index.js";
 import { PAGE_GLOBALS, REGRESSIONS, runProgram } from "./simulation/generated-editor.js";
@@ -159,6 +160,170 @@ story("contentKey_changesOnlyWhenTheHandleReplacesTheValue", async ({ advance, b
   assert.deepEqual([changes, backend.value.body], [["colleagueWrites", "replace", "discard", "otherDocument"], "draft"]);
 });
 
+const NO_LOAD = { load: undefined, preview: undefined };
+
+/** Leaves the page during the save of `value`, and returns a function that opens a handle in the next page. */
+async function reloadDuringSave({ service, advance, open, sessionStorage, fetch }, value, options) {
+  const first = await open({ ...options, wait: false, save: never });
+  first.edit(value);
+  first.save();
+  await advance(100);
+  const sdk = newModules({ fetch, console, sessionStorage: sessionStorage.copy() })("handle.js");
+  await service.revoke(DOC);
+  const rtm = service.client("alice");
+  return (next) => sdk.lockHandle(rtm, { ...DOC, ...sdk.documentAt("/7", { json: true }), saveAfterMs: 1000, ...next });
+}
+
+story("blankReportBetweenPreviewAndLoad_erasesNothing", async ({ advance, backend, open }) => {
+  backend.value = "<p>Minutes</p>";
+  backend.GET = (serve, { headers }) => (headers.has("Lock-Ticket") ? sleep(1000).then(serve) : serve());
+  const handle = await open();
+  assert.equal(handle.state.editable, false);
+  handle.edit("<p></p>");
+  await advance(5000);
+  assert.equal(backend.value, "<p>Minutes</p>");
+});
+
+story("backup_isNotSavedIntoOtherDataOfTheSameLock", async (scene) => {
+  const openNext = await reloadDuringSave(scene, { ...FIRST, body: "mine" });
+  const saved = [];
+  openNext({ preview: undefined, load: () => ({ value: ["a comment"], version: 1 }), save: (_, { value }) => (saved.push(value), 2) });
+  await scene.advance(5000);
+  assert.deepEqual(saved, []);
+});
+
+for (const [name, part] of Object.entries({ Set: new Set(["a"]), Date: new Date(5) })) {
+  story(`inheritedEdit_isNotSavedWithoutItsTypes: ${name}`, async (scene) => {
+    const options = { preview: undefined, load: () => ({ value: { body: "", part }, version: 1 }) };
+    const openNext = await reloadDuringSave(scene, { body: "mine", part }, options);
+    const saved = [];
+    const handle = openNext({ ...options, save: (_, { value }) => (saved.push(value.part), 2) });
+    await scene.advance(5000);
+    assert.deepEqual([saved, handle.state.drafts.length], [[], 1]);
+  });
+}
+
+story("inheritedEdit_isShownOrADraft_ifLoadShowsTheText", async (scene) => {
+  const openNext = await reloadDuringSave(scene, { ...FIRST, body: "mine" }, { autosave: false });
+  let shown;
+  const handle = openNext({ autosave: false, preview: undefined, load: () => ({ value: (shown = FIRST), version: "1" }) });
+  await scene.advance(5000);
+  handle.edit({ ...shown, title: "New" });
+  assert.match(JSON.stringify([handle.state.value, handle.state.drafts]), /mine/);
+});
+
+story("inheritedEdit_survivesAnEditorThatMountsWithTheFirstValue", async (scene) => {
+  const handle = (await reloadDuringSave(scene, { ...FIRST, body: "mine" }))();
+  let shown;
+  handle.subscribe(({ value }) => (shown ??= value));
+  await scene.advance(5000);
+  handle.edit({ ...shown, title: "New" });
+  await scene.advance(5000);
+  assert.match(JSON.stringify([scene.backend.value, handle.state.drafts]), /mine/);
+});
+
+for (const [name, first, second] of [
+  ["removedField", { ...FIRST, body: "one" }, { body: "one" }],
+  ["newLine", { ...FIRST, body: "one" }, { ...FIRST, body: "one\n" }],
+  ["undoneField", { title: "Other", body: "one" }, { ...FIRST, body: "one" }],
+]) {
+  story(`editAfterALostAnswer_isStoredByABackendWithTimestamps: ${name}`, async ({ advance, backend, open }) => {
+    const handle = await open();
+    backend.normalize = (value) => ({ ...value, at: backend.version });
+    backend.PUT = (serve) => ((backend.PUT = undefined), serve(), answer(504));
+    handle.edit(first);
+    await advance(1200);
+    handle.edit(second);
+    await advance(10_000);
+    const { at, ...stored } = backend.value;
+    assert.deepEqual([stored, handle.state.drafts.length], [second, 0]);
+  });
+}
+
+story("lastSaveOf15Seconds_isStored_ifAnAbortCancelsIt", async ({ advance, backend, open }) => {
+  const handle = await open();
+  backend.PUT = (serve, { signal }) => sleep(15_000).then(() => (signal.throwIfAborted(), serve()));
+  handle.type("mine");
+  const released = handle.release();
+  await advance(60_000);
+  assert.deepEqual([await released, backend.value.body], [true, "mine"]);
+});
+
+story("valueThatMirrorsTheAppsState_isSavedFromIdle", async ({ advance, alice, sdk }) => {
+  const saved = [];
+  const options = { ...DOC, manual: true, saveAfterMs: 1000, save: (_, { value }) => void saved.push(value) };
+  const handle = sdk.lockHandle(alice, { ...options, value: "first" });
+  handle.update({ ...options, value: "pasted" });
+  handle.edit("pasted");
+  await advance(5000);
+  assert.deepEqual(saved, ["pasted"]);
+});
+
+story("removalThatIsRefusedByARedirect_isNotSaved", async ({ advance, backend, open }) => {
+  const handle = await open();
+  backend.PUT = () => answer(200, backend.value, { version: backend.version, redirected: true });
+  handle.edit({ body: "" });
+  const saved = handle.save();
+  await advance(500);
+  assert.deepEqual([await saved, handle.state.unsaved], [false, true]);
+});
+
+story("colleaguesChangeOfSpace_isShown", async ({ advance, backend, bob, open }) => {
+  const handle = await open();
+  handle.type("code");
+  await advance(2000);
+  await bob.lock.withLock({ ...DOC, takeOver: {} }, () => void backend.write({ ...FIRST, body: "    code\n" }));
+  await advance(5000);
+  assert.deepEqual([handle.state.editable, handle.state.value.body], [true, "    code\n"]);
+});
+
+story("foreignTextAfterA409_changesTheKeyOrConflicts", async ({ advance, backend, open }) => {
+  const handle = await open();
+  const { contentKey } = handle.state;
+  backend.write({ title: "Done", body: "theirs" });
+  handle.edit({ ...FIRST, title: "Done" });
+  await advance(5000);
+  assert.notEqual(handle.state.contentKey, contentKey);
+});
+
+story("touchedObject_isStillSavedAfterAConflict", async ({ advance, bob, open }) => {
+  const [form, saved] = [{ body: "first" }, []];
+  const save = (_, { value }) => void saved.push(value.body);
+  const handle = await open({ ...NO_LOAD, value: form, autosave: false, save, onConflict() {} });
+  form.body = "one";
+  handle.touch();
+  await bob.lock.withLock({ ...DOC, takeOver: {} }, () => {});
+  await advance(5000);
+  form.body = "two";
+  handle.touch();
+  handle.save();
+  await advance(1000);
+  assert.deepEqual(saved, ["two"]);
+});
+
+story("undoAfterALostAnswerAndARefusedResend_isStored", async ({ advance, backend, open }) => {
+  const handle = await open();
+  const troubles = [(serve) => (serve(), Promise.reject(new TypeError("Failed to fetch"))), () => answer(429)];
+  backend.PUT = (serve) => troubles.shift()?.(serve);
+  handle.type("oops");
+  await advance(1200);
+  handle.type("");
+  await advance(20_000);
+  assert.equal(backend.value.body, "");
+});
+
+story("edit_becomesADraft_afterOtherCodeHasClearedTheStorage", async ({ advance, open, sessionStorage }) => {
+  const handle = await open({ autosave: false });
+  handle.type("mine");
+  for (const key of keysIn(sessionStorage)) sessionStorage.removeItem(key);
+  handle.release();
+  await advance(1000);
+  assert.deepEqual(
+    handle.state.drafts.map(({ value }) => value.body),
+    ["mine"],
+  );
+});
+
 const withIds = (text) => text.replaceAll("#", "179000000000000012");
 
 for (const [name, stored, change, expected] of [
@@ -168,6 +333,9 @@ for (const [name, stored, change, expected] of [
   ["decimal", '{"a":0.10000000000000000001}', ({ a }) => ({ a, b: 0.1 }), '{"a":0.10000000000000000001,"b":0.1}'],
   ["rowRemoved", '[{"id":#1,"n":1},{"id":#2,"n":2}]', ([, row]) => [row], '[{"id":#2,"n":2}]'],
   ["rowMovedAndEdited", '[{"id":#1,"n":1},{"id":#2,"n":2}]', ([a, b]) => [{ ...b, n: 3 }, a], '[{"id":#2,"n":3},{"id":#1,"n":1}]'],
+  ["padded", "[0.5000000000000000,0.50000000000000000000]", () => [0.5], "[0.5]"],
+  ["rowsEdited", '[{"id":#1,"n":1},{"id":#2,"n":2}]', (rows) => rows.map(({ id }) => ({ id, n: 5 })), '[{"id":#1,"n":5},{"id":#2,"n":5}]'],
+  ["rowsRenumbered", '[{"id":#1,"s":"a","n":0},{"id":#2,"s":"b","n":1}]', (rows) => rows.reverse().map((row, n) => ({ ...row, n }))],
   ["ambiguous", "[#1,#2]", ([id]) => [id]],
 ]) {
   test(`longNumbers_keepTheirDigits: ${name}`, () => {

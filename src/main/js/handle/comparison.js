@@ -40,7 +40,7 @@ const parseTrimmed = (json = "null") =>
   JSON.parse(json, (_key, value) => (typeof value === "string" ? value.replaceAll("\r\n", "\n").trim() : value));
 
 /** @param {string | undefined} a @param {string | undefined} b */
-const isSameTrimmed = (a, b) => isSameValue(parseTrimmed(a), parseTrimmed(b));
+export const isSameTrimmed = (a, b) => isSameValue(parseTrimmed(a), parseTrimmed(b));
 
 /** @param {unknown} a @param {unknown} b */
 const isSameExceptForSpace = (a, b) => isSameTrimmed(JSON.stringify(a)?.replace(/ +/g, " "), JSON.stringify(b)?.replace(/ +/g, " "));
@@ -93,8 +93,7 @@ const isStoredRewritten = (/** @type {WrittenField} */ field) =>
  */
 export function provesSave(base, sent, { version, body, hasMoved }) {
   const fields = writtenFields(base, sent.json, JSON.stringify(body));
-  if (hasVersion(base, version ?? base.version))
-    return !!version && fields.every((field) => isSameExceptForSpace(field.before, field.sent));
+  if (hasVersion(base, version ?? base.version)) return !!version && isSameExceptForSpace(base.content.copy(), sent.copy());
   const isDocument = !!body && typeof body === typeof sent.value;
   return !isDocument || fields.every((field) => field.now === undefined || isStoredRewritten(field) || (hasMoved && hasChanged(field)));
 }
@@ -130,7 +129,9 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
   const writes = Number(version) < COUNTER_MAX ? Number(version) - Number(base.version) : NaN;
   const isSaveOf = (/** @type {string | undefined} */ json) =>
     !!content.json && (isSameJson(json, content.json) || ((isAlone || writes <= 1) && isSameTrimmed(json, content.json)));
-  const isBase = base.stored ? isSameJson(base.stored, content.json) : isSaveOf(base.content.json);
+  const isBase = base.isUnnumbered
+    ? isSaveOf(base.content.json)
+    : !base.isGlimpse && !!content.json && isSameJson(base.stored ?? base.content.json, content.json);
   const isConfirmedSave = isSameVersion && version !== undefined && !base.stored;
   if (!edit && isConfirmedSave) return { landed: [], mine: carryOver(base, base.content, content, base.content) ?? content };
   if (!edit) return { landed: [], mine: isBase ? base.content : undefined };
@@ -142,12 +143,14 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
     return isSaveOf(json) || (writes === 1 && fields.some(hasChanged) && fields.every(isStoredTrimmed));
   };
   const exact = doubts.filter(({ json }) => !!json && isSameJson(json, content.json));
-  const landed = isBase && isSameVersion ? [] : (exact.length ? exact : doubts).filter(hasLanded);
+  // A save that got a conflict has only landed if the browser has sent it twice, so every other explanation comes first.
+  const candidates = isBase && isSameVersion ? [] : [exact, doubts.filter(({ outcome }) => outcome !== "conflict"), doubts];
+  const landed = candidates.map((some) => some.filter(hasLanded)).find((some) => some.length) ?? [];
   if (isSameContent(edit, content)) return { landed, mine: edit, isStored: true };
   if (landed.length) {
     const [mine, ...others] = landed.map((doubt) => carryOver(base, doubt, content, edit));
     const isClear = others.every((other) => other?.json === mine?.json);
-    return { landed, mine: isClear ? mine : undefined, isStored: landed.some(({ json }) => json === edit.json) };
+    return { landed, mine: isClear ? mine : undefined, isStored: landed.every(({ json }) => json === edit.json) };
   }
 
   // A save may have been stored, and then reverted by somebody else.

@@ -10,21 +10,22 @@ import { tryTo } from "../base/storage.js";
  * @property {unknown} [value] the app's own object, which is only handed back for display
  * @property {string} [json] what comparisons and drafts use; missing if the app keeps the text itself
  * @property {() => unknown} copy returns the value as it was, with its types
+ * @property {boolean} [hasTypes] whether it has objects that JSON cannot bring back, such as a `Date`
  * @property {boolean} [isOpaque] whether it has parts that JSON does not show, such as a `Set` or a `File`
  */
 
-/** @param {unknown} value @param {() => void} onOpaque @returns {() => unknown} */
-function snapshot(value, onOpaque) {
+/** @param {unknown} value @param {object[]} instances collects the objects that are not plain @returns {() => unknown} */
+function snapshot(value, instances) {
   if (!value || typeof value !== "object") return () => value;
   const prototype = Object.getPrototypeOf(value);
   const isPlain = !prototype || !Object.getPrototypeOf(prototype);
-  if (!isPlain && !Array.isArray(value) && !("toJSON" in value) && !Object.keys(value).length) onOpaque();
+  if (!isPlain && !Array.isArray(value)) instances.push(value);
   if (["Date", "Map", "Set"].includes(prototype?.constructor?.name) || ArrayBuffer.isView(value)) {
     const clone = (/** @type {object} */ from) =>
       tryTo(() => prototype.constructor.from?.(from) ?? new prototype.constructor(from)) ?? from;
     return clone.bind(null, clone(value));
   }
-  const parts = "toJSON" in value ? undefined : Object.entries(value).map(([key, part]) => ({ key, copy: snapshot(part, onOpaque) }));
+  const parts = "toJSON" in value ? undefined : Object.entries(value).map(([key, part]) => ({ key, copy: snapshot(part, instances) }));
   const fields = () => Object.fromEntries(parts?.map(({ key, copy }) => [key, copy()]) ?? []);
   if (parts && Array.isArray(value)) return () => Object.assign([], fields());
   if (parts && isPlain) return fields;
@@ -37,8 +38,15 @@ function snapshot(value, onOpaque) {
 
 /** @param {unknown} [value] @returns {Content} */
 export function contentOf(value) {
-  let isOpaque = false;
-  return { value, json: JSON.stringify(value), copy: snapshot(value, () => (isOpaque = true)), isOpaque };
+  /** @type {object[]} */
+  const instances = [];
+  return {
+    value,
+    json: JSON.stringify(value),
+    copy: snapshot(value, instances),
+    hasTypes: instances.length > 0,
+    isOpaque: instances.some((each) => !("toJSON" in each) && !Object.keys(each).length),
+  };
 }
 
 /** @param {string | undefined} json */

@@ -20,6 +20,7 @@ import { keysIn, tryTo } from "../base/storage.js";
  * @property {string} json
  * @property {string} [base] the stored value on which it was based, as JSON
  * @property {Backup["sent"]} [sent] the saves whose outcome is unknown, which the next page settles
+ * @property {string} [source] the URL of the document or of its page
  * @property {string} [editor] the editor that backed it up; the entry is a draft unless that editor belongs to this page
  * @property {number} [at] the time from which its lifetime counts
  */
@@ -156,7 +157,7 @@ export function createDrafts(client, kind, lock) {
 
     /**
      * Replaces this editor's backup. A value that `clearDrafts` has deleted is left out until it changes.
-     * @param {string[]} all @param {Omit<Backup, "json">} [details]
+     * @param {string[]} all @param {Partial<Entry>} [details]
      */
     backUp(all, details) {
       const cleared = (backup.clearings === clearings ? backup.cleared : backup.all).filter((json) => all.includes(json));
@@ -166,8 +167,8 @@ export function createDrafts(client, kind, lock) {
     },
 
     /** Returns the backup of an earlier page that was left during a save. From then on, it is an ordinary draft. */
-    takeBackup() {
-      const backups = read().filter((entry) => isDraft(entry) && entry.sent);
+    takeBackup(/** @type {string} */ source) {
+      const backups = read().filter((entry) => isDraft(entry) && entry.sent && entry.source === source);
       write(read().map((entry) => (backups.includes(entry) ? { ...entry, sent: undefined } : entry)));
       return backups.at(-1);
     },

@@ -132,7 +132,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   });
   const { dispatch, maySave, usesEdit } = saver;
   const problems = createProblems(options, usesEdit);
-  const previews = createPreviews(lock, (content) => dispatch({ type: "offered", content }), { options, problems, onChange });
+  const previews = createPreviews(lock, (content, isGlimpse) => dispatch({ type: "offered", content, isGlimpse }), {
+    options, problems, onChange,
+  });
   const draftList = createDraftList(drafts, (draft) => guarded(options().onDraft ?? ignore)(draft));
   const tickets = createTickets(port, { saves: () => !!options().save, onChange: advance });
   const unregister = writers.register(lock);
@@ -344,7 +346,6 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   };
 
   const onHidden = () => {
-    if (!isUnsaved()) return;
     dispatch({ type: "hurried" });
     advance();
   };
@@ -540,7 +541,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const previewPosition = () => {
     if (state.name === "ASKING" && isWaiting()) return state.claim.state.position;
     const isOpening = (state.name === "ASKING" || state.name === "LOADING") && !saver.state().base.read;
-    return isOpening && firstSettings.previewsAtOnce ? OPENING : undefined;
+    // The previous page, or a handle that is closing, may still be saving.
+    const isAtRest = () => !drafts.list().length && writers.watchersOf(lock).size === 1;
+    return isOpening && firstSettings.previewsAtOnce && isAtRest() ? OPENING : undefined;
   };
 
   const notifyApp = () => {
@@ -569,7 +572,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (state.name === "ASKING") takeGrantIfReady(state, startedAt);
     saver.update();
     previews.update(previewPosition());
-    if (state.name === "LOADING" && !saver.needsLoad(state.grant) && !saver.state().isSettling) hold(state);
+    if (state.name === "LOADING" && !saver.needsLoad(state.grant) && !saver.state().settling) hold(state);
     const moments = state.name === "HOLDING" ? followTimetable(state) : [];
     if (saver.isDue()) saver.takeTurn();
     moments.push(...saver.moments());

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The `load`, `preview` and `save` of a document that the app's backend keeps. handle.d.ts describes the requests. */
 import { rememberDigits, restoreDigits } from "./long-numbers.js";
-import { VERSION_HEADER, bodyOf, isConflict, runningCalls } from "./results.js";
+import { LAST_SAVE, VERSION_HEADER, bodyOf, isConflict, runningCalls } from "./results.js";
 /** @import { DocumentOptions, DocumentUrl } from "../handle.js" */
 /** @import { Grant, LockRef, Versioned } from "../rtm-locks.js" */
 
@@ -12,20 +12,23 @@ const KEEPALIVE_BYTES_MAX = 60_000;
 
 /**
  * Sends a request and reads its response. Losing the lock aborts it, and so does the time limit. Leaving the page does not abort a save.
- * @param {string | URL} url @param {RequestInit} request @param {AbortSignal} [timeout]
+ * @param {string | URL} url @param {RequestInit} request @param {import("./results.js").Call} [call]
  */
-async function exchange(url, request, timeout) {
+async function exchange(url, request, call) {
   const controller = new AbortController();
-  const [sources, isSave] = [[request.signal, timeout], request.method === "PUT"];
+  const [sources, isSave] = [[request.signal, call?.signal], request.method === "PUT"];
   const follow = () => sources.map((source) => source?.reason)
-    .forEach((reason) => reason && !(isSave && reason.detail?.cause === "PAGE_HIDDEN") && controller.abort(reason));
+    .forEach((reason) => reason && reason !== LAST_SAVE && !(isSave && reason.detail?.cause === "PAGE_HIDDEN") && controller.abort(reason));
   follow();
   for (const source of sources) source?.addEventListener("abort", follow);
-  const signal = isSave || timeout ? controller.signal : request.signal;
+  const signal = isSave || call ? controller.signal : request.signal;
   try {
     // Other code of the page may have used up the quota for `keepalive`. The browser reports that like a network failure.
-    const response = await fetch(url, { ...request, signal }).catch((error) =>
-      request.keepalive && !signal?.aborted ? fetch(url, { ...request, signal, keepalive: false }) : Promise.reject(error));
+    const response = await fetch(url, { ...request, signal }).catch((error) => {
+      if (!request.keepalive || signal?.aborted) throw error;
+      if (call) call.wasResent = true;
+      return fetch(url, { ...request, signal, keepalive: false });
+    });
     return { response, text: await response.text() };
   } finally {
     for (const source of sources) source?.removeEventListener("abort", follow);
@@ -45,13 +48,13 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     const call = runningCalls.get(lock);
     if (json && body) body = restoreDigits(`${target}`, body);
     const keepalive = body !== undefined && new Blob([body]).size <= KEEPALIVE_BYTES_MAX;
-    if (call) call.isRepeatable = keepalive && version !== undefined;
+    if (call) Object.assign(call, { url: `${target}`, isRepeatable: keepalive && version !== undefined });
     const headers = new Headers(typeof appHeaders === "function" ? await appHeaders() : appHeaders);
     if (lock.ticket) headers.set(TICKET_HEADER, await lock.ticket());
     if (version !== undefined && version !== null) headers.set(VERSION_HEADER, `${version}`);
     if (json && body !== undefined && !headers.has("Content-Type")) headers.set("Content-Type", "application/json");
     const request = { method, headers, body, credentials, keepalive, signal: lock.signal };
-    const { response, text } = await exchange(target, { ...request, cache: "no-store" }, call?.signal);
+    const { response, text } = await exchange(target, { ...request, cache: "no-store" }, call);
     const { ok, status, redirected } = response;
     const details = () => ({ status, body: bodyOf(response, text), redirected });
     const pathOf = (/** @type {string | URL} */ address) => new URL(address, globalThis.document?.baseURI ?? response.url).pathname;

@@ -42,35 +42,49 @@ function groupBy(places, keyOf) {
   return groups;
 }
 
+const isId = (/** @type {Place} */ { digits }) => Math.abs(Number(digits)) > Number.MAX_SAFE_INTEGER;
+const isRounded = (/** @type {Place} */ { digits }) => digits.replace(/(\.\d*?)0+$/, "$1").replace(/\.$/, "") !== `${Number(digits)}`;
+const cellsOf = (/** @type {string} */ row) => Object.entries(JSON.parse(row)).map((cell) => JSON.stringify(cell));
+
 /**
- * Finds the originals of numbers that look the same, as neighbouring IDs do. An unchanged row has its own, and the others keep their order.
+ * Gives numbers that look the same, as neighbouring IDs do, their original digits. An unchanged row has its own. The changed rows keep
+ * their order, unless one of them has a value of another, because it may then have moved.
  * @param {Place[]} places
  * @param {Place[]} originals
  */
-function match(places, originals) {
-  if (originals.every(({ digits }) => digits === originals[0].digits)) return places.map((place) => originals[0] ?? place);
+function restore(places, originals) {
+  const copy = (/** @type {Place[]} */ to, /** @type {Place[]} */ from) =>
+    to.forEach((place, i) => (place.digits = (from[i] ?? from[0] ?? place).digits));
+  if (originals.every(({ digits }) => digits === originals[0].digits)) return copy(places, originals);
   const [before, after] = [originals, places].map((all) => groupBy(all, ({ row }) => row));
-  const kept = new Set([...after.keys()].filter((row) => before.get(row)?.length === after.get(row)?.length));
-  const [left, changed] = [originals, places].map((all) => all.filter(({ row }) => !kept.has(row)));
-  if (changed.length && changed.length !== left.length) {
+  for (const [row, group] of after) {
+    if (before.get(row)?.length !== group.length) continue;
+    copy(group, before.get(row) ?? []);
+    for (const rows of [before, after]) rows.delete(row);
+  }
+  const [left, changed] = [before, after].map((rows) => [...rows.values()].flat());
+  const cells = [...before.keys()].map((row) => new Set(cellsOf(row)));
+  const allCells = new Set(cells.flatMap((some) => [...some]));
+  const mayHaveMoved = [...after.keys()].some((row, i) => cellsOf(row).some((cell) => allCells.has(cell) && !cells[i]?.has(cell)));
+  if (changed.length && (changed.length !== left.length || mayHaveMoved)) {
     throw new RangeError(
-      `the document has several numbers that JavaScript reads as ${places[0].digits}: let the backend send them as strings`,
+      `the document has several numbers that JavaScript reads as ${changed[0].digits}: let the backend send them as strings`,
     );
   }
-  return places.map((place) => (kept.has(place.row) ? before.get(place.row) : left)?.shift() ?? place);
+  copy(changed, left);
 }
 
 /** @param {string} url @param {string} text the document as it is stored */
 export function rememberDigits(url, text) {
-  const places = LONG.test(text) ? placesIn(text).filter(({ digits }) => LONG.test(digits)) : [];
-  // A number that is gone may return with an undo or a draft.
+  const places = LONG.test(text) ? placesIn(text).filter((place) => LONG.test(place.digits) && (isId(place) || isRounded(place))) : [];
+  // An ID that is gone may return with an undo or a draft.
   const present = new Set(places.map(({ digits }) => digits));
   const all = [
     ...places,
-    ...(documents.get(url) ?? []).filter(({ digits }) => !present.has(digits)).map((place) => ({ ...place, field: "" })),
+    ...(documents.get(url) ?? []).filter((place) => isId(place) && !present.has(place.digits)).map((place) => ({ ...place, field: "" })),
   ];
   documents.delete(url);
-  if (all.some(({ digits }) => digits !== `${Number(digits)}`)) documents.set(url, all);
+  if (all.some(isRounded)) documents.set(url, all);
   if (documents.size > DOCUMENTS_MAX) documents.delete([...documents.keys()][0]);
 }
 
@@ -88,11 +102,10 @@ export function restoreDigits(url, text) {
     groupBy(known, ({ digits }) => Number(digits)),
   ];
   for (const [field, group] of groupBy(places, (place) => place.field)) {
-    const number = Number(group[0].digits);
     const here = byField.get(field) ?? [];
     // An ID may have come from another field. A short decimal in a new place is more likely to have been typed.
-    const hasMoved = here.length < group.length && Math.abs(number) > Number.MAX_SAFE_INTEGER;
-    match(group, (hasMoved && byNumber.get(number)) || here).forEach(({ digits }, i) => (group[i].digits = digits));
+    const hasMoved = here.length < group.length && isId(group[0]);
+    restore(group, (hasMoved && byNumber.get(Number(group[0].digits))) || here);
   }
   let index = 0;
   return text.replace(STRING_OR_NUMBER, (token, number) => (number ? places[index++].digits : token));

@@ -14,7 +14,7 @@ export const OPENING = -1;
 
 /**
  * @param {import("../rtm-locks.js").LockRef} lock
- * @param {(content: import("./content.js").Content) => void} show
+ * @param {(content: import("./content.js").Content, isGlimpse: boolean) => void} show
  * @param {{ options: () => HandleOptions, problems: import("./problems.js").Problems, onChange: () => void }} handle
  */
 export function createPreviews(lock, show, { options, problems, onChange }) {
@@ -34,7 +34,7 @@ export function createPreviews(lock, show, { options, problems, onChange }) {
     const isWanted = () => latest === started;
     try {
       const result = await requireSuccess("preview", await options().preview?.(lock));
-      if (isWanted()) show(contentOf(fieldOf(result, "value")));
+      if (isWanted()) show(contentOf(fieldOf(result, "value")), position === OPENING);
       if (isWanted() && failure && problems.error() === failure) problems.clearError();
     } catch (error) {
       if (!isWanted() || position === OPENING) return;

@@ -16,10 +16,14 @@ const TEMPORARY_STATUS = /^(408|429|5\d\d)$/;
  *   redirected to another path, for example to add a trailing slash
  *
  * @typedef {object} Call what a handle and `documentAt` tell each other about a load or a save, even if the app has wrapped the functions
- * @property {AbortSignal} signal aborts at the time limit
- * @property {boolean} [isRepeatable] whether the save obeys the signal, and is too small to be slow because of its size
+ * @property {AbortSignal} signal aborts at the time limit, with `LAST_SAVE` as its reason if the request should go on
+ * @property {boolean} [isRepeatable] whether the save has a version and is small, so that a second attempt can run beside it
+ * @property {boolean} [wasResent]
+ * @property {string} [url]
  * @property {SaveResponse} [response]
  */
+
+export const LAST_SAVE = "LAST_SAVE";
 
 /** By grant. @type {WeakMap<object, Call>} */
 export const runningCalls = new WeakMap();

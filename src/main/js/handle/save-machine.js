@@ -23,7 +23,7 @@
  * 5. A user who changes nothing causes no save, draft or warning.
  * @format
  */
-import { compare, hasVersion, isSameContent, isSameJson, provesSave } from "./comparison.js";
+import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, provesSave } from "./comparison.js";
 import { contentOf, contentOfJson, isBlank } from "./content.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
@@ -39,7 +39,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {{ at: number, failures: number, triesLeft: number, isRepeat?: boolean }} retry the pause after a failure
  * @property {{ caller: unknown, until: number, isSent: boolean }[]} callers the calls of `save()` that have no result yet
  * @property {{ error: Error, isKept?: boolean }} [problem] one that is kept outlasts loads and grants, as long as there is an edit
- * @property {boolean} [isSettling] whether the edit comes from the tab's previous page, and is saved before editing begins
+ * @property {string} [settling] the draft of the tab's previous page that is being saved before editing begins
  * @property {number} limitMs the time limit of a request
  * @property {number} replacements how often the value has been replaced by something that the user did not type
  *
@@ -47,6 +47,8 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {Content} content the stored value as the user knows it
  * @property {string} [stored] its JSON as last read, which differs if the backend has normalized her save
  * @property {unknown} [version]
+ * @property {boolean} [isUnnumbered] whether it is a save that returned no version
+ * @property {boolean} [isGlimpse] whether it is only shown until the first load, and no edit can be based on it
  * @property {Partial<Access>} [read] under which it was known to be current
  * @property {{ token?: number, response?: SaveResponse }} [disputed] the answer to a save that only a load can explain
  *
@@ -58,14 +60,16 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {"away" | "asking" | "loading" | "holding"} lock a handle is away if it is idle or in the queue
  * @property {Access} [access] missing unless the handle has a grant that it can trust
  * @property {"soon" | "now"} [leaving] whether the grant is near its end, or the handle only waits for its last save
- * @property {{ load: boolean, check: boolean, save: boolean, autosave: boolean, cutShort?: boolean }} can `check` stands for `isCurrent`
+ * @property {{ load: boolean, check: boolean, save: boolean, autosave: boolean, repeat?: boolean }} can `check` stands for `isCurrent`
  * @property {(cause: "CONFLICT" | "NOT_SAVED" | "TIMEOUT", reason: string) => Error} errorOf
  */
 
 /**
  * @typedef {{ content: Content, version?: unknown }} Stored
  * @typedef {{ json: string, base?: string, sent?: { doubts: Doubt[], stored?: string, version?: unknown, token?: number } }} Backup
- * @typedef {{ type: "load" | "abort" | "keepDraft" | "saved" }
+ * @typedef {{ type: "load" | "saved" }
+ *   | { type: "abort", isEarly: boolean }
+ *   | { type: "keepDraft", backup?: Backup }
  *   | { type: "save", sent: Content, version: unknown }
  *   | { type: "removeDraft", json?: string }
  *   | { type: "answer", caller: unknown, isSaved: boolean }
@@ -78,7 +82,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 
 /** The time limit of `save()`, and the first one of a request. The latter doubles after each timeout, so that a slow request succeeds. */
 const LIMIT_MS = 30_000;
-/** The time limit of a last save that can be cut short. It leaves time for a second attempt, and for a load that finds either. */
+/** When a last save is repeated, if that is safe. The first attempt may only be slow, so it goes on until the lock is released. */
 const LAST_SAVE_LIMIT_MS = 12_000;
 /** The pause after a failure, doubled after each further one. */
 const PAUSE_MS = 1000;
@@ -138,12 +142,12 @@ export const maySave = ({ callers }, can) => can.save && (can.autosave || caller
 export function dueRequest(state, { now, lock, access, leaving, can }) {
   if (!access || state.request || now < state.retry.at || (leaving === "now" && !state.edit)) return undefined;
   if (needsLoad(state, can, access)) return "load";
-  const isDue = state.isSettling || (lock === "holding" && (!!leaving || state.callers.length > 0 || now >= state.due.at));
+  const isDue = state.settling || (lock === "holding" && (!!leaving || state.callers.length > 0 || now >= state.due.at));
   return state.edit && isDue && maySave(state, can) ? "save" : undefined;
 }
 
 /** @param {State} state @param {Situation} situation */
-const limitOf = ({ limitMs }, { leaving, can }) => (leaving === "now" && can.cutShort ? LAST_SAVE_LIMIT_MS : limitMs);
+const limitOf = ({ limitMs }, { leaving, can }) => (leaving === "now" && can.repeat ? LAST_SAVE_LIMIT_MS : limitMs);
 
 /** The moments at which the machine needs a `tick`. @param {State} state @param {Situation} situation */
 export const momentsOf = (state, situation) => [
@@ -173,7 +177,7 @@ export function backupOf(state) {
     .slice(-BACKUP_DOUBTS_MAX)
     .map((doubt) => (doubt.json === json ? { outcome: doubt.outcome } : doubt));
   const sent = { doubts, stored: stored === content.json ? undefined : stored, version, token: read?.token };
-  return json ? { json, base: content.json, sent: doubts.length ? sent : undefined } : undefined;
+  return json ? { json, base: content.json, sent: doubts.length && !state.edit?.hasTypes ? sent : undefined } : undefined;
 }
 
 // Parts of transitions
@@ -189,7 +193,7 @@ function answer(state, { emit }, isSaved) {
 }
 
 /** @param {State} state @returns {State} */
-const withoutEdit = (state) => ({ ...state, edit: undefined, due: NEVER, retry: NO_FAILURES, isSettling: false });
+const withoutEdit = (state) => ({ ...state, edit: undefined, due: NEVER, retry: NO_FAILURES, settling: undefined });
 
 /** Makes the edit the base if there is nothing to save. @param {State} state @param {Context} context @returns {State} */
 function dropIfUnchanged(state, context) {
@@ -206,7 +210,7 @@ function dropIfUnchanged(state, context) {
  * @returns {State}
  */
 function revert(state, context) {
-  const base = { ...state.base, content: contentOf(state.base.content.copy()) };
+  const base = { ...state.base, content: state.edit?.json ? contentOf(state.base.content.copy()) : state.base.content };
   const isKnown = state.edit?.json && base.content.json && !openDoubts(state).length;
   return answer({ ...withoutEdit(state), base: isKnown ? base : outdated(base), replacements: state.replacements + 1 }, context, false);
 }
@@ -218,7 +222,7 @@ function revert(state, context) {
  * @returns {State}
  */
 function abandon(state, context) {
-  context.emit({ type: "keepDraft" });
+  context.emit({ type: "keepDraft", backup: backupOf(state) });
   return { ...revert(state, context), doubts: [], request: state.request && { ...state.request, isAbandoned: !!state.request.sent?.json } };
 }
 
@@ -230,7 +234,7 @@ function conflict(state, context) {
 }
 
 /** Ends the request with a failure. @param {State} state @param {Context} context @param {Error} error @returns {State} */
-function fail(state, context, error) {
+function fail(state, context, error, wasResent = false) {
   const { request, retry, problem, callers, edit } = state;
   const { now, lock, leaving, access } = context;
   // A failure that comes with the loss of the lock is no news, unless somebody waits for the result.
@@ -239,22 +243,22 @@ function fail(state, context, error) {
   return {
     ...answer(state, context, false),
     request: undefined,
-    doubts: doubtsAfter(state, isRefusal(error) ? "refused" : "unknown"),
-    due: edit ? AT_ONCE : NEVER,
+    doubts: doubtsAfter(state, isRefusal(error) && !wasResent ? "refused" : "unknown"),
+    due: edit ? { ...state.due, at: 0 } : NEVER,
     retry: { ...retry, at: now + pauseMs, failures: retry.failures + 1, triesLeft: retry.triesLeft - (isTemporary(error) ? 0 : 1) },
     problem: isNews || callers.length ? { error, isKept: callers.length > 0 } : problem,
-    isSettling: false,
+    settling: undefined,
   };
 }
 
 /**
  * @param {State} state
  * @param {Context} context
- * @param {{ error: Error, isTimeout?: boolean }} event
+ * @param {{ error: Error, isTimeout?: boolean, wasResent?: boolean }} event
  * @returns {State}
  */
-function failed(state, context, { error, isTimeout }) {
-  const [next, sent] = [fail(state, context, error), state.request?.sent];
+function failed(state, context, { error, isTimeout, wasResent }) {
+  const [next, sent] = [fail(state, context, error, wasResent), state.request?.sent];
   if (!sent) context.emit({ type: "loadFailed", error });
   if (sent?.json && state.base.version !== undefined && (isTimeout || isConflict(error))) return { ...next, base: outdated(next.base) };
   if (!sent || !isInvalid(error) || !next.edit || !isSameContent(sent, next.edit) || context.leaving) {
@@ -276,22 +280,22 @@ const confirmed = (state, { lock }, { access }) => ({
 });
 
 /**
- * Takes over an edit that the tab's previous page was saving, unless somebody else may have changed the document since.
+ * Takes over an edit that the tab's previous page was saving, unless somebody else may have changed the document since. Its
+ * draft stays until it is stored, because an app that shows the text in its `load` does not show the edit.
  * @param {State} state
  * @param {Context} context
  * @param {{ stored: Stored, access: Access, backup?: Backup }} event
  * @returns {State}
  */
-function inherit(state, { can, emit }, { stored, access, backup }) {
+function inherit(state, { can }, { stored, access, backup }) {
   if (!backup?.sent || state.edit || !can.save || !stored.content.json) return state;
   const { doubts, token, ...rest } = backup.sent;
   const base = { ...rest, content: contentOfJson(backup.base), read: { token } };
   const known = { base, edit: contentOfJson(backup.json), doubts: doubts.map((doubt) => ({ json: backup.json, ...doubt })) };
   const { mine, isStored } = compare(known, stored, isAlone(base, access));
   if (!mine || !(isStored || isAlone(base, access) || stored.version !== undefined)) return state;
-  emit({ type: "removeDraft", json: backup.json });
   const replacements = state.replacements + (isSameContent(mine, state.base.content) ? 0 : 1);
-  return { ...state, ...known, replacements, isSettling: can.autosave };
+  return { ...state, ...known, replacements, settling: can.autosave ? backup.json : undefined };
 }
 
 /** @param {State} state @param {Context} context @param {{ stored: Stored, access: Access }} event @returns {State} */
@@ -300,12 +304,15 @@ function loaded(state, context, { stored, access }) {
   const { base, edit, retry } = state;
   const { landed, mine, isStored } = compare(state, stored, isAlone(base, access));
   const isSameVersion = hasVersion(base, version);
+  // After a conflict, the fields that were carried over may be somebody else's, so the editor must show them.
+  const mayBeForeign = mine !== edit && landed[0]?.outcome === "conflict";
   /** A save can still arrive while the version is the one that it expects. @param {State} from @param {Content} shown @returns {State} */
   const rebase = (from, shown) => ({
     ...confirmed(from, context, { access }),
     base: { content: isSameJson(shown.json, content.json) ? content : shown, stored: content.json, version, read: access },
     doubts: isSameVersion ? from.doubts.filter((doubt) => !landed.includes(doubt)) : [],
     retry: isSameVersion ? from.retry : NO_FAILURES,
+    replacements: from.replacements + (mayBeForeign ? 1 : 0),
   });
   context.emit({ type: "removeDraft", json: content.json });
 
@@ -315,6 +322,7 @@ function loaded(state, context, { stored, access }) {
   }
   if (!mine) return rebase(conflict(state, context), content);
   if (isStored && !openDoubts(rebase(state, mine)).length) {
+    context.emit({ type: "removeDraft", json: state.settling ?? edit.json });
     return answer({ ...withoutEdit(rebase(state, mine)), problem: undefined }, context, true);
   }
   const next = { ...rebase(state, content), edit: mine };
@@ -340,16 +348,17 @@ function answered(state, context, { sent, version, dispute, response }) {
     const disputed = { token: request?.token, response };
     return { ...state, base: { ...base, disputed }, request: undefined, doubts: doubtsAfter(state, dispute), due: edit ? AT_ONCE : NEVER };
   }
-  context.emit({ type: "removeDraft", json: sent.json }, { type: "saved" });
+  context.emit({ type: "removeDraft", json: state.settling ?? sent.json }, { type: "saved" });
   if (request?.isAbandoned) return { ...state, request: undefined };
   const isLatest = edit && isSameContent(edit, sent) && !request?.isOvertaken;
   const next = {
     ...(isLatest ? withoutEdit(state) : state),
     base: {
       content: (sent.json && (isLatest ? edit : contentOf(sent.copy()))) || base.content,
+      isUnnumbered: base.version === undefined || (version ?? undefined) === undefined,
       version: base.version === undefined ? undefined : (version ?? base.version),
       // An app may show the text in its `load`, which has not seen the edit of the previous page.
-      read: (state.isSettling ? outdated(base) : base).read,
+      read: (state.settling ? outdated(base) : base).read,
     },
     doubts: request?.isOvertaken ? state.doubts : [],
     replacements: state.replacements + (edit ? 0 : 1),
@@ -360,21 +369,19 @@ function answered(state, context, { sent, version, dispute, response }) {
 /**
  * @param {State} state
  * @param {Context} context
- * @param {{ content: Content, saveAfterMs?: number, replaces?: boolean }} event
+ * @param {{ content: Content, saveAfterMs?: number, replaces?: boolean, hasOwnValue?: boolean }} event
  * @returns {State}
  */
-function edited(state, context, { content, saveAfterMs = Infinity, replaces }) {
+function edited(state, context, { content, saveAfterMs = Infinity, replaces, hasOwnValue }) {
   const { now, can } = context;
   // Rich-text editors report their empty content when they open, before there is a document to edit.
-  const isOpening = can.load && !can.check && !state.base.read && !shownContent(state).json;
+  const isOpening = can.load && !can.check && !hasOwnValue && state.base.read?.token === undefined && !state.edit;
   if (isOpening && content.json && !content.isOpaque && isBlank(JSON.parse(content.json))) return state;
   const next = { ...state, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
   if (state.edit && isSameContent(content, state.edit)) return next;
   const latest = Math.min(state.due.latest, now + LONGEST_WAIT * saveAfterMs);
   const isCorrection = isInvalid(state.problem?.error) && state.retry.at > now;
-  const due = isCorrection
-    ? { at: now + Math.min(saveAfterMs, PAUSE_MS_MAX), latest: Infinity }
-    : { at: Math.min(latest, now + saveAfterMs), latest };
+  const due = { at: Math.min(latest, now + saveAfterMs), latest };
   const result = dropIfUnchanged({ ...next, due, retry: isCorrection ? NO_FAILURES : state.retry }, context);
   return state.edit ? result : { ...result, problem: state.problem, retry: state.retry };
 }
@@ -388,15 +395,15 @@ const TRANSITIONS = {
   abandoned: abandon,
   discarded: (state, context) => ({ ...(state.edit ? revert(state, context) : state), problem: undefined }),
 
-  offered(state, { access, emit }, /** @type {{ content: Content }} */ { content }) {
+  offered(state, { can, emit }, /** @type {{ content: Content, isGlimpse?: boolean }} */ { content, isGlimpse }) {
     const { base, edit, replacements } = state;
     if (edit || !content.json) return state;
     emit({ type: "removeDraft", json: content.json });
-    if (isSameJson(content.json, base.content.json)) return { ...state, base: { ...base, content } };
-    if (compare(state, { content }, true).mine) return state;
-    // Under the lock, a new value may be the app's own state, which it is about to pass to `edit`.
-    const stored = access && base.content.json ? undefined : content.json;
-    return { ...state, base: { ...outdated(base), content, stored, version: undefined }, replacements: replacements + 1 };
+    if (isSameJson(content.json, base.content.json)) return { ...state, base: { ...base, content, isGlimpse } };
+    if (base.stored ? isSameJson(content.json, base.stored) : isSameTrimmed(content.json, base.content.json)) return state;
+    // Without `load`, a new value may be the app's own state, which it is about to pass to `edit`.
+    const stored = can.load || !base.content.json ? content.json : undefined;
+    return { ...state, base: { content, stored, isGlimpse, read: outdated(base).read }, replacements: replacements + 1 };
   },
 
   asked(state, context, /** @type {{ caller: unknown }} */ { caller }) {
@@ -420,7 +427,7 @@ const TRANSITIONS = {
     const { now, lock, can, errorOf } = context;
     const limitMs = limitOf(state, context);
     if (request && now >= request.since + limitMs) {
-      context.emit({ type: "abort" });
+      context.emit({ type: "abort", isEarly: limitMs < state.limitMs });
       const error = errorOf("TIMEOUT", `${request.sent ? "save" : "load"} did not finish within ${limitMs / 1000} seconds`);
       return failed({ ...state, limitMs: Math.max(state.limitMs, 2 * limitMs) }, context, { error, isTimeout: true });
     }

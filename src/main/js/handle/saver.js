@@ -11,7 +11,7 @@ import { FAILED } from "../base/errors.js";
 import { warnOnce } from "../base/warnings.js";
 import { isSameJson } from "./comparison.js";
 import { contentOf } from "./content.js";
-import { fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, versionOf } from "./results.js";
+import { LAST_SAVE, fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, versionOf } from "./results.js";
 import { CHANGED, INITIAL, NOT_ACCEPTED, backupOf, dueRequest, follows, maySave, momentsOf, needsLoad, step } from "./save-machine.js";
 /** @import { Grant, HandleOptions, LockRef, RtmError, Versioned } from "../rtm-locks.js" */
 /** @import { Content } from "./content.js" */
@@ -34,7 +34,7 @@ import { CHANGED, INITIAL, NOT_ACCEPTED, backupOf, dueRequest, follows, maySave,
  */
 export function createSaver({ now, refusal, writers }, drafts, { lock, options, ...handle }) {
   let state = INITIAL;
-  /** The latest load or save. @type {Call & { under: Grant, abort: () => void, ended?: Promise<unknown> }} */
+  /** The latest load or save. @type {Call & { under: Grant, abort: (reason?: string) => void, ended?: Promise<unknown> }} */
   let call;
   /**
    * The call whose `load` is running. After a timeout, it stays set until that `load` ends or a later one does.
@@ -45,6 +45,8 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
   let option = { content: contentOf() };
   /** The stamp that this handle's latest save gave the lock, and the stamp of the last write by other code. */
   let ownWrite = { stamp: NaN, after: NaN };
+  /** See `sourceOf`. @type {string | undefined} */
+  let source;
   let [usesEdit, isLoadMisshapen, isAwaitingTurn] = [false, false, false];
 
   const stamp = () => (writers.stampOf(lock) === ownWrite.stamp ? ownWrite.after : writers.stampOf(lock));
@@ -62,7 +64,7 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     check: !!isCurrent,
     save: !!save,
     autosave: autosave !== false,
-    cutShort: autosave !== false && call?.isRepeatable,
+    repeat: autosave !== false && call?.isRepeatable,
   });
 
   /** @type {Situation["errorOf"]} */
@@ -84,8 +86,7 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     usesEdit ||= !!state.edit?.json;
     next.effects.forEach(carryOut);
     if (state.edit === before.edit && state.request === before.request && state.doubts === before.doubts) return;
-    const { json, ...rest } = backupOf(state) ?? {};
-    drafts.backUp(json ? [json] : [], rest);
+    backUp(backupOf(state));
     if (isLoadMisshapen && usesEdit) {
       warnOnce(
         "load did not return { value, version }, so the handle has no value to show, and an edit replaces all of the stored data. " +
@@ -93,6 +94,12 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
       );
     }
   }
+
+  /** One lock may guard several values, so a backup says where its own came from. Without a URL, only a lock's sole handle knows that. */
+  const sourceOf = (/** @type {Call} */ { url }) => url ?? (writers.watchersOf(lock).size > 1 ? undefined : `${globalThis.location?.href}`);
+
+  /** @param {Partial<import("./save-machine.js").Backup>} [backup] */
+  const backUp = ({ json, ...rest } = {}) => drafts.backUp(json ? [json] : [], { ...rest, source: rest.sent && source });
 
   /** @param {Effect} effect */
   function carryOut(effect) {
@@ -102,10 +109,11 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
       case "save":
         return begin((mine) => save(mine, effect));
       case "abort":
-        return call.abort();
+        return call.abort(effect.isEarly ? LAST_SAVE : undefined);
       case "answer":
         return /** @type {(isSaved: boolean) => void} */ (effect.caller)(effect.isSaved);
       case "keepDraft":
+        backUp(effect.backup);
         return drafts.giveUp();
       case "removeDraft":
         option.isNew = false;
@@ -126,11 +134,12 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
   function begin(run) {
     const controller = new AbortController();
     const { signal } = controller;
-    const mine = (call = { under: /** @type {Grant} */ (handle.grant()), signal, abort: () => controller.abort() });
+    /** @type {typeof call} */
+    const mine = (call = { under: /** @type {Grant} */ (handle.grant()), signal, abort: controller.abort.bind(controller) });
     runningCalls.set(mine.under, mine);
     // A promise can be rejected without a reason.
     const result = run(mine).catch(
-      (error) => /** @type {Event} */ ({ type: "failed", error: error || errorOf("NOT_SAVED", NOT_ACCEPTED) }),
+      (error) => /** @type {Event} */ ({ type: "failed", wasResent: mine.wasResent, error: error || errorOf("NOT_SAVED", NOT_ACCEPTED) }),
     );
     call.ended = Promise.race([
       result.then((event) => signal.aborted || dispatch(state.request?.sent || isWanted(mine) ? event : { type: "cancelled" })),
@@ -157,9 +166,9 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     const result = await writers.call(run).finally(() => loading === mine && (loading = undefined));
     // A late `load` may have put outdated text into the app's editor.
     if (!isWanted(mine) && !usesEdit) report({ type: "assumed" });
-    isLoadMisshapen = isMisshapen(result);
+    [isLoadMisshapen, source] = [isMisshapen(result), sourceOf(mine)];
     const stored = { content: contentOf(fieldOf(result, "value")), version: fieldOf(result, "version") };
-    return { type: "loaded", stored, access, backup: isWanted(mine) ? drafts.takeBackup() : undefined };
+    return { type: "loaded", stored, access, backup: isWanted(mine) && source ? drafts.takeBackup(source) : undefined };
   }
 
   /** @param {typeof call} mine @param {{ sent: Content, version: unknown }} effect @returns {Promise<Event>} */
@@ -251,7 +260,7 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
       const content = contentOf(value);
       if (!content.json) throw new TypeError("edit needs a value that JSON can represent");
       usesEdit = true;
-      dispatch({ type: "edited", content, replaces, saveAfterMs: options().saveAfterMs });
+      dispatch({ type: "edited", content, replaces, hasOwnValue: !!option.content.json, saveAfterMs: options().saveAfterMs });
       drafts.remove(content.json);
     },
   };

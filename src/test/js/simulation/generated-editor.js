@@ -128,6 +128,7 @@ export async function runProgram({ LockService, newModules }, given) {
       await ACTIONS.type("!");
       await service.advance(5000);
       await change((text) => text.replace("!", ""));
+      await service.advance(40_000);
     },
     revoke: () => service.revoke(DOC).catch(() => {}),
     colleagueReads: async () => (await service.login("bob")).lock.withLock({ ...DOC, create: true, takeOver: {} }, () => {}),

@@ -84,7 +84,8 @@ export function createExplorer(loadModule, { backend, autosave, redirects }) {
     if (!isReplaced && shownText() === world.typed) return;
     checkEdit();
     if (event.type === "abandoned") return;
-    ensure(!before.base.content.json || world.hasCompany || world.isAmbiguous, "3: her own save has changed her text");
+    const isSameText = shownText() === world.typed;
+    ensure(isSameText || !before.base.content.json || world.hasCompany || world.isAmbiguous, "3: her own save has changed her text");
     ensure(isReplaced || !shownText(), "4: the text has changed, but not its key");
     if (!shownText()) return;
     world.typed = shownText();
@@ -101,12 +102,12 @@ export function createExplorer(loadModule, { backend, autosave, redirects }) {
 
   /** What editing.js does after each event. */
   function advance() {
-    if (world.lock === "loading" && !needsLoad(world.state, can, access()) && !world.state.isSettling) world.lock = "holding";
+    if (world.lock === "loading" && !needsLoad(world.state, can, access()) && !world.state.settling) world.lock = "holding";
     if (dueRequest(world.state, situation())) dispatch({ type: "turn" });
     const { edit, request, due, problem } = world.state;
     checkEdit();
     ensure(!world.running || request, "1: a save competes with its retry");
-    ensure(!edit || !autosave || request || due.at < Infinity || world.state.isSettling, "1: an edit is never saved");
+    ensure(!edit || !autosave || request || due.at < Infinity || world.state.settling, "1: an edit is never saved");
     ensure(world.edits || !(edit || world.drafts.length || (problem && !world.hasLoadFailed)), "5: a warning without an edit");
   }
 
@@ -278,11 +279,11 @@ export function createExplorer(loadModule, { backend, autosave, redirects }) {
   };
 
   /** Leaves out counters that only affect how long something takes, or that matter only by changing. */
-  function keyOf({ state: { base, edit, doubts, request, due, retry, callers, problem, isSettling }, ...rest }) {
+  function keyOf({ state: { base, edit, doubts, request, due, retry, callers, problem, settling }, ...rest }) {
     const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup } = rest;
     const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = rest;
     return JSON.stringify([
-      [base.content.json, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, !isSettling],
+      [base.content.json, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat],
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup],
       [edits, typed, undone, accepted, seen, asked, invalid, !isReused, !hasCompany, !isAmbiguous, !hasLoadFailed],
