@@ -51,7 +51,9 @@ async function use(url, token) {
 const launcher = process.argv[2];
 const port = await freePortsFrom(6100);
 const data = mkdtempSync(join(tmpdir(), "rtm-locks-training-"));
-const env = { PATH: process.env.PATH, RTM_AUTH_MODE: "jwt", RTM_AUTH_HMAC_SECRET: randomBytes(32).toString("hex") };
+// Without the locale, Java cannot open a path that is not ASCII.
+const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => /^(PATH|LANG|LOCPATH|LC_\w+)$/.test(name)));
+const env = { ...inherited, RTM_AUTH_MODE: "jwt", RTM_AUTH_HMAC_SECRET: randomBytes(32).toString("hex") };
 const token = execFileSync(launcher, ["token", "create", "-u", "trainer"], { env, encoding: "utf8", stdio: "pipe" }).trim();
 const node = spawn(launcher, ["dev", "--nodes", "3", "--port", `${port}`], {
   env: { ...env, RTM_DATA_DIR: data, CLASS_ARCHIVE_OPTION: "-XX:ArchiveClassesAtExit", JAVA_OPTS: "-XX:TieredStopAtLevel=1" },
