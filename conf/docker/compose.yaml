@@ -4,8 +4,9 @@
 #   docker compose -f conf/docker/compose.yaml --project-directory . up --build
 #
 # Git and the image's build both ignore the folder secrets.
-# The nodes serve http://localhost:8080/, :8081 and :8082. Clients need a token:
-#   docker compose … exec node-a rtm-locks token create -u alice
+# The settings are in conf/production.yaml: put your app's origin there.
+# Clients connect to ws://localhost:8080/rtm, or to the ports 8081 and 8082, and need a token with rights:
+#   docker compose … exec node-a rtm-locks token create -u alice --allow 'documents=*'
 # Restart one node at a time, when the others can do without it, and wait until it is ready:
 #   until docker compose … exec node-a rtm-locks health --stoppable; do sleep 1; done
 #   docker compose … restart node-a
@@ -26,6 +27,7 @@ x-node: &node
   # A node drains within 15 s.
   stop_grace_period: 25s
   secrets: [cluster, hmac]
+  configs: [{source: settings, target: /opt/rtm-locks/conf/rtm-locks.yaml}]
   read_only: true
   # The node unpacks the native library of its network transport here, so the mount must allow executables.
   tmpfs: ["/tmp:exec"]
@@ -37,7 +39,6 @@ x-environment: &environment
   RTM_CLUSTER_SIZE: "3"
   RTM_CLUSTER_SECRET_FILE: /run/secrets/cluster
   RTM_DATA_DIR: /var/lib/rtm-locks
-  RTM_AUTH_MODE: jwt
   RTM_AUTH_HMAC_SECRET_FILE: /run/secrets/hmac
 
 services:
@@ -82,6 +83,9 @@ volumes:
   data-a:
   data-b:
   data-c:
+
+configs:
+  settings: {file: ./conf/production.yaml}
 
 secrets:
   cluster: {file: ./secrets/cluster}

@@ -1,24 +1,29 @@
-# A cluster of three nodes as a StatefulSet. Set the secrets and the image, then run  kubectl apply -f conf/kubernetes/rtm-locks.yaml
+# A cluster of three nodes as a StatefulSet. Create the secrets once:
+#   kubectl create secret generic rtm-locks $(for s in cluster hmac management; do echo --from-literal=$s=$(openssl rand -hex 32); done)
+# Put your app's origin into conf/production.yaml and your image into this file, and apply both. It is safe to repeat that:
+#   kubectl create configmap rtm-locks-settings --from-file=conf/production.yaml --dry-run=client -o yaml | kubectl apply -f -
+#   kubectl apply -f conf/kubernetes/rtm-locks.yaml
+# Changed settings take effect with  kubectl rollout restart statefulset rtm-locks
 #
-# To try it on one machine with kind or minikube, set the secrets, and let the pods share the machine and request less of it:
+# To try it on one machine with kind or minikube, replace the last command, so that the pods share the machine and request less of it:
 #   docker build -f conf/docker/Dockerfile -t rtm-locks .
 #   kind load docker-image rtm-locks        (or: minikube image load rtm-locks)
 #   sed -e '/several machines/d' -e 's/cpu: 500m, memory: 1Gi/memory: 256Mi/' conf/kubernetes/rtm-locks.yaml | kubectl apply -f -
 #   kubectl rollout status statefulset rtm-locks
 #   kubectl port-forward service/rtm-locks 8080        (clients connect to ws://localhost:8080/rtm)
 #
-# To add nodes:    kubectl scale statefulset rtm-locks --replicas=5
-# To remove nodes, go one at a time and start with the highest number. The node keeps serving clients while its replicas move:
-#   kubectl exec rtm-locks-0 -- sh -c 'rtm-locks nodes remove rtm-locks-4 --token "$(cat /etc/rtm-locks/secrets/management)"' &&
-#     kubectl scale statefulset rtm-locks --replicas=4
+# Change the size and the image only in this file, because the next apply would undo any other change, and end several pods at once.
+# To add nodes, raise `replicas` and apply the file.
+# To remove nodes, go one at a time and start with the highest number. When this has succeeded, lower `replicas` by one and apply the file:
+#   kubectl exec rtm-locks-0 -- rtm-locks nodes remove rtm-locks-4
 # To stop the whole cluster, scale it to zero, because deleted pods come back. The signal ends the wait of the preStop hook:
 #   kubectl scale statefulset rtm-locks --replicas=0
 #   for pod in $(kubectl get pods -l app=rtm-locks -o name); do kubectl exec "$pod" -- sh -c 'kill 1' & done; wait
 # To make a backup beside the data folder, and fetch it:
 #   kubectl exec rtm-locks-0 -- sh -c 'cd /var/lib/rtm-locks && rm -rf copy && rtm-locks data backup data copy'
 #   kubectl cp rtm-locks-0:/var/lib/rtm-locks/copy "backup-$(date +%FT%H%M%S)"
-# For a rolling upgrade, make a backup and then change the image of the StatefulSet, which replaces one pod at a time.
-# To upgrade with a short stop, pull the new image onto the machines first, and then replace all pods at once:
+# For a rolling upgrade, make a backup and then apply this file with the new image, which replaces one pod at a time.
+# To upgrade with a short stop, pull the new image onto the machines, put it into this file, and then replace all pods at once:
 #   kubectl patch statefulset rtm-locks -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'
 #   kubectl set image statefulset/rtm-locks node=NEW_IMAGE
 #   kubectl delete pods -l app=rtm-locks --wait=false
@@ -26,30 +31,14 @@
 #   kubectl patch statefulset rtm-locks -p '{"spec":{"updateStrategy":{"type":"RollingUpdate"}}}'
 # Clients need an Ingress with TLS in front of the Service rtm-locks. Its timeout for WebSockets should be an hour or more.
 apiVersion: v1
-kind: Secret
-metadata:
-  name: rtm-locks
-  labels: {app: rtm-locks}
-type: Opaque
-stringData:
-  # At least 32 bytes each: openssl rand -hex 32
-  cluster: ""
-  hmac: ""
-  management: ""
----
-apiVersion: v1
 kind: ConfigMap
 metadata:
   name: rtm-locks
   labels: {app: rtm-locks}
 data:
-  RTM_HTTP_HOST: 0.0.0.0
-  RTM_HTTP_PORT: "8080"
   # The kubelet sends its probes to the address of the pod. The NetworkPolicy below restricts access to this port.
   RTM_MANAGEMENT_HOST: 0.0.0.0
-  RTM_MANAGEMENT_PORT: "9080"
   RTM_MANAGEMENT_TOKEN_FILE: /etc/rtm-locks/secrets/management
-  RTM_CLUSTER_PORT: "5701"
   # The pods that form the initial cluster. Later pods find it through the same names, so do not change these lines when you scale up.
   RTM_CLUSTER_SIZE: "3"
   RTM_CLUSTER_MEMBERS: >-
@@ -57,7 +46,6 @@ data:
   RTM_CLUSTER_SECRET_FILE: /etc/rtm-locks/secrets/cluster
   # On the pod's persistent volume.
   RTM_DATA_DIR: /var/lib/rtm-locks/data
-  RTM_AUTH_MODE: jwt
   RTM_AUTH_HMAC_SECRET_FILE: /etc/rtm-locks/secrets/hmac
   # The networks of the Ingress, whose X-Forwarded-For names the clients. Narrow them down to your pod network, and remove this line if
   # clients connect directly.
@@ -212,11 +200,14 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: secrets, mountPath: /etc/rtm-locks/secrets, readOnly: true}
+            - {name: settings, mountPath: /opt/rtm-locks/conf/rtm-locks.yaml, subPath: production.yaml, readOnly: true}
             - {name: data, mountPath: /var/lib/rtm-locks}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - name: secrets
           secret: {secretName: rtm-locks, defaultMode: 0440}
+        - name: settings
+          configMap: {name: rtm-locks-settings}
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
   # Kubernetes cannot add volumes to a StatefulSet. If yours has none, delete it first, and leave its pods running:

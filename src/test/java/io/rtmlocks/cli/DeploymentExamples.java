@@ -23,12 +23,23 @@ final class DeploymentExamples {
     /** The longest time that the process needs to drain and close. */
     private static final int STOP_SECONDS_MAX = 20;
 
+    static final Path PRODUCTION = Path.of("conf/production.yaml");
+
+    /** Where commands in the image look for the configuration. */
+    private static final String FILE_IN_IMAGE = "/opt/rtm-locks/conf/rtm-locks.yaml";
+
+    private Map<String, String> lastVariables = Map.of();
     private final Path secretFile;
     private final List<String> problems = new ArrayList<>();
 
     /** @param secretFile a file with a secret; it replaces all secret files that the examples name */
     DeploymentExamples(Path secretFile) {
         this.secretFile = secretFile;
+    }
+
+    /** The environment of the node that was checked last. */
+    Map<String, String> lastVariables() {
+        return lastVariables;
     }
 
     List<String> problems() {
@@ -132,6 +143,10 @@ final class DeploymentExamples {
                                     && file.get("secrets").names().contains(each),
                             name + " is not given the secret " + each));
             checkGracePeriod(service.get("stop_grace_period").text().replace("s", ""), name);
+            expect(
+                    service.get("configs").text().contains("source=settings, target=" + FILE_IN_IMAGE)
+                            && file.get("configs", "settings", "file").text().equals("./conf/production.yaml"),
+                    name + " lacks the production settings");
             expect(!service.get("mem_limit").text().isEmpty(), name + " has no memory limit");
         }
         long builds = file.get("services").names().stream()
@@ -174,9 +189,16 @@ final class DeploymentExamples {
                 checkPorts(container, config);
                 expect(isOnClaimedVolume(config.data().dir(), set, container), "data.dir is on no volume of the pod");
             }
-            checkSecretFiles(environment, container, Objects.requireNonNull(all.get("Secret rtm-locks")));
+            checkSecretFiles(environment, container);
         }
         checkCluster(configs);
+        expect(
+                container
+                                .get("volumeMounts")
+                                .text()
+                                .contains("name=settings, mountPath=" + FILE_IN_IMAGE + ", subPath=production.yaml")
+                        && pod.get("volumes").text().contains("name=settings, configMap={name=rtm-locks-settings}"),
+                "the pod lacks the production settings");
         checkProbes(container);
         checkServiceOfNodes(
                 all.getOrDefault("Service " + peers, new YamlNode(null)).get("spec"));
@@ -227,13 +249,13 @@ final class DeploymentExamples {
         expect(config.management().host().equals("0.0.0.0"), "the kubelet cannot reach the health checks");
     }
 
-    private void checkSecretFiles(Map<String, String> environment, YamlNode container, YamlNode secrets) {
+    private void checkSecretFiles(Map<String, String> environment, YamlNode container) {
         String mount =
                 container.get("volumeMounts").items().get(0).get("mountPath").text() + "/";
         environment.forEach((name, value) -> expect(
                 !name.endsWith("_FILE")
                         || (value.startsWith(mount)
-                                && secrets.get("stringData").names().contains(value.substring(mount.length()))),
+                                && Set.of("cluster", "hmac", "management").contains(value.substring(mount.length()))),
                 name + " names a file that the secret does not contain: " + value));
     }
 
@@ -288,8 +310,10 @@ final class DeploymentExamples {
     private List<Config> loadConfig(Map<String, String> environment) {
         Map<String, String> variables = new HashMap<>(environment);
         variables.replaceAll((name, value) -> name.endsWith("_FILE") ? secretFile.toString() : value);
+        lastVariables = variables;
         try {
-            return List.of(ResolvedSettings.read(null, variables, Map.of()).toConfig());
+            return List.of(
+                    ResolvedSettings.read(PRODUCTION, variables, Map.of()).toConfig());
         } catch (ConfigException e) {
             problems.addAll(e.problems());
             return List.of();

@@ -81,6 +81,8 @@ class DeploymentExamplesTest {
         "docker/compose.yaml, /run/secrets/hmac, /run/secrets/hmac2, not given",
         "docker/compose.yaml, mem_limit, mem_reservation, no memory limit",
         "docker/compose.yaml, 'pull_policy: never', 'build: .', built 3 times",
+        "docker/compose.yaml, target: /opt, target: /etc, production settings",
+        "kubernetes/rtm-locks.yaml, mountPath: /opt, mountPath: /etc, production settings",
         "docker/compose.yaml, 25s, 10s, killed",
         "docker/compose.yaml, data-b:/var, data-b:/opt, on no volume",
         "kubernetes/rtm-locks.yaml, replicas: 3, replicas: 4, does not contain",

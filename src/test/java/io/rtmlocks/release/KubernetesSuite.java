@@ -93,21 +93,64 @@ class KubernetesSuite {
                 .hasMessageContaining("PodSecurity");
     }
 
+    @Test
+    void commandsOfTheComment_canBeRepeated_andKeepTheSecretsAndTheSize() throws Exception {
+        String manifest = Files.readString(Path.of("conf/kubernetes/rtm-locks.yaml"));
+        runCommented(manifest, "kubectl create secret");
+        String secrets = kubectl("get", "secret", "rtm-locks", "--output=jsonpath={.data}");
+        assertThat(secrets).contains("cluster", "hmac", "management");
+        assertThat(manifest).as("a size that apply would undo").doesNotContainPattern("--replicas=[1-9]");
+
+        for (String size : List.of("3", "5", "4")) {
+            List<String> results = new ArrayList<>();
+            for (int i = 0; i < 2; i++) {
+                runCommented(manifest, "kubectl create configmap");
+                apply(manifest.replace("replicas: 3", "replicas: " + size));
+                results.add(kubectl(
+                        "get",
+                        "statefulset",
+                        "rtm-locks",
+                        "--output=jsonpath={.spec.replicas} {.metadata.generation}"));
+            }
+            assertThat(results.get(1)).startsWith(size + " ").isEqualTo(results.get(0));
+        }
+        assertThat(kubectl("get", "secret", "rtm-locks", "--output=jsonpath={.data}"))
+                .isEqualTo(secrets);
+        assertThat(kubectl("get", "configmap", "rtm-locks-settings", "--output=jsonpath={.data}"))
+                .contains("production.yaml", "demo: false");
+    }
+
+    private void runCommented(String manifest, String start) throws IOException, InterruptedException {
+        String line = manifest.lines()
+                .filter(each -> each.contains(start))
+                .findFirst()
+                .orElseThrow();
+        Programs.run(
+                "sh",
+                "-c",
+                line.substring(1)
+                        .replace("kubectl", String.join(" ", kubectlCommand().command())));
+    }
+
     private String apply(String manifest) throws IOException, InterruptedException {
         Path file = Files.writeString(directory.resolve("manifest.yaml"), manifest);
         return kubectl("apply", "--validate=strict", "--warnings-as-errors", "--filename=" + file);
     }
 
     private String kubectl(String... arguments) throws IOException, InterruptedException {
-        ProcessBuilder kubectl = new ProcessBuilder(
+        ProcessBuilder kubectl = kubectlCommand();
+        kubectl.command().addAll(List.of(arguments));
+        return Programs.run(kubectl);
+    }
+
+    private ProcessBuilder kubectlCommand() {
+        return new ProcessBuilder(
                 PROGRAMS + "kubectl",
                 "--kubeconfig=/dev/null",
                 "--cache-dir=" + directory.resolve("cache"),
                 "--server=https://localhost:" + port,
                 "--certificate-authority=" + certificate.certificate(),
                 "--token=" + token);
-        kubectl.command().addAll(List.of(arguments));
-        return Programs.run(kubectl);
     }
 
     private void start(String... command) throws IOException {
