@@ -38,11 +38,12 @@
     <!-- The Node.js that bundles the SDK and runs its tests. To use an installed one, pass -Dnode=/path/to/node. -->
     <node>${project.basedir}/target/node/node</node>
 
-    <!-- The profiles change these. A compiler argument cannot be empty, so -proc:none stands for "no analysis". -->
+    <!-- The profiles change these. Only -Pall analyzes the code, because those tools break with each new JDK.
+         A compiler argument cannot be empty, so -proc:none stands for "no analysis". -->
     <nullaway>-Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.rtmlocks</nullaway>
-    <analysis.main>-Xplugin:ErrorProne -XepDisableAllChecks ${nullaway}</analysis.main>
+    <analysis.main>-proc:none</analysis.main>
     <analysis.tests>-proc:none</analysis.tests>
-    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+    <forbiddenapis.skip>true</forbiddenapis.skip>
     <excludedGroups>any()</excludedGroups>
     <rtm.size>quick</rtm.size>
     <javadoc.phase>install</javadoc.phase>
@@ -113,16 +114,11 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Remove these two once they resolve in the version above. -->
+      <!-- Remove this once it resolves in the version above. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-web</artifactId>
         <version>5.2.3</version>
-      </dependency>
-      <dependency>
-        <groupId>io.vertx</groupId>
-        <artifactId>vertx-auth-common</artifactId>
-        <version>5.2.4</version>
       </dependency>
       <!-- Another minor version rules out a rolling upgrade: see src/docs/internals/contributing.md. -->
       <dependency>
@@ -185,6 +181,10 @@
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -922,28 +922,6 @@
           </exclusions>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths>
-                <!-- The last version that runs on Java 17. -->
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>2.42.0</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>0.14.4</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- Node.js for all platforms, unless -Dnode names an installed one. -->
     <profile>
@@ -971,6 +949,8 @@
       <id>all</id>
       <properties>
         <excludedGroups/>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <forbiddenapis.skip>false</forbiddenapis.skip>
         <rtm.size>full</rtm.size>
         <test.jvm.count>5</test.jvm.count>
         <!-- Page faults are expensive in virtual machines. -->
@@ -986,6 +966,21 @@
           <!-- The same as in the profile bench, because one profile cannot activate another. -->
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <!-- The last version that runs on Java 17. -->
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>2.42.0</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>0.14.4</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
             <executions>
               <execution>
                 <id>default-testCompile</id>
@@ -1146,7 +1141,8 @@
         </plugins>
       </build>
     </profile>
-    <!-- Turkish case rules, Arabic digits, a time zone at +12:45 and an 8-bit charset. Child processes inherit these variables. -->
+    <!-- Turkish case rules, Arabic digits, German system errors, a time zone at +12:45 and an 8-bit charset. Child processes inherit these
+         variables. `.ci/deep locale` generates the locale. -->
     <profile>
       <id>locale</id>
       <properties>
@@ -1163,6 +1159,8 @@
               <environmentVariables>
                 <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
                 <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
+                <LOCPATH>${project.basedir}/target/locales</LOCPATH>
+                <LANGUAGE>de</LANGUAGE>
                 <TZ>${test.timeZone}</TZ>
               </environmentVariables>
             </configuration>
@@ -1173,6 +1171,8 @@
               <environmentVariables>
                 <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
                 <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
+                <LOCPATH>${project.basedir}/target/locales</LOCPATH>
+                <LANGUAGE>de</LANGUAGE>
                 <TZ>${test.timeZone}</TZ>
               </environmentVariables>
             </configuration>
