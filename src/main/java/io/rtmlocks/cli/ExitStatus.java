@@ -21,7 +21,7 @@ final class ExitStatus {
     /** A node has stopped after an internal error, or because an essential component has failed. A restart helps. */
     static final int INTERNAL_ERROR = 70;
 
-    /** A port or the data folder is in use, or a host name does not resolve. A later restart may help. */
+    /** A port or the data folder is in use, or a host name or address is not up yet. A later restart may help. */
     static final int RESOURCE_IN_USE = 69;
 
     /**

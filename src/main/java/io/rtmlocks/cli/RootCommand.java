@@ -33,11 +33,12 @@ import picocli.CommandLine.ScopeType;
             ExitStatus.OK + ":Success. For a node, this means an orderly shutdown (a drain).",
             ExitStatus.FAILED + ":Failure, or a check has not passed, or the result is incomplete because a shard did"
                     + " not answer.",
-            ExitStatus.BAD_CONFIGURATION + ":The arguments, the settings or the data folder are wrong, or this machine"
-                    + " does not have the configured address. Restarting does not help.",
+            ExitStatus.BAD_CONFIGURATION
+                    + ":The arguments, the settings or the data folder are wrong. Restarting does not help.",
             ExitStatus.OUT_OF_MEMORY + ":Java ran out of memory, or could not start a thread. Give the node more memory"
                     + " or threads, or lower its limits.",
-            ExitStatus.RESOURCE_IN_USE + ":A port or the data folder is in use, or a host name does not resolve.",
+            ExitStatus.RESOURCE_IN_USE
+                    + ":A port or the data folder is in use, or a host name or address is not up yet.",
             ExitStatus.INTERNAL_ERROR + ":A node could not go on after an internal error, or lost a part that it cannot"
                     + " work without. The log event node-failed says why. Restart the node."
         })

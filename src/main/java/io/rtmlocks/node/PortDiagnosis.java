@@ -5,20 +5,25 @@ import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigKey;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Checks whether a node can listen on its ports, and explains why not. */
 public final class PortDiagnosis {
+    private static final int UNPRIVILEGED_PORT_MIN = 1024;
+    private static final int CONNECT_MILLIS_MAX = 1_000;
+
     private PortDiagnosis() {}
 
     /**
      * A port that cannot be listened on.
      *
-     * @param isTemporary whether a later start may succeed: another program uses the port, or the host name does not resolve yet
+     * @param isTemporary whether a later start may succeed: another program uses the port, or its name or address is not up yet
      * @param message the reason and the remedy, for the user
      */
     public record PortProblem(boolean isTemporary, String message) {}
@@ -46,30 +51,49 @@ public final class PortDiagnosis {
 
     private static Optional<PortProblem> checkPort(String host, int port, ConfigKey hostKey, ConfigKey portKey) {
         InetSocketAddress address = new InetSocketAddress(host, port);
+        if (canListen(address)) {
+            return Optional.empty();
+        }
+        // Java reports the cause only as a text in the system's language, so further attempts find it out.
+        String start = "Port " + port + " of " + host + ": ";
+        String otherPort = "another port with " + settingNames(portKey);
+        if (!canListen(new InetSocketAddress(host, 0))) {
+            String reason = address.isUnresolved()
+                    ? "the host name does not resolve"
+                    : "this machine does not have this address";
+            return Optional.of(new PortProblem(
+                    true,
+                    start + reason + ". To continue, choose another address with " + settingNames(hostKey) + '.'));
+        }
+        if (port < UNPRIVILEGED_PORT_MIN && !hasListener(address)) {
+            return Optional.of(
+                    new PortProblem(false, start + "Permission denied. To continue, choose " + otherPort + '.'));
+        }
+        return Optional.of(new PortProblem(
+                true,
+                start + "Address already in use. To continue, stop the program that uses it, or choose " + otherPort
+                        + " (for dev --nodes, use --port instead)."));
+    }
+
+    private static boolean canListen(InetSocketAddress address) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);
             probe.bind(address);
-            return Optional.empty();
+            return true;
         } catch (IOException e) {
-            String reason = explain(String.valueOf(e.getMessage()));
-            boolean isInUse = reason.contains("in use");
-            String remedy = isInUse
-                    ? "stop the program that uses it, or choose another port with " + settingNames(portKey)
-                            + " (for dev --nodes, use --port instead)"
-                    : "choose another address with " + settingNames(hostKey) + " or another port with "
-                            + settingNames(portKey);
-            return Optional.of(new PortProblem(
-                    isInUse || address.isUnresolved(),
-                    "Port " + port + " of " + host + ": " + reason + ". To continue, " + remedy + '.'));
+            return false;
         }
     }
 
-    /** Translates the messages of Java that are hard to understand. */
-    private static String explain(String message) {
-        if (message.contains("Unresolved")) {
-            return "the host name does not resolve";
+    private static boolean hasListener(InetSocketAddress address) {
+        InetAddress host =
+                address.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : address.getAddress();
+        try (Socket probe = new Socket()) {
+            probe.connect(new InetSocketAddress(host, address.getPort()), CONNECT_MILLIS_MAX);
+            return true;
+        } catch (IOException e) {
+            return false;
         }
-        return message.contains("Cannot assign") ? "this machine does not have this address" : message;
     }
 
     private static String settingNames(ConfigKey key) {

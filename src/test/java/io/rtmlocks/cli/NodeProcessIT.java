@@ -232,21 +232,21 @@ class NodeProcessIT {
     }
 
     @Test
-    void foreignManagementAddress_exitsWith2() throws Exception {
+    void foreignManagementAddress_exitsWith69() throws Exception {
         Process node = start(Map.of("RTM_MANAGEMENT_HOST", "192.0.2.1", "RTM_HTTP_PORT", "0"), "serve");
 
-        assertThat(node.waitFor()).isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(node.waitFor()).isEqualTo(ExitStatus.RESOURCE_IN_USE);
         assertThat(Files.readString(logFile())).contains("192.0.2.1").contains("RTM_MANAGEMENT_HOST");
     }
 
     @Test
-    void foreignListenAddressOfCluster_isExplainedAndExitsWith2() throws Exception {
+    void foreignListenAddressOfCluster_isExplainedAndExitsWith69() throws Exception {
         Map<String, String> settings = new HashMap<>(memberSettings());
         settings.put("RTM_CLUSTER_LISTEN_HOST", "192.0.2.1");
         settings.put("RTM_CLUSTER_SECRET", "0123456789012345678901234567890123456789");
         Process node = start(settings, "serve");
 
-        assertThat(node.waitFor()).isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(node.waitFor()).isEqualTo(ExitStatus.RESOURCE_IN_USE);
         assertThat(Files.readAllLines(logFile()))
                 .allMatch(line -> line.startsWith("Port ") && line.contains("RTM_CLUSTER_LISTEN_HOST"));
     }

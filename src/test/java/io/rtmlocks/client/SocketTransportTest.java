@@ -153,7 +153,7 @@ class SocketTransportTest {
         int port = listen(peer -> {});
         vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
         open(port);
-        assertThat(next()).startsWith("1006 cannot connect to ws://127.0.0.1").contains("refused");
+        assertThat(next()).startsWith("1006 cannot connect to ws://127.0.0.1");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
 import java.io.UncheckedIOException;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,7 +163,7 @@ final class LoadGenerators {
                 outcome = connectAndLogin(client, header);
             } catch (UncheckedIOException e) {
                 // The node's reset can arrive before the call to connect has returned.
-                outcome = e.getMessage().contains("Connection reset") ? "end" : e.getMessage();
+                outcome = e.getCause().getClass() == SocketException.class ? "end" : e.getMessage();
             }
             if (outcome.equals("text")) {
                 served++;

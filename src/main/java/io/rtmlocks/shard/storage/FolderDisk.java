@@ -204,17 +204,14 @@ public final class FolderDisk implements Disk {
         T run() throws IOException;
     }
 
-    /**
-     * Runs an action, and throws {@link NoSpaceException} if it failed on a full disk. Java has no specific exception for that, and the
-     * system's message depends on the locale, so the free space is checked as well.
-     */
+    /** Runs an action, and throws {@link NoSpaceException} if it failed on a full disk. */
     private <T> T withSpace(long bytes, FileAction<T> action) throws IOException {
         try {
             return action.run();
         } catch (IOException e) {
             FileStore store = Files.getFileStore(folder);
             String message = String.valueOf(e.getMessage());
-            boolean full = message.contains("No space left") || message.contains("quota exceeded");
+            boolean full = SystemError.NO_SPACE.isCauseOf(e) || SystemError.QUOTA_EXCEEDED.isCauseOf(e);
             if (full || store.getUsableSpace() <= bytes) {
                 throw new NoSpaceException(message);
             }

@@ -253,7 +253,7 @@ class OutboundClientTest {
         assertThat(get("http://nowhere/secret", OutboundSettings.DEFAULT))
                 .isEqualTo("http://nowhere: the name nowhere does not resolve");
         assertThat(get("http://shop:" + closed + "/secret", OutboundSettings.DEFAULT))
-                .isEqualTo("http://shop:" + closed + ": cannot connect: Connection refused");
+                .matches("http://shop:" + closed + ": cannot connect: [^:/]+");
         assertThat(get("http://shop:" + plain, OutboundSettings.DEFAULT)).contains("closed the connection");
         assertThat(get("http://shop", new OutboundSettings("", "http://me:secret@nowhere:3128", List.of())))
                 .isEqualTo("http://shop through the proxy http://nowhere:3128: the name nowhere does not resolve");
