@@ -19,6 +19,7 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options {@code --url} and {@code --token}, and requests to the administration API that they select. */
@@ -35,14 +36,16 @@ final class AdminApiOptions extends ConsoleCommand {
     private static final int PAGE_SIZE = 500;
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
 
+    @Mixin
+    private final ConfigCommand.FileOption config = new ConfigCommand.FileOption();
+
     @Option(
             names = "--url",
             paramLabel = "URL",
-            defaultValue = "http://127.0.0.1:9080",
             description =
-                    "The management port of any node. Default: ${DEFAULT-VALUE}. For https with a private certificate authority,"
-                            + " name its PEM file in RTM_OUTBOUND_TLS_AUTHORITY.")
-    private URI url = URI.create("");
+                    "The management port of any node, such as http://127.0.0.1:9080. Default: the address in the configuration."
+                            + " For https with a private certificate authority, name its PEM file in RTM_OUTBOUND_TLS_AUTHORITY.")
+    private @Nullable URI url;
 
     @Option(
             names = "--token",
@@ -155,9 +158,12 @@ final class AdminApiOptions extends ConsoleCommand {
     }
 
     private JsonObject send(String path, @Nullable String requestBody) throws FailedException, InterruptedException {
+        if (url == null) {
+            url = URI.create(config.nodeAccess().managementUrl());
+        }
         HttpUrl node = requireHttp(url);
         if (client == null) {
-            client = new ManagementClient(node, environment());
+            client = new ManagementClient(node, config.nodeAccess());
         }
         String root = node.pathAndQuery().replaceAll("/+$", "") + "/admin/api/v1/";
         OutboundClient.Response response = client.send(root + path, headers(), requestBody);

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.config.NodeAccess;
 import io.rtmlocks.config.ResolvedSettings;
 import io.rtmlocks.node.PortDiagnosis;
 import io.rtmlocks.shard.storage.FolderAccess;
@@ -104,9 +105,19 @@ final class ConfigCommand extends ConsoleCommand implements Runnable {
                                 + "override it.")
         private @Nullable Path file;
 
+        private @Nullable Path path() {
+            return file == null && Files.exists(DEFAULT_PATH) ? DEFAULT_PATH : file;
+        }
+
         ResolvedSettings resolve() {
-            Path existing = file == null && Files.exists(DEFAULT_PATH) ? DEFAULT_PATH : file;
-            return ResolvedSettings.read(existing, environment(), Map.of());
+            return ResolvedSettings.read(path(), environment(), Map.of());
+        }
+
+        NodeAccess nodeAccess() {
+            if (file != null && !Files.isReadable(file)) {
+                throw usageError("--config " + file + ": the file cannot be read");
+            }
+            return new NodeAccess(path(), nonEmptyVariables());
         }
 
         Config read() {

@@ -14,19 +14,24 @@ import io.rtmlocks.client.ClientBuilder;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.config.ExecVariable;
+import io.rtmlocks.config.NodeAccess;
 import io.rtmlocks.support.time.BootClock;
 import io.rtmlocks.support.tls.TrustedAuthorities;
 import io.rtmlocks.wire.NameRules;
 import io.rtmlocks.wire.UnicodeText;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -165,16 +170,19 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
      */
     private static final Duration MIN_HOLD_OF_SERVICE_MAX = Duration.ofDays(1);
 
+    @Mixin
+    private final ConfigCommand.FileOption config = new ConfigCommand.FileOption();
+
     @Option(
             names = "--url",
             paramLabel = "URL",
             split = ",",
             splitSynopsisLabel = ",",
-            defaultValue = "ws://127.0.0.1:8080/rtm",
             description =
                     "The URL of a node; use wss:// for TLS. For several nodes, separate the URLs with commas or repeat the option."
-                            + " Default: ${DEFAULT-VALUE}")
-    private List<String> urls = List.of();
+                            + " Default: the address in the configuration, such as ws://127.0.0.1:8080/rtm. For a private certificate"
+                            + " authority, name its PEM file in RTM_OUTBOUND_TLS_AUTHORITY.")
+    private @Nullable List<String> givenUrls;
 
     @Option(
             names = {"-u", "--user"},
@@ -308,10 +316,14 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         }
         checkOptions();
         MessageQueue messages = new MessageQueue(err());
-        ServiceLink link = new ServiceLink();
+        NodeAccess access = config.nodeAccess();
+        List<String> urls = givenUrls == null ? List.of(access.socketUrl()) : givenUrls;
+        ServiceLink link = new ServiceLink(Set.copyOf(urls).size());
         LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), link, messages);
-        ClientBuilder builder =
-                clientBuilder(messages).onLinkChange(link::onLinkChange).onRetry(link::onRetry);
+        ClientBuilder builder = clientBuilder(urls, messages)
+                .sslContext(tlsFor(urls, access))
+                .onLinkChange(link::onLinkChange)
+                .onRetry(link::onRetry);
         List<String> names = lockNames(lock);
         if (isUnderSameLock(names)) {
             acquisition.warnOfOuterExec();
@@ -454,11 +466,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    private ClientBuilder clientBuilder(MessageQueue messages) {
+    private ClientBuilder clientBuilder(List<String> urls, MessageQueue messages) {
         try {
             ClientBuilder builder = LocksClient.builder(urls.isEmpty() ? "" : urls.get(0), userId());
             urls.stream().skip(1).forEach(builder::url);
-            urls.forEach(TrustedAuthorities::installFor);
             String first = token(token, ExecVariable.RTM_LOGIN_TOKEN.name());
             if (first != null && TokenFile.isNamedIn(environment()) && token == null) {
                 builder.tokenSupplier(new TokenFile(nonEmptyVariables(), first, messages));
@@ -468,6 +479,15 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
             return stream ? builder.stream() : builder;
         } catch (IllegalArgumentException e) {
             throw usageError("--url " + e.getMessage());
+        }
+    }
+
+    private @Nullable SSLContext tlsFor(List<String> urls, NodeAccess access) {
+        try {
+            boolean needsTls = urls.stream().anyMatch(url -> url.matches("(?i)(https|wss):.*"));
+            return needsTls ? TrustedAuthorities.contextWith(access.tlsAuthority()) : null;
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
+            throw usageError("outbound.tlsAuthority or Java's trust store cannot be used: " + e.getMessage());
         }
     }
 }

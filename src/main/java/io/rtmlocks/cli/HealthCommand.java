@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import io.rtmlocks.config.Config;
 import io.rtmlocks.support.outbound.HttpUrl;
 import io.rtmlocks.support.outbound.OutboundClient;
 import java.io.IOException;
@@ -44,7 +43,10 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws FailedException, InterruptedException {
-        HttpUrl node = requireHttp(url == null ? configuredHealthUrl() : url);
+        if (url == null) {
+            config.resolve().requireValidValues();
+        }
+        HttpUrl node = requireHttp(url == null ? URI.create(config.nodeAccess().managementUrl()) : url);
         URI given = withPath(URI.create(node.pathAndQuery()));
         URI check = asksStoppable ? given.resolve("stoppable") : given;
         Answer answer =
@@ -61,7 +63,7 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
 
     private Answer ask(HttpUrl node, URI check) throws FailedException, InterruptedException {
         OutboundClient.Response response =
-                new ManagementClient(node, environment()).send(check.toString(), Map.of(), null);
+                new ManagementClient(node, config.nodeAccess()).send(check.toString(), Map.of(), null);
         return new Answer(response.status(), response.body().toString());
     }
 
@@ -87,10 +89,5 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
 
     private static URI withPath(URI target) {
         return target.getPath().equals("/") ? target.resolve("/health/ready") : target;
-    }
-
-    private URI configuredHealthUrl() {
-        Config.ManagementSettings management = config.read().management();
-        return URI.create(management.url(management.port()) + "health/ready");
     }
 }

@@ -51,7 +51,8 @@ final class LockAcquisition {
         var unused = link.firstFailure().thenAccept(reason -> {
             if (timeLimit == null
                     && !link.wasConnected()
-                    && !link.loginRefusal().isDone()) {
+                    && !link.loginRefusal().isDone()
+                    && !link.distrust().isDone()) {
                 messages.accept(reason + ". Retrying.");
             }
         });
@@ -82,6 +83,7 @@ final class LockAcquisition {
                 ? client.acquireAsync(names.get(0), names.get(1), observed)
                 : client.tryAcquireAsync(names.get(0), names.get(1), observed);
         var unused = link.loginRefusal().thenAccept(granted::completeExceptionally);
+        unused = link.distrust().thenAccept(granted::completeExceptionally);
         try {
             return timeLimit == null ? awaitWithNotice(granted) : awaitAtMost(timeLimit, granted);
         } catch (TimeoutException e) {

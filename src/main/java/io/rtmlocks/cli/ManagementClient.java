@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
-import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.config.NodeAccess;
 import io.rtmlocks.support.outbound.HttpUrl;
 import io.rtmlocks.support.outbound.OutboundClient;
 import io.rtmlocks.support.outbound.OutboundSettings;
@@ -23,9 +23,8 @@ final class ManagementClient {
 
     private final OutboundClient client;
 
-    ManagementClient(HttpUrl url, Map<String, String> environment) {
-        String authority = environment.getOrDefault(ConfigKey.OUTBOUND_TLS_AUTHORITY.environmentVariable(), "");
-        client = new OutboundClient(url, new OutboundSettings(authority.strip(), "", List.of()), TIMEOUT);
+    ManagementClient(HttpUrl url, NodeAccess access) {
+        client = new OutboundClient(url, new OutboundSettings(access.tlsAuthority(), "", List.of()), TIMEOUT);
     }
 
     /** @param body of a POST; null for a GET */

@@ -3,18 +3,29 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.client.LinkState;
 import io.rtmlocks.client.LocksException;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** What the client of {@code exec} has reported about the service, so that a message can name the cause of a delay. Thread-safe. */
 final class ServiceLink {
     private final CompletableFuture<String> firstFailure = new CompletableFuture<>();
     private final CompletableFuture<LocksException> loginRefusal = new CompletableFuture<>();
+    private final CompletableFuture<SSLException> distrust = new CompletableFuture<>();
+    private final Set<String> certificateFailures = new HashSet<>();
+    private final int urls;
     private boolean isConnected;
     private boolean wasConnected;
     private boolean isLoginRefused;
     private String failure = "no connection yet";
     private @Nullable String refusal;
+
+    /** @param urls how many different URLs the client tries */
+    ServiceLink(int urls) {
+        this.urls = urls;
+    }
 
     synchronized void onLinkChange(LinkState state, String reason) {
         if (state == LinkState.CONNECTING) {
@@ -26,6 +37,12 @@ final class ServiceLink {
         refusal = null;
         if (!isConnected) {
             failure = reason;
+        }
+        if (!wasConnected && reason.endsWith("not from a trusted authority")) {
+            certificateFailures.add(reason);
+            if (certificateFailures.size() == urls) {
+                distrust.complete(new SSLException(reason + ". Name its PEM file in RTM_OUTBOUND_TLS_AUTHORITY."));
+            }
         }
         if (state == LinkState.DISCONNECTED) {
             firstFailure.complete(reason);
@@ -62,6 +79,11 @@ final class ServiceLink {
     /** Completes when the service refuses a token that has just been read from its file. */
     CompletableFuture<LocksException> loginRefusal() {
         return loginRefusal;
+    }
+
+    /** Completes when every URL has shown a certificate of an unknown authority, so that retries cannot help. */
+    CompletableFuture<SSLException> distrust() {
+        return distrust;
     }
 
     /** Explains to the user why the service has neither granted nor queued the request. */

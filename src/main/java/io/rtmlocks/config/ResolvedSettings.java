@@ -98,6 +98,21 @@ public final class ResolvedSettings {
         return config;
     }
 
+    /** Fails like {@link #toConfig} if a name or a value is wrong by itself, but not for lack of a secret. */
+    public void requireValidValues() {
+        if (!problems.isEmpty()) {
+            toConfig();
+        }
+    }
+
+    /** @throws ConfigException if this setting is invalid, whatever the others are */
+    String validText(ConfigKey key) {
+        if (invalidKeys.contains(key)) {
+            throw new ConfigException(problems);
+        }
+        return valueText(key);
+    }
+
     /** A warning for each secret that is valid, but that another program might read differently. */
     public List<String> secretWarnings() {
         List<String> warnings = new ArrayList<>();

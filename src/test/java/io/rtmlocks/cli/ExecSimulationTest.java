@@ -86,7 +86,7 @@ class ExecSimulationTest {
             this.cleanUpMillis = seconds(0, 2, 20, 3_600).toMillis();
             this.survivesKill = random.nextInt(4) == 0;
             this.backgroundEndMillis = random.nextBoolean() ? NEVER : 0;
-            ServiceLink link = new ServiceLink();
+            ServiceLink link = new ServiceLink(1);
             LocksClient client = node.connect(LocksClient.builder("ws://in-memory/rtm", "exec")
                     .onLinkChange(link::onLinkChange)
                     .onRetry(link::onRetry));

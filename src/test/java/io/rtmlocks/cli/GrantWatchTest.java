@@ -62,7 +62,7 @@ class GrantWatchTest {
             AcquireOptions terms =
                     AcquireOptions.CREATE.ttl(Duration.ofSeconds(10)).maxHold(Duration.ofMinutes(2));
             Grant grant = node.connect("alice").acquireUninterruptibly("c", "l", terms);
-            GrantWatch watch = new GrantWatch(grant, 30_000, new ServiceLink(), 0);
+            GrantWatch watch = new GrantWatch(grant, 30_000, new ServiceLink(1), 0);
             long nowMillis = 0;
 
             while (!watch.poll(nowMillis).isEnding()) {
@@ -80,7 +80,7 @@ class GrantWatchTest {
     @ValueSource(booleans = {true, false})
     void endOfTheMaximumHoldTime_countsAsGone_onlyWhileConnected(boolean isConnected) {
         try (MemoryNode node = new MemoryNode()) {
-            ServiceLink link = new ServiceLink();
+            ServiceLink link = new ServiceLink(1);
             LocksClient client = node.connect(
                     LocksClient.builder("ws://in-memory/rtm", "alice").onLinkChange(link::onLinkChange));
             AcquireOptions terms =

@@ -56,7 +56,7 @@ class LockedCommandTest {
     void start() throws Exception {
         process = new ProcessBuilder("sleep", "600").start();
         Grant grant = client.acquire("c", "l", AcquireOptions.CREATE);
-        GrantWatch watch = new GrantWatch(grant, 0, new ServiceLink(), BootClock.systemMillis());
+        GrantWatch watch = new GrantWatch(grant, 0, new ServiceLink(1), BootClock.systemMillis());
         command.begin();
         status = OwnThread.supply(() -> {
             try {

@@ -62,21 +62,23 @@ public final class TrustedAuthorities {
     }
 
     /**
-     * If the URL needs TLS, makes the JDK's clients in this process trust the certificate authorities of both Java and the operating
-     * system. Does nothing if the user has set a trust store or a key store, because only Java's default context reads those stores.
+     * A context that also trusts the authorities in a PEM file. If the user has set a key store, it is Java's default context instead,
+     * because only that one reads the key store.
+     *
+     * @param authorityFile empty for none
+     * @throws IllegalArgumentException if the file cannot be used
      */
-    public static void installFor(String url) {
-        if (!url.matches("(?i)(https|wss):.*")
-                || System.getProperty(TRUST_STORE) != null
-                || System.getProperty("javax.net.ssl.keyStore") != null) {
-            return;
+    public static SSLContext contextWith(String authorityFile) throws GeneralSecurityException, IOException {
+        if (System.getProperty("javax.net.ssl.keyStore") != null) {
+            return SSLContext.getDefault();
         }
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trustManagers(read()).getTrustManagers(), null);
-            SSLContext.setDefault(context);
-        } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("Java cannot read its own trust store", e);
+        List<X509Certificate> authorities = read();
+        if (!authorityFile.isEmpty()) {
+            authorities.addAll(WatchedCertificates.ofOutboundAuthorities(Path.of(authorityFile))
+                    .get());
         }
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trustManagers(authorities).getTrustManagers(), null);
+        return context;
     }
 }

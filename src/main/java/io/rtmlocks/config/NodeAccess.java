@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.config;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a command finds the node of this machine, and which authority it trusts. The other settings need not be valid, because an operator's
+ * shell usually lacks the node's secrets. A method throws {@link ConfigException} if a setting that it needs is invalid.
+ */
+public final class NodeAccess {
+    private final ResolvedSettings settings;
+
+    public NodeAccess(@Nullable Path file, Map<String, String> environment) {
+        Map<String, String> variables = new HashMap<>(environment);
+        // A secret's file may be a pipe, which can be read only once.
+        variables.keySet().removeIf(name -> name.endsWith(Secret.FILE_SUFFIX));
+        settings = ResolvedSettings.read(file, variables, Map.of());
+    }
+
+    /** Ends with a slash. */
+    public String managementUrl() {
+        return url("http", ConfigKey.MANAGEMENT_HOST, ConfigKey.MANAGEMENT_PORT);
+    }
+
+    public String socketUrl() {
+        String scheme = settings.validText(ConfigKey.HTTP_TLS_CERTIFICATE).isEmpty() ? "ws" : "wss";
+        return url(scheme, ConfigKey.HTTP_HOST, ConfigKey.HTTP_PORT) + "rtm";
+    }
+
+    /** A PEM file, or empty for none. */
+    public String tlsAuthority() {
+        return settings.validText(ConfigKey.OUTBOUND_TLS_AUTHORITY);
+    }
+
+    private String url(String scheme, ConfigKey host, ConfigKey port) {
+        return HostAddress.url(scheme, settings.validText(host), Integer.parseInt(settings.validText(port)));
+    }
+}
