@@ -324,6 +324,12 @@ story("edit_becomesADraft_afterOtherCodeHasClearedTheStorage", async ({ advance,
   );
 });
 
+story("redirectedSpace_thatTheBackendTrimsAway_isSaved", async ({ open }) => {
+  const handle = await open({ save: () => answer(200, "<h1>Minutes</h1>", { redirected: true }) });
+  handle.type(" ");
+  assert.deepEqual([await handle.save(), handle.state.value.body], [true, " "]);
+});
+
 const withIds = (text) => text.replaceAll("#", "179000000000000012");
 
 for (const [name, stored, change, expected] of [
@@ -336,6 +342,18 @@ for (const [name, stored, change, expected] of [
   ["padded", "[0.5000000000000000,0.50000000000000000000]", () => [0.5], "[0.5]"],
   ["rowsEdited", '[{"id":#1,"n":1},{"id":#2,"n":2}]', (rows) => rows.map(({ id }) => ({ id, n: 5 })), '[{"id":#1,"n":5},{"id":#2,"n":5}]'],
   ["rowsRenumbered", '[{"id":#1,"s":"a","n":0},{"id":#2,"s":"b","n":1}]', (rows) => rows.reverse().map((row, n) => ({ ...row, n }))],
+  [
+    "rowsMadeEqual",
+    '[{"id":#1,"n":1},{"id":#2,"n":2},{"id":#3,"n":3}]',
+    (rows) => rows.map(({ id, n }) => ({ id, n: 5 + (n % 2) })),
+    '[{"id":#1,"n":6},{"id":#2,"n":5},{"id":#3,"n":6}]',
+  ],
+  [
+    "rowsTicked",
+    '[{"id":#1,"s":"a","on":true},{"id":#2,"s":"b","on":false}]',
+    (rows) => rows.map((row) => ({ ...row, on: !row.on })),
+    '[{"id":#1,"s":"a","on":false},{"id":#2,"s":"b","on":true}]',
+  ],
   ["ambiguous", "[#1,#2]", ([id]) => [id]],
 ]) {
   test(`longNumbers_keepTheirDigits: ${name}`, () => {

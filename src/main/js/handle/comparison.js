@@ -143,8 +143,10 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
     return isSaveOf(json) || (writes === 1 && fields.some(hasChanged) && fields.every(isStoredTrimmed));
   };
   const exact = doubts.filter(({ json }) => !!json && isSameJson(json, content.json));
+  // A backend that trims may find nothing to write, and keep its version.
+  const accepted = doubts.filter(({ outcome }) => outcome === "redirected");
   // A save that got a conflict has only landed if the browser has sent it twice, so every other explanation comes first.
-  const candidates = isBase && isSameVersion ? [] : [exact, doubts.filter(({ outcome }) => outcome !== "conflict"), doubts];
+  const candidates = isBase && isSameVersion ? [accepted] : [exact, doubts.filter(({ outcome }) => outcome !== "conflict"), doubts];
   const landed = candidates.map((some) => some.filter(hasLanded)).find((some) => some.length) ?? [];
   if (isSameContent(edit, content)) return { landed, mine: edit, isStored: true };
   if (landed.length) {

@@ -44,7 +44,10 @@ function groupBy(places, keyOf) {
 
 const isId = (/** @type {Place} */ { digits }) => Math.abs(Number(digits)) > Number.MAX_SAFE_INTEGER;
 const isRounded = (/** @type {Place} */ { digits }) => digits.replace(/(\.\d*?)0+$/, "$1").replace(/\.$/, "") !== `${Number(digits)}`;
-const cellsOf = (/** @type {string} */ row) => Object.entries(JSON.parse(row)).map((cell) => JSON.stringify(cell));
+const cellsOf = (/** @type {string} */ row) =>
+  Object.entries(JSON.parse(row))
+    .filter(([, value]) => typeof value !== "boolean")
+    .map((cell) => JSON.stringify(cell));
 
 /**
  * Gives numbers that look the same, as neighbouring IDs do, their original digits. An unchanged row has its own. The changed rows keep
@@ -62,7 +65,7 @@ function restore(places, originals) {
     copy(group, before.get(row) ?? []);
     for (const rows of [before, after]) rows.delete(row);
   }
-  const [left, changed] = [before, after].map((rows) => [...rows.values()].flat());
+  const [left, changed] = [originals.filter(({ row }) => before.has(row)), places.filter(({ row }) => after.has(row))];
   const cells = [...before.keys()].map((row) => new Set(cellsOf(row)));
   const allCells = new Set(cells.flatMap((some) => [...some]));
   const mayHaveMoved = [...after.keys()].some((row, i) => cellsOf(row).some((cell) => allCells.has(cell) && !cells[i]?.has(cell)));
