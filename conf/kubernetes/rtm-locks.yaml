@@ -13,6 +13,7 @@
 #   kubectl port-forward service/rtm-locks 8080        (clients connect to ws://localhost:8080/rtm)
 #
 # Change the size and the image only in this file, because the next apply would undo any other change, and end several pods at once.
+# If the cluster is already running, first make sure that `replicas` is the size that  kubectl get statefulset rtm-locks  shows.
 # To add nodes, raise `replicas` and apply the file.
 # To remove nodes, go one at a time and start with the highest number. When this has succeeded, lower `replicas` by one and apply the file:
 #   kubectl exec rtm-locks-0 -- rtm-locks nodes remove rtm-locks-4
@@ -33,7 +34,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: rtm-locks
+  name: rtm-locks-addresses
   labels: {app: rtm-locks}
 data:
   # The kubelet sends its probes to the address of the pod. The NetworkPolicy below restricts access to this port.
@@ -152,7 +153,7 @@ spec:
           imagePullPolicy: IfNotPresent
           args: [serve]
           envFrom:
-            - configMapRef: {name: rtm-locks}
+            - configMapRef: {name: rtm-locks-addresses}
           env:
             # rtm-locks-0 and so on: unique, and the same after a restart.
             - name: RTM_NODE_NAME

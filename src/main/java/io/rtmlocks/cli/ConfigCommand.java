@@ -105,6 +105,8 @@ final class ConfigCommand extends ConsoleCommand implements Runnable {
                                 + "override it.")
         private @Nullable Path file;
 
+        private @Nullable NodeAccess access;
+
         private @Nullable Path path() {
             return file == null && Files.exists(DEFAULT_PATH) ? DEFAULT_PATH : file;
         }
@@ -113,11 +115,16 @@ final class ConfigCommand extends ConsoleCommand implements Runnable {
             return ResolvedSettings.read(path(), environment(), Map.of());
         }
 
+        /** A mistake in a file that the user has named must not lead the command to another node. */
         NodeAccess nodeAccess() {
-            if (file != null && !Files.isReadable(file)) {
-                throw usageError("--config " + file + ": the file cannot be read");
+            return nodeAccess(file != null);
+        }
+
+        NodeAccess nodeAccess(boolean isStrict) {
+            if (access == null) {
+                access = new NodeAccess(path(), nonEmptyVariables(), isStrict);
             }
-            return new NodeAccess(path(), nonEmptyVariables());
+            return access;
         }
 
         Config read() {

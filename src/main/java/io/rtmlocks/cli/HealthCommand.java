@@ -43,10 +43,8 @@ final class HealthCommand extends ConsoleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws FailedException, InterruptedException {
-        if (url == null) {
-            config.resolve().requireValidValues();
-        }
-        HttpUrl node = requireHttp(url == null ? URI.create(config.nodeAccess().managementUrl()) : url);
+        HttpUrl node =
+                requireHttp(url == null ? URI.create(config.nodeAccess(true).managementUrl()) : url);
         URI given = withPath(URI.create(node.pathAndQuery()));
         URI check = asksStoppable ? given.resolve("stoppable") : given;
         Answer answer =

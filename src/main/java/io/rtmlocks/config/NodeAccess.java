@@ -7,17 +7,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a command finds the node of this machine, and which authority it trusts. The other settings need not be valid, because an operator's
- * shell usually lacks the node's secrets. A method throws {@link ConfigException} if a setting that it needs is invalid.
+ * Where a command finds the node of this machine, and which authority it trusts. The other settings need not be valid, because an
+ * operator's shell usually lacks the node's secrets. A method throws {@link ConfigException} if one of its settings is invalid.
  */
 public final class NodeAccess {
     private final ResolvedSettings settings;
 
-    public NodeAccess(@Nullable Path file, Map<String, String> environment) {
+    /** @param isStrict whether to fail for any wrong name or value */
+    public NodeAccess(@Nullable Path file, Map<String, String> environment, boolean isStrict) {
         Map<String, String> variables = new HashMap<>(environment);
         // A secret's file may be a pipe, which can be read only once.
-        variables.keySet().removeIf(name -> name.endsWith(Secret.FILE_SUFFIX));
+        variables.keySet().removeIf(name -> !isStrict && name.endsWith(Secret.FILE_SUFFIX));
         settings = ResolvedSettings.read(file, variables, Map.of());
+        if (isStrict) {
+            settings.requireValidValues();
+        }
     }
 
     /** Ends with a slash. */

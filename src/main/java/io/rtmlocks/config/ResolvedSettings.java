@@ -99,7 +99,7 @@ public final class ResolvedSettings {
     }
 
     /** Fails like {@link #toConfig} if a name or a value is wrong by itself, but not for lack of a secret. */
-    public void requireValidValues() {
+    void requireValidValues() {
         if (!problems.isEmpty()) {
             toConfig();
         }

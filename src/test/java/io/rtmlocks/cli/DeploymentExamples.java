@@ -172,9 +172,10 @@ final class DeploymentExamples {
         String peers = set.get("spec", "serviceName").text();
         List<Config> configs = new ArrayList<>();
         for (int i = 0; i < Integer.parseInt(set.get("spec", "replicas").text()); i++) {
-            Map<String, String> environment = new HashMap<>(Objects.requireNonNull(all.get("ConfigMap rtm-locks"))
-                    .get("data")
-                    .texts());
+            Map<String, String> environment =
+                    new HashMap<>(Objects.requireNonNull(all.get("ConfigMap rtm-locks-addresses"))
+                            .get("data")
+                            .texts());
             for (YamlNode variable : container.get("env").items()) {
                 String field =
                         variable.get("valueFrom", "fieldRef", "fieldPath").text();

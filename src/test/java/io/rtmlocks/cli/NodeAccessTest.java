@@ -65,6 +65,15 @@ class NodeAccessTest {
         }
     }
 
+    @Test
+    void brokenFile_isAnError() throws IOException {
+        Path file = Files.writeString(directory.resolve("node.yaml"), "management:\n  prot: 9181\n");
+
+        assertThat(run(Map.of("RTM_MANAGEMENT_PORT", "0"), "nodes list -c " + file))
+                .isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(err.toString()).contains("management.prot");
+    }
+
     private int run(Map<String, String> environment, String arguments) {
         return Commands.run(environment, InputStream.nullInputStream(), new StringWriter(), err, arguments.split(" "));
     }
