@@ -357,6 +357,16 @@ groups:
             node does not help.
           runbook_url: manual/operating/runbook.md#a-disk-is-full-or-slow
 
+      - alert: RtmDiskTooSlow
+        expr: rtm_condition{condition="disk_slow"} == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is too slow for a failover"
+          description: >-
+            If another node fails now, owners can lose their locks. Check whether the volume is throttled, for example with iostat -x 1.
+          runbook_url: manual/operating/runbook.md#a-disk-is-full-or-slow
+
       - alert: RtmDiskSpaceLow
         expr: rtm_disk_free_bytes < 1e9 and rtm_disk_log_bytes > 0
         for: 10m

@@ -29,15 +29,16 @@ info:
     keeps sending them clients, who can use the remaining shards.
 
     With the status `ready`, the node serves clients and grants locks. The possible conditions are `under_replicated`, while a node is
-    missing, and `members_incomplete`, if `cluster.members` names none of the other nodes.
+    missing, `disk_slow`, while its disk takes 250 ms or more for a sync, and `members_incomplete`, if `cluster.members` names none of the
+    other nodes.
 
     With the status `limited`, clients can connect, keep their locks and release them, but some or all acquires wait or are refused. The
     conditions are `grants_held`, `disk_full` and `state_full`. The node still answers 200, because the other nodes have the same problem,
     and owners would lose their locks if a load balancer took them all out.
 
     With the status `not ready`, `/health/ready` answers 503: the node cannot serve every channel, or the cluster cannot rely on it. The
-    conditions are `starting`, `draining`, `unresponsive`, `duplicate_name`, `disk_stalled`, `replica_stopped`, `no_quorum`,
-    `waiting_for_nodes`, `catching_up`, `no_leader`, `no_keys` and `link_broken`.
+    conditions are `starting`, `draining`, `unresponsive`, `duplicate_name`, `second_cluster`, `disk_stalled`, `replica_stopped`,
+    `no_quorum`, `waiting_for_nodes`, `catching_up`, `no_leader`, `no_keys` and `link_broken`.
 servers:
   - url: http://127.0.0.1:9080/admin/api/v1
 security:

@@ -103,7 +103,8 @@ function nodeState({ answers, ready, status, why, problems: all = [], leaving, s
   if (leaving) return [shards.length ? `leaving: ${shards.length} replicas left to move` : "no replicas left: safe to stop", "away"];
   if (!answers) return [`no answer: ${why}`, "bad"];
   if (!ready) return [`not ready: ${all.length ? all.map(problemText).join("; ") : why}`, "bad"];
-  return status === "limited" ? [`limited: ${all.map(problemText).join("; ")}`, "away"] : ["ready", "good"];
+  if (status === "limited") return [`limited: ${all.map(problemText).join("; ")}`, "away"];
+  return all.some(({ condition }) => condition === "disk_slow") ? ["ready, but its disk is slow", "away"] : ["ready", "good"];
 }
 
 const isFullyReady = ({ ready, status }) => ready && status !== "limited";
@@ -181,6 +182,9 @@ export function actionsTable() {
   );
 }
 
+/** The conditions of a ready node that need an operator. */
+const WARNINGS = ["disk_slow", "members_incomplete"];
+
 /** The problems of the cluster, the worst first. */
 function problems(nodes, shards) {
   const withoutLeader = shards.shards.filter(({ leader }) => leader === "").length;
@@ -196,7 +200,7 @@ function problems(nodes, shards) {
     learning > 0 && `${learning} replicas are catching up and do not vote yet.`,
     behind > 0 && `${behind} replicas are more than ${LAG_MAX} entries behind.`,
     ...nodeRows(nodes).flatMap(({ node, problems: all = [] }) =>
-      all.filter(({ condition }) => condition === "members_incomplete").map(({ reason }) => `${node}: ${reason}.`)
+      all.filter(({ condition }) => WARNINGS.includes(condition)).map(({ reason }) => `${node}: ${reason}.`)
     ),
     ...nodes.differentSettings.map((setting) => `${setting}. The stricter value applies until all nodes agree.`),
   ].filter(Boolean);

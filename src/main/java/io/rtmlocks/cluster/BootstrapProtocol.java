@@ -48,6 +48,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A leader's word on the shard's group overrules what other nodes have stored or heard, whatever its index. Releases up to 1.1.0 can
  * store and report the group of an earlier bootstrap, and only a leader can tell that from a change that it has missed.
  *
+ * <p>Two clusters that began separately can meet, for example once a name in {@code cluster.members} has all its addresses. If the table
+ * replaces neither bootstrap, the one with fewer nodes, or else the later one, is <em>suspended</em>: its replicas keep their data, but do
+ * not serve. That lasts even if the other cluster disappears again, because its clients may still own locks.
+ *
  * <p>Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
  *
  * <p>A node that dies while it creates a bootstrap can leave two of them. Only one can get a majority, because an initial member takes
@@ -86,6 +90,7 @@ final class BootstrapProtocol {
         private boolean isRestoring;
         private boolean isCopyOutdated;
         private boolean hasHeardOthers;
+        private @Nullable String rival;
         private long restoringSinceMillis = NEVER;
         private long quorumLostSinceMillis = NEVER;
 
@@ -262,7 +267,42 @@ final class BootstrapProtocol {
             adoption.group = groupOf(next);
             adoption.isRestoring &= leader() == null || adoption.group.nodes().contains(self.name());
             adoption.hasHeardOthers |= haveAllReported() && (members.size() > 1 || !expectsOthers(next));
+            updateRival(next);
         }
+    }
+
+    /** The node of another cluster because of which this node must not serve the shard, or null. */
+    @Nullable
+    String rivalNode() {
+        return adoption.rival;
+    }
+
+    /** A suspension ends if the rival joins this cluster, or if the rest of this cluster was never outranked and goes on serving. */
+    private void updateRival(ShardBootstrap own) {
+        if (!isLeaderless(own)) {
+            adoption.rival = null;
+        }
+        for (Member member : members) {
+            ShardStatus status = statusByMember.get(member);
+            ShardBootstrap other = status == null ? null : status.bootstrap();
+            if (status == null || other == null) {
+                continue;
+            }
+            if (own.equals(other) && member.name().equals(adoption.rival)) {
+                adoption.rival = null;
+            } else if (status.term() > 0 && haveAllReported() && outranks(other, own)) {
+                adoption.rival = member.name();
+            }
+        }
+    }
+
+    private boolean outranks(ShardBootstrap other, ShardBootstrap own) {
+        if (other.equals(own) || other.supersedes(own) || own.supersedes(other) || abandonedIds.contains(other.id())) {
+            return false;
+        }
+        long ownNodes = 1 + bootstrapsOfOthers().filter(own::equals).count();
+        long otherNodes = bootstrapsOfOthers().filter(other::equals).count();
+        return ownNodes == otherNodes ? ShardBootstrap.OLDEST_FIRST.compare(other, own) < 0 : otherNodes > ownNodes;
     }
 
     private void adopt(@Nullable ShardBootstrap next) {
@@ -288,12 +328,20 @@ final class BootstrapProtocol {
         return reportedGroupsOf(wanted).reduce(latest, ReplicaGroup::latest);
     }
 
+    /** A bootstrap that one node began and nobody leads may be suspended, so all nodes are heard before it is adopted. */
     private @Nullable ShardBootstrap findOrCreate() {
         return bootstrapsOfOthers()
+                .filter(each -> haveAllReported()
+                        || !isLeaderless(each)
+                        || each.initialMembers().size() > 1)
                 .filter(each -> !abandonedIds.contains(each.id()) || isActiveAgain(each))
                 .filter(each -> bootstrapsOfOthers().noneMatch(other -> other.supersedes(each)))
-                .min(Comparator.comparing(ShardBootstrap::id))
+                .min(Comparator.comparing(this::isLeaderless).thenComparing(ShardBootstrap.OLDEST_FIRST))
                 .orElseGet(() -> canCreate() ? new ShardBootstrap(idSupplier.get(), members) : null);
+    }
+
+    private boolean isLeaderless(ShardBootstrap wanted) {
+        return statusByMember.values().stream().noneMatch(each -> each.term() > 0 && wanted.equals(each.bootstrap()));
     }
 
     /** This node abandoned the bootstrap, but a majority still votes in it. */

@@ -9,7 +9,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.support.time.AlignedTimers;
-import io.rtmlocks.support.time.BootClock;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Context;
@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -45,7 +46,7 @@ public final class Cluster extends VerticleBase {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final long REPORT_PERIOD_MILLIS = 500;
 
-    /** The longest supported round trip between nodes. An election needs the replies of a majority within a quarter of a second. */
+    /** The longest supported round trip between nodes. With a longer one, a failover can cost owners their locks. */
     private static final int ROUND_TRIP_MILLIS_MAX = 100;
 
     /** A slower handshake reply is reported as a network problem. This exceeds the round-trip limit, because a starting node is slower. */
@@ -54,7 +55,8 @@ public final class Cluster extends VerticleBase {
     private final Member self;
     private final int shardCount;
     private final boolean hasOwnCertificates;
-    private final Membership membership;
+    private final NodeClocks clocks;
+    private final MemberSource membership;
     private final NodeBus bus;
     private final Supplier<Map<Integer, ReplicaStatus>> replicas;
     private final LongSupplier trustedMillis;
@@ -62,6 +64,7 @@ public final class Cluster extends VerticleBase {
     private final ClusterState state;
     private final int beginSize;
     private final String loopbackProblem;
+    private final boolean mayOverlookOthers;
     private volatile Map<String, Member> membersByName = Map.of();
     private volatile ClusterMap map = ClusterMap.EMPTY;
     private volatile ClusterHealth health = ClusterHealth.UNKNOWN;
@@ -87,7 +90,8 @@ public final class Cluster extends VerticleBase {
     public Cluster(
             Member self,
             Config config,
-            Membership membership,
+            NodeClocks clocks,
+            MemberSource membership,
             NodeBus bus,
             Map<Integer, StoredBootstrap> storedBootstraps,
             Supplier<Map<Integer, ReplicaStatus>> replicas,
@@ -96,6 +100,7 @@ public final class Cluster extends VerticleBase {
         this.self = self;
         this.shardCount = config.cluster().shards();
         this.hasOwnCertificates = config.cluster().tls().isSet();
+        this.clocks = clocks;
         this.membership = membership;
         this.bus = bus;
         this.replicas = replicas;
@@ -104,9 +109,9 @@ public final class Cluster extends VerticleBase {
         this.duplicateNames = new DuplicateNames(membership::addressOf);
         MemberAddresses addresses = new MemberAddresses(config.cluster());
         this.beginSize = addresses.beginSize();
+        this.mayOverlookOthers = beginSize == 1 && addresses.hasOpenName();
         this.loopbackProblem = addresses.loopbackProblem();
-        this.state = new ClusterState(
-                self, config, beginSize, storedBootstraps, () -> ShardBootstrap.newId(System.currentTimeMillis()));
+        this.state = new ClusterState(self, config, beginSize, storedBootstraps, () -> ShardBootstrap.newId(clocks));
     }
 
     @Override
@@ -114,9 +119,12 @@ public final class Cluster extends VerticleBase {
         if (!loopbackProblem.isEmpty()) {
             LogEvent.LISTENS_ON_LOOPBACK.log(LOG, "why", loopbackProblem);
         }
+        if (mayOverlookOthers) {
+            LogEvent.BEGINS_ALONE.log(LOG);
+        }
         bus.registerMember(context, this::onReport);
         membership.listen(context, each -> bus.pulses().isPresent(NodeBus.addressOf(each.id())), this::onMembers);
-        new AlignedTimers(vertx, BootClock.SYSTEM).schedulePeriodic(REPORT_PERIOD_MILLIS, this::tick);
+        new AlignedTimers(vertx, clocks.nanos()).schedulePeriodic(REPORT_PERIOD_MILLIS, this::tick);
         return Future.succeededFuture();
     }
 
@@ -175,9 +183,9 @@ public final class Cluster extends VerticleBase {
 
     /** The {@link Member#stateId} of each present node by its name, including this node. */
     public Map<String, String> stateIds() {
-        return membersByName.entrySet().stream()
-                .collect(Collectors.toUnmodifiableMap(
-                        Map.Entry::getKey, each -> each.getValue().stateId()));
+        Map<String, String> stateIds = new TreeMap<>();
+        membersByName.forEach((name, member) -> stateIds.put(name, member.stateId()));
+        return stateIds;
     }
 
     /** @return the address of the node with this {@link Member#stateId}, or null if it is not present */
@@ -199,16 +207,13 @@ public final class Cluster extends VerticleBase {
         return isSelfDraining;
     }
 
-    /** Sets whether the disk of this node has space and answers. Another node should lead its shards otherwise. */
+    /** Sets whether the disk of this node has space and is fast enough. Another node should lead its shards otherwise. */
     public void setDiskFit(boolean isFit) {
         isDiskFit = isFit;
     }
 
-    /** Whether the node of this name should not lead, because it drains, or its disk is full or does not answer. It may be this node. */
-    public boolean isUnfitToLead(String node) {
-        return node.equals(self.name())
-                ? isSelfDraining || !isDiskFit || map.isLeaving(node)
-                : map.unfitNodes().contains(node);
+    private boolean isSelfUnfit() {
+        return isSelfDraining || !isDiskFit || map.isLeaving(self.name());
     }
 
     /** A likely fault of the network between the nodes, for the operator; empty if none is known. */
@@ -226,7 +231,7 @@ public final class Cluster extends VerticleBase {
      * but a member that runs the previous release admits both them and this node. This node then stays inactive.
      */
     public String olderFormat() {
-        List<String> older = olderNodes.isEmpty() ? membership.authenticator().olderPeers() : olderNodes;
+        List<String> older = olderNodes.isEmpty() ? membership.olderPeers() : olderNodes;
         if (!older.isEmpty() && !bus.liveNodes().hasQuorum()) {
             return "the nodes " + older;
         }
@@ -296,7 +301,7 @@ public final class Cluster extends VerticleBase {
     }
 
     private void tick() {
-        membership.authenticator().requireVersion(bus.shared().usedVersion());
+        membership.requireVersion(bus.shared().usedVersion());
         updateBootstraps();
         broadcastReport();
         networkProblem = findNetworkProblem();
@@ -323,7 +328,7 @@ public final class Cluster extends VerticleBase {
                             ? ", and that no node uses an expired or untrusted cluster.tlsCertificate"
                             : "");
         }
-        long replyMillis = membership.authenticator().replyMillis();
+        long replyMillis = membership.replyMillis();
         return replyMillis <= REPLY_MILLIS_MAX
                 ? ""
                 : "another node took " + replyMillis
@@ -340,7 +345,7 @@ public final class Cluster extends VerticleBase {
         if (!mayBegin()) {
             return;
         }
-        boolean isUnfit = isUnfitToLead(self.name());
+        boolean isUnfit = isSelfUnfit();
         for (Member member : members) {
             if (!member.equals(self)) {
                 String address = NodeBus.addressOf(member.id());
@@ -356,7 +361,8 @@ public final class Cluster extends VerticleBase {
      */
     private void updateBootstraps() {
         Set<Integer> previousShards = map.bootstraps().keySet();
-        map = state.onTick(BootClock.systemMillis(), replicas.get(), mayBegin());
+        state.setUnfit(self, isSelfUnfit());
+        map = state.onTick(clocks.monotonicMillis(), replicas.get(), mayBegin());
         health = state.health();
         updateLiveNodes();
         logLostShards(previousShards);

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +21,11 @@ import org.jspecify.annotations.Nullable;
  * @param groups the nodes that have a replica of each shard
  * @param nextNodes the nodes that should have one, according to the placement plan
  * @param leaders the leader of each shard that has one
- * @param unfitNodes the nodes that should not lead: they drain, leave, or have a full disk
+ * @param unfitNodes the nodes that should not lead: they drain or leave, or their disk is full or slow
+ * @param laggingVoters by each node that has reported recently, the voters that lag in any shard that it leads
  * @param unconfirmedShards the shards that this node must not serve as their only voter yet, because its disk may have been rolled back to
  *     a time before other voters joined; see {@link ShardLog#setMayServeAlone}
+ * @param rivals the shards that this node must not serve because a second cluster does, each with a node of that cluster
  */
 public record ClusterMap(
         List<ClusterNode> nodes,
@@ -33,7 +34,9 @@ public record ClusterMap(
         SortedMap<Integer, Set<String>> nextNodes,
         SortedMap<Integer, String> leaders,
         Set<String> unfitNodes,
-        Set<Integer> unconfirmedShards) {
+        Map<String, List<String>> laggingVoters,
+        Set<Integer> unconfirmedShards,
+        Map<Integer, String> rivals) {
 
     /** Leadership moves to a voter that leads at least this many fewer shards. */
     private static final int LEADERS_DIFFERENCE = 2;
@@ -45,7 +48,9 @@ public record ClusterMap(
             Collections.emptySortedMap(),
             Collections.emptySortedMap(),
             Set.of(),
-            Set.of());
+            Map.of(),
+            Set.of(),
+            Map.of());
 
     /**
      * A node that belongs to the cluster, and can have replicas.
@@ -77,8 +82,12 @@ public record ClusterMap(
     public void passPlanTo(int shard, ShardLog replica) {
         ShardBootstrap bootstrap = bootstraps.get(shard);
         if (bootstrap != null && bootstrap.id().equals(replica.bootstrapId())) {
-            replica.setMayServeAlone(!unconfirmedShards.contains(shard));
-            replica.onPlan(groupOf(shard), nextNodesOf(shard), leaders.containsKey(shard));
+            boolean isConfirmed = !unconfirmedShards.contains(shard);
+            // An only voter must keep the learners in its log, because they show that the cluster has other nodes.
+            boolean mayChange = isConfirmed || groupOf(shard).voters().size() > 1;
+            replica.setSuspended(rivals.containsKey(shard));
+            replica.setMayServeAlone(isConfirmed);
+            replica.onPlan(groupOf(shard), mayChange ? nextNodesOf(shard) : Set.of(), leaders.containsKey(shard));
         }
     }
 
@@ -133,24 +142,46 @@ public record ClusterMap(
         return missingNodes().stream().mapToInt(node -> shardsOf(node).size()).sum();
     }
 
+    /** The voters that are present and up to date, according to the shard's leader. Empty if there is no recent report from a leader. */
+    List<String> votersInSync(int shard) {
+        List<String> lagging = laggingVoters.get(leaders.getOrDefault(shard, ""));
+        return groupOf(shard).voters().stream()
+                .filter(voter -> lagging != null && !lagging.contains(voter) && isPresent(voter))
+                .toList();
+    }
+
+    private boolean isPresent(String node) {
+        return nodes.stream().anyMatch(each -> each.name().equals(node) && each.isPresent());
+    }
+
+    /** The voters that a shard can rely on. Only they are asked to lead, and only they count when another node wants to stop. */
+    public List<String> fitVoters(int shard) {
+        return votersInSync(shard).stream()
+                .filter(voter -> !unfitNodes.contains(voter))
+                .toList();
+    }
+
+    /** Whether there are several nodes, and all that are present are unfit. */
+    public boolean areAllNodesUnfit() {
+        return nodes.size() > 1
+                && nodes.stream().allMatch(each -> !each.isPresent() || unfitNodes.contains(each.name()));
+    }
+
     /**
      * The new leader for each shard that should change its leader. A leader stays unless it is unfit, or another voter leads at least two
      * fewer shards. The result is deterministic, so nodes that know the same leaders agree.
      *
      * <p>While a node with replicas is down, only unfit leaders change: that node's clients are busy reconnecting, and each change of
      * leader would add load, because all gateways resend their state.
-     *
-     * @param isFit whether the node of a name may lead
      */
-    public SortedMap<Integer, String> leaderTransfers(Predicate<String> isFit) {
+    public SortedMap<Integer, String> leaderTransfers() {
         Map<String, Integer> counts = leaderCounts();
-        Set<String> missing = missingNodes();
-        boolean isSettled = leaders.size() == groups.size() && missing.isEmpty();
+        boolean isSettled = leaders.size() == groups.size() && missingNodes().isEmpty();
         SortedMap<Integer, String> transfers = new TreeMap<>();
-        leaders.forEach((shard, leader) -> groupOf(shard).voters().stream()
-                .filter(voter -> isFit.test(voter) && !voter.equals(leader) && !missing.contains(voter))
+        leaders.forEach((shard, leader) -> fitVoters(shard).stream()
+                .filter(voter -> !voter.equals(leader))
                 .min(Comparator.comparing(voter -> counts.getOrDefault(voter, 0)))
-                .filter(voter -> !isFit.test(leader)
+                .filter(voter -> unfitNodes.contains(leader)
                         || (isSettled
                                 && counts.getOrDefault(leader, 0) - counts.getOrDefault(voter, 0)
                                         >= LEADERS_DIFFERENCE))
@@ -162,11 +193,14 @@ public record ClusterMap(
         return transfers;
     }
 
-    /** The voters of a shard, in ascending order of the number of shards that they lead. */
-    public List<String> votersByLeaders(int shard) {
+    /** Who can take over from a leader that is about to stop: fit voters before lagging ones, and then those that lead fewer shards. */
+    public List<String> successors(int shard) {
         Map<String, Integer> counts = leaderCounts();
+        List<String> fit = fitVoters(shard);
         return groupOf(shard).voters().stream()
-                .sorted(Comparator.comparing(node -> counts.getOrDefault(node, 0)))
+                .filter(node -> !unfitNodes.contains(node))
+                .sorted(Comparator.comparing((String node) -> !fit.contains(node))
+                        .thenComparing(node -> counts.getOrDefault(node, 0)))
                 .toList();
     }
 

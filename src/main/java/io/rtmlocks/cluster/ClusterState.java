@@ -39,7 +39,7 @@ public final class ClusterState {
     private final Roster roster;
     private final StatusExchange statusExchange = new StatusExchange();
     private final HealthExchange healthExchange = new HealthExchange();
-    private final Set<Member> drainingMembers = new HashSet<>();
+    private final Set<Member> unfitMembers = new HashSet<>();
     private final Map<Member, Integer> beginSizes = new HashMap<>();
     private int memberCount;
 
@@ -97,7 +97,7 @@ public final class ClusterState {
     public void onMembers(List<Member> members) {
         memberCount = members.size();
         beginSizes.keySet().retainAll(members);
-        drainingMembers.retainAll(members);
+        unfitMembers.retainAll(members);
         protocols.forEach(each -> each.onMembers(members));
         roster.onMembers(members);
         statusExchange.onMembers(members);
@@ -122,10 +122,15 @@ public final class ClusterState {
         }
         roster.onReport(report);
         healthExchange.onReport(report, hearsThisNode);
-        if (report.isDraining()) {
-            drainingMembers.add(report.member());
+        setUnfit(report.member(), report.isDraining());
+    }
+
+    /** @param member this node or another */
+    void setUnfit(Member member, boolean isUnfit) {
+        if (isUnfit) {
+            unfitMembers.add(member);
         } else {
-            drainingMembers.remove(report.member());
+            unfitMembers.remove(member);
         }
     }
 
@@ -169,6 +174,7 @@ public final class ClusterState {
         Map<Integer, Set<String>> stopped = new HashMap<>();
         Set<String> replicaNodes = new HashSet<>();
         Set<Integer> unconfirmedShards = new HashSet<>();
+        Map<Integer, String> rivals = new TreeMap<>();
         for (int shard = 0; shard < protocols.size(); shard++) {
             BootstrapProtocol protocol = protocols.get(shard);
             protocol.onTick(nowMillis, replicas.getOrDefault(shard, ReplicaStatus.NONE), conditions);
@@ -181,6 +187,10 @@ public final class ClusterState {
             if (!protocol.mayServeAlone()) {
                 unconfirmedShards.add(shard);
             }
+            String rival = protocol.rivalNode();
+            if (rival != null) {
+                rivals.put(shard, rival);
+            }
             Member leader = protocol.leader();
             if (leader != null) {
                 leaders.put(shard, leader.name());
@@ -190,8 +200,13 @@ public final class ClusterState {
         roster.onTick(nowMillis, replicaNodes);
         boolean mayMove = roster.hasQuorum() && protocols.stream().allMatch(BootstrapProtocol::mayChangeGroup);
         updatePlan(new PlanInput(roster.nodes(), groups, stopped, mayMove));
-        map = new ClusterMap(roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes(), unconfirmedShards);
-        health = healthExchange.onTick(nowMillis, self.name(), map, replicas.values());
+        Map<String, MemberReport.Health> healthByNode =
+                healthExchange.onTick(nowMillis, self.name(), replicas.values());
+        Map<String, List<String>> lagging = new HashMap<>();
+        healthByNode.forEach((node, each) -> lagging.put(node, each.laggingVoters()));
+        map = new ClusterMap(
+                roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes(), lagging, unconfirmedShards, rivals);
+        health = new HealthRules(self.name(), map, healthByNode).evaluate();
         return map;
     }
 
@@ -207,7 +222,7 @@ public final class ClusterState {
     }
 
     private Set<String> unfitNodes() {
-        return Stream.concat(drainingMembers.stream(), roster.leaving().stream())
+        return Stream.concat(unfitMembers.stream(), roster.leaving().stream())
                 .map(Member::name)
                 .collect(Collectors.toUnmodifiableSet());
     }

@@ -50,7 +50,8 @@ final class HealthExchange {
         }
     }
 
-    ClusterHealth onTick(long nowMillis, String self, ClusterMap map, Collection<ReplicaStatus> replicas) {
+    /** @return the health of this node, and of those with which it has recently exchanged reports in both directions */
+    Map<String, Health> onTick(long nowMillis, String self, Collection<ReplicaStatus> replicas) {
         tickMillis = nowMillis;
         List<String> lagging = replicas.stream()
                 .flatMap(each -> each.laggingVoters().stream())
@@ -62,6 +63,6 @@ final class HealthExchange {
         Map<String, Health> byNode = new HashMap<>();
         byMember.forEach((member, each) -> byNode.put(member.name(), each.health));
         byNode.put(self, own);
-        return new HealthRules(self, map, byNode).evaluate();
+        return byNode;
     }
 }

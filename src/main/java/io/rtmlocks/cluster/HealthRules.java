@@ -13,18 +13,27 @@ final class HealthRules {
     private final String self;
     private final ClusterMap map;
     private final Map<String, Health> byNode;
-    private final Set<String> missing;
 
     /** @param byNode the health of this node, and of those with which it has recently exchanged reports in both directions */
     HealthRules(String self, ClusterMap map, Map<String, Health> byNode) {
         this.self = self;
         this.map = map;
-        this.missing = map.missingNodes();
         this.byNode = Map.copyOf(byNode);
     }
 
     ClusterHealth evaluate() {
-        return new ClusterHealth(mostServedShards(), isConfirmed(), stopProblem());
+        String problem = stopProblem();
+        return new ClusterHealth(mostServedShards(), isConfirmed(), problem.isEmpty() ? "" : problem + unfitOthers());
+    }
+
+    private String unfitOthers() {
+        List<String> unfit = map.unfitNodes().stream()
+                .filter(node -> !node.equals(self))
+                .sorted()
+                .toList();
+        return unfit.isEmpty()
+                ? ""
+                : "; " + unfit + " do not count, because they are leaving, or their disk is slow or full";
     }
 
     private int mostServedShards() {
@@ -37,7 +46,7 @@ final class HealthRules {
 
     private boolean isConfirmed() {
         return map.shardsOf(self).stream()
-                .map(this::votersInSync)
+                .map(map::votersInSync)
                 .allMatch(voters -> voters.contains(self) && byNode.keySet().containsAll(voters));
     }
 
@@ -54,7 +63,7 @@ final class HealthRules {
                     + " nodes would be ready without this one, which is no quorum";
         }
         List<Integer> endangered = map.groups().keySet().stream()
-                .filter(shard -> votersInSync(shard).stream()
+                .filter(shard -> map.fitVoters(shard).stream()
                                 .filter(readyOthers::contains)
                                 .count()
                         <= map.groupOf(shard).voters().size() / 2)
@@ -62,13 +71,5 @@ final class HealthRules {
         return endangered.isEmpty()
                 ? ""
                 : "shards " + endangered + " would have no quorum of up-to-date replicas without this node";
-    }
-
-    /** The voters that are present and up to date, according to the shard's leader. Empty if there is no recent report from a leader. */
-    private List<String> votersInSync(int shard) {
-        Health leader = byNode.get(map.leaders().getOrDefault(shard, ""));
-        return map.groupOf(shard).voters().stream()
-                .filter(voter -> leader != null && !leader.laggingVoters().contains(voter) && !missing.contains(voter))
-                .toList();
     }
 }

@@ -87,6 +87,13 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
                         .anyMatch(each -> !isAlias(each) && (isOnlyEntry || !isOfThisMachine(each)));
     }
 
+    /** Whether {@code cluster.members} has a name that may later stand for more nodes. */
+    boolean hasOpenName() {
+        return cluster.members().stream()
+                .map(member -> member.substring(0, member.lastIndexOf(':')))
+                .anyMatch(host -> !HostAddress.isIpAddress(host) && !HostAddress.isLoopback(host));
+    }
+
     /** Explains that the node listens on a loopback address although its settings suggest several machines; empty if it does not. */
     String loopbackProblem() {
         String host = cluster.listenHost().isEmpty() ? cluster.host() : cluster.listenHost();

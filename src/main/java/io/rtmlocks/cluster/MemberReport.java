@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a member, which it sends periodically to each other one.
  *
  * @param shardStatuses always empty; components are encoded by position, so it cannot be removed
- * @param isDraining whether the member transfers its leadership, because it is about to stop or has a full disk
+ * @param isDraining whether the member transfers its leadership, because it is about to stop or its disk is full or slow
  * @param beginSize the number of nodes needed to form a new cluster, or 0 if the member only joins
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are being removed

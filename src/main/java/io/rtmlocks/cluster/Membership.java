@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * <p>If Hazelcast shuts itself down, the process ends. Otherwise the node would go on serving, but could never discover a node that starts
  * later.
  */
-public final class Membership {
+public final class Membership implements MemberSource {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
@@ -202,8 +202,8 @@ public final class Membership {
         }
     }
 
-    /** The host and port of a member, for the log. */
-    String addressOf(Member member) {
+    @Override
+    public String addressOf(Member member) {
         return directory
                 .entryOf(member)
                 .map(each -> HostAddress.withPort(
@@ -211,20 +211,27 @@ public final class Membership {
                 .orElse("gone");
     }
 
-    int versionOf(Member member) {
+    @Override
+    public int versionOf(Member member) {
         return directory.entryOf(member).map(HazelcastConfig::versionOf).orElse(FormatVersion.PREVIOUS);
     }
 
-    JoinAuthenticator authenticator() {
-        return authenticator;
+    @Override
+    public void requireVersion(int version) {
+        authenticator.requireVersion(version);
     }
 
-    /**
-     * Starts to follow the members. Call it once.
-     *
-     * @param hasPulse whether a member's heartbeats still arrive. If so, it stays present even if Hazelcast drops it
-     * @param listener called on the context with all members, the oldest first: now, and whenever a member joins or leaves
-     */
+    @Override
+    public List<String> olderPeers() {
+        return authenticator.olderPeers();
+    }
+
+    @Override
+    public long replyMillis() {
+        return authenticator.replyMillis();
+    }
+
+    @Override
     public void listen(Context context, Predicate<Member> hasPulse, Consumer<List<Member>> listener) {
         AlignedTimers timers = new AlignedTimers(context.owner(), BootClock.SYSTEM);
         context.runOnContext(v -> timers.schedulePeriodic(NodePulses.PERIOD_MILLIS, () -> update(hasPulse, listener)));

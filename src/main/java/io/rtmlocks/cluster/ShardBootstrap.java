@@ -2,11 +2,13 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
 import io.rtmlocks.wire.binary.BinaryCodecs;
 import io.rtmlocks.wire.binary.BinaryReader;
 import io.rtmlocks.wire.binary.BinaryWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -26,6 +28,9 @@ import java.util.stream.IntStream;
  * @param initialMembers the nodes that were up when the bootstrap was created; after a recovery, only the node with the copy
  */
 public record ShardBootstrap(String id, List<Member> initialMembers) {
+    static final Comparator<ShardBootstrap> OLDEST_FIRST =
+            Comparator.comparingLong(ShardBootstrap::beganUtcMillis).thenComparing(ShardBootstrap::id);
+
     private static final BinaryCodec<ShardBootstrap> CODEC = BinaryCodecs.of(ShardBootstrap.class);
     private static final char RECOVERED = '+';
     private static final char TIME = '@';
@@ -44,8 +49,9 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
     }
 
     /** A unique id that includes its creation time. */
-    public static String newId(long utcMillis) {
-        return UUID.randomUUID().toString() + TIME + utcMillis;
+    public static String newId(NodeClocks clocks) {
+        UUID unique = new UUID(clocks.random().nextLong(), clocks.random().nextLong());
+        return unique.toString() + TIME + clocks.utcMillis().getAsLong();
     }
 
     /** The bootstrap under which the shards recover from this member's copy. */
@@ -63,9 +69,13 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
      * after a restore by release 1.1.0.
      */
     boolean beganAfter(ShardBootstrap other) {
-        Matcher own = FIRST_TIME.matcher(id);
-        Matcher others = FIRST_TIME.matcher(other.id);
-        return own.lookingAt() && others.lookingAt() && Long.parseLong(own.group(1)) > Long.parseLong(others.group(1));
+        return other.beganUtcMillis() >= 0 && beganUtcMillis() > other.beganUtcMillis();
+    }
+
+    /** @return -1 if the id lacks a creation time */
+    private long beganUtcMillis() {
+        Matcher time = FIRST_TIME.matcher(id);
+        return time.lookingAt() ? Long.parseLong(time.group(1)) : -1;
     }
 
     /** Whether the shards were recovered from this node's copy. */

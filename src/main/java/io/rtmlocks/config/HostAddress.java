@@ -52,7 +52,7 @@ public final class HostAddress {
         }
     }
 
-    static boolean isIpAddress(String host) {
+    public static boolean isIpAddress(String host) {
         return IP_ADDRESS.matcher(host).matches();
     }
 

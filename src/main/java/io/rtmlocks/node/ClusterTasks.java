@@ -3,15 +3,13 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterMap;
-import io.rtmlocks.cluster.Membership;
+import io.rtmlocks.cluster.MemberSource;
 import io.rtmlocks.cluster.ShardBootstrap;
-import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.node.admin.AdminNode;
 import io.rtmlocks.shard.log.ReplicaStatus;
-import io.rtmlocks.shard.raft.RaftSettings;
 import io.rtmlocks.shard.raft.ReplicaStorage;
 import io.rtmlocks.shard.raft.ReplicatedLogFactory;
-import io.rtmlocks.support.time.NodeClocks;
+import io.rtmlocks.support.time.AlignedTimers;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
@@ -19,7 +17,9 @@ import io.vertx.core.Future;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,25 +33,25 @@ final class ClusterTasks {
     private static final int KEEP_STATE_RETRY_SECONDS = 10;
     private static final int MEMBERSHIP_INTERVAL_MILLIS = 500;
 
-    private final NodeParts node;
+    private final MemberParts node;
     private final Cluster cluster;
     private final LeaderBalancer leaderBalancer;
     private Future<Void> hosting = Future.succeededFuture();
-    private boolean wasDiskStalled;
+    private boolean wasUnfit;
 
-    ClusterTasks(NodeParts node, Membership membership) {
+    ClusterTasks(MemberParts node, MemberSource membership) {
         this.node = node;
-        DataFolder data = node.data();
         this.cluster = new Cluster(
                 node.self(),
                 node.config(),
+                node.clocks(),
                 membership,
                 node.bus(),
-                data == null ? Map.of() : data.storedBootstraps(),
+                node.storedBootstraps(),
                 node.shards()::replicas,
                 node.earlierGrants()::trustedMillis,
                 this::onBootstrap);
-        this.leaderBalancer = new LeaderBalancer(node, cluster::map, cluster::isUnfitToLead, cluster::isSelfDraining);
+        this.leaderBalancer = new LeaderBalancer(node, cluster);
     }
 
     /** The nodes of the cluster, as its operators see them. */
@@ -77,7 +77,7 @@ final class ClusterTasks {
      * leader adds it.
      */
     private void hostShards(ShardBootstrap bootstrap, BitSet bootstrappedShards) {
-        DataFolder data = node.data();
+        MemberStorage data = node.data();
         Map<Integer, ReplicaStorage> replicas = data == null ? Map.of() : data.replicas();
         ReplicatedLogFactory logFactory = new ReplicatedLogFactory(
                 bootstrap.id(),
@@ -85,11 +85,9 @@ final class ClusterTasks {
                 node.self().stateId(),
                 bootstrap::initialMembersOf,
                 cluster::addressOf,
-                RaftSettings.standard(HeapShares.current()
-                        .snapshotEveryBytes(
-                                node.config().cluster().shards(), RaftSettings.STANDARD.snapshotEveryBytes())),
+                node.raft(),
                 node.bus(),
-                NodeClocks.SYSTEM,
+                node.clocks(),
                 replicas::get,
                 bootstrap.encode());
         bootstrappedShards.stream().forEach(shard -> {
@@ -113,17 +111,13 @@ final class ClusterTasks {
 
     /** Stops the replicas, and backs up any stored state that their new Raft group would replace. Retries until that succeeds. */
     private Future<Void> keepState(ShardBootstrap bootstrap, BitSet bootstrappedShards, BitSet outdated) {
-        DataFolder data = node.data();
+        MemberStorage data = node.data();
         if (data == null) {
             return Future.succeededFuture();
         }
         return node.shards()
                 .stop(bootstrappedShards.stream())
-                .compose(v -> node.vertx().executeBlocking(() -> {
-                    data.recovery().prepare(bootstrap, bootstrappedShards, outdated);
-                    return true;
-                }))
-                .<Void>mapEmpty()
+                .compose(v -> data.prepare(bootstrap, bootstrappedShards, outdated))
                 .recover(failure -> {
                     Failures.endProcessIfError(failure);
                     LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
@@ -144,7 +138,7 @@ final class ClusterTasks {
     private long grantPauseMillis(ShardBootstrap bootstrap) {
         long waitSeconds = Math.max(
                 node.config().lockTable().ttlMaxSeconds(), node.config().data().waitAfterLossSeconds());
-        long nowUtcMillis = NodeClocks.SYSTEM.utcMillis().getAsLong();
+        long nowUtcMillis = node.clocks().utcMillis().getAsLong();
         return Math.max(0, bootstrap.recoveredUtcMillis() + TimeUnit.SECONDS.toMillis(waitSeconds) - nowUtcMillis);
     }
 
@@ -157,33 +151,47 @@ final class ClusterTasks {
     }
 
     void start() {
-        node.every(MEMBERSHIP_INTERVAL_MILLIS, this::updateShards);
-        node.every(DISK_INTERVAL_MILLIS, this::checkDisk);
-        node.every(LeaderBalancer.REBALANCE_INTERVAL_MILLIS, this::rebalance);
+        AlignedTimers timers = new AlignedTimers(node.vertx(), node.clocks().nanos());
+        timers.schedulePeriodic(MEMBERSHIP_INTERVAL_MILLIS, this::updateShards);
+        timers.schedulePeriodic(DISK_INTERVAL_MILLIS, this::checkDisk);
+        timers.schedulePeriodic(LeaderBalancer.REBALANCE_INTERVAL_MILLIS, this::rebalance);
     }
 
     private void updateShards() {
         Map<String, String> stateIds = cluster.stateIds();
         ClusterMap map = cluster.map();
         map.bootstraps().forEach(this::pauseGrants);
-        node.shards().forEach(shard -> {
-            shard.log().onMembershipChange(stateIds);
-            map.passPlanTo(shard.shard(), shard.log());
-        });
+        node.shards()
+                .callLogs((shard, log) -> {
+                    log.onMembershipChange(stateIds);
+                    map.passPlanTo(shard, log);
+                    return true;
+                })
+                .onFailure(FailureScope.TASK::report);
     }
 
     private void rebalance() {
-        cluster.setDiskFit(!node.isDiskFull() && !node.isDiskStalled());
         leaderBalancer.rebalance().onFailure(FailureScope.TASK::report);
     }
 
-    /** Transfers leadership to other nodes as soon as the disk stalls, because this node's entries may take long to become durable. */
+    /** Tells the cluster about the disk. Once this node counts as unfit, transfers leadership without waiting for the next round. */
     private void checkDisk() {
-        boolean isStalled = node.isDiskStalled();
-        if (isStalled && !wasDiskStalled) {
+        DiskState state = DiskState.of(node.data());
+        cluster.setDiskFit(state == DiskState.GOOD);
+        leaderBalancer.onDisk(state);
+        boolean isUnfit = cluster.map().unfitNodes().contains(node.self().name());
+        if (isUnfit && !wasUnfit) {
             rebalance();
         }
-        wasDiskStalled = isStalled;
+        wasUnfit = isUnfit;
+    }
+
+    /** A disk that takes seconds for each sync counts as stalled only if another node is fit to take over. */
+    DiskState diskState() {
+        MemberStorage data = node.data();
+        DiskState state = DiskState.of(data);
+        boolean isShared = data != null && data.isSlow() && cluster.map().areAllNodesUnfit();
+        return state == DiskState.STALLED && isShared ? DiskState.SLOW : state;
     }
 
     ServiceRules.Peers peers() {
@@ -198,6 +206,7 @@ final class ClusterTasks {
                 cluster.olderFormat(),
                 cluster.relayedNodes(),
                 cluster.wouldBeginSecondCluster(),
+                Set.copyOf(cluster.map().rivals().values()),
                 cluster.health());
     }
 
@@ -210,8 +219,8 @@ final class ClusterTasks {
     }
 
     /** Tells the cluster that this node is draining, hands the leadership of its shards to other nodes, and disconnects its clients. */
-    Future<Void> drain() {
+    Future<Void> drain(Supplier<Future<Void>> disconnectClients) {
         cluster.drain();
-        return leaderBalancer.drain();
+        return leaderBalancer.drain(disconnectClients);
     }
 }

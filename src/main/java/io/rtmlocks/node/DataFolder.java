@@ -31,6 +31,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -47,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * The folder {@code data.dir} of a node: the log of its shards, the key that signs resume tokens, and an id of its own. Deployed as a
  * verticle, so that it is closed with the node.
  */
-final class DataFolder extends VerticleBase {
+final class DataFolder extends VerticleBase implements MemberStorage {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataFolder.class);
 
@@ -72,7 +73,8 @@ final class DataFolder extends VerticleBase {
         ShardContents stored = nodeStorage.restore();
         this.state = readOrCreate(stored, config.cluster());
         checkState(disk, config.cluster());
-        this.recovery = new ReplicaRecovery(folder, newMember(config.node().name()), log, nodeStorage, replicas);
+        this.recovery = new ReplicaRecovery(
+                new SetAsideFolder(folder, log), newMember(config.node().name()), nodeStorage, replicas);
         if (state.isClusterMember()) {
             openReplicas(stored);
         }
@@ -205,12 +207,18 @@ final class DataFolder extends VerticleBase {
         return log.segmentBytes();
     }
 
-    /** Whether the disk hangs or takes seconds for each call, or has only just recovered from that. */
-    boolean isStalled() {
+    @Override
+    public boolean isStalled() {
         return log.status() == StorageStatus.STALLED;
     }
 
-    boolean isFull() {
+    @Override
+    public boolean isSlow() {
+        return listener.speed.isSlow();
+    }
+
+    @Override
+    public boolean isFull() {
         return log.status() == StorageStatus.FULL;
     }
 
@@ -235,8 +243,8 @@ final class DataFolder extends VerticleBase {
                 HeapShares.current().snapshotEveryBytes(state.shardCount(), SNAPSHOT_EVERY_BYTES_MAX));
     }
 
-    /** The stored replicas of a member of a cluster, by shard. */
-    Map<Integer, ReplicaStorage> replicas() {
+    @Override
+    public Map<Integer, ReplicaStorage> replicas() {
         return replicas;
     }
 
@@ -250,19 +258,34 @@ final class DataFolder extends VerticleBase {
         return recovery;
     }
 
+    @Override
+    public Future<Void> prepare(ShardBootstrap next, BitSet shards, BitSet outdated) {
+        return vertx.executeBlocking(() -> {
+                    recovery.prepare(next, shards, outdated);
+                    return true;
+                })
+                .mapEmpty();
+    }
+
     private void openReplicas(ShardContents nodeContents) throws StorageException {
         for (int shard = 0; shard < state.shardCount(); shard++) {
             replicas.put(shard, new ReplicaStorage(log, shard));
         }
         recovery.resume(nodeContents.state());
+        storedBootstraps.putAll(bootstrapsOf(replicas));
+    }
+
+    static Map<Integer, StoredBootstrap> bootstrapsOf(Map<Integer, ReplicaStorage> replicas) throws StorageException {
+        Map<Integer, StoredBootstrap> bootstraps = new HashMap<>();
         for (Map.Entry<Integer, ReplicaStorage> each : replicas.entrySet()) {
             ReplicaStorage replica = each.getValue();
             if (replica.bootstrap().length > 0) {
-                storedBootstraps.put(
+                bootstraps.put(
                         each.getKey(),
                         new StoredBootstrap(decodeBootstrap(replica.bootstrap()), replica.isVoter(), replica.group()));
             }
         }
+        return bootstraps;
     }
 
     static ShardBootstrap decodeBootstrap(byte[] stored) throws StorageException {
@@ -298,12 +321,19 @@ final class DataFolder extends VerticleBase {
 
     private static final class FolderListener implements StorageListener {
         private final Promise<Void> failed = Promise.promise();
+        private final DiskSpeed speed = new DiskSpeed(NodeClocks.SYSTEM::monotonicMillis);
         private volatile LongConsumer onSync = nanos -> {};
         private volatile long lastSnapshotNanos = System.nanoTime();
 
         @Override
         public void synced(int records, long syncNanos) {
+            probed(syncNanos);
             onSync.accept(syncNanos);
+        }
+
+        @Override
+        public void probed(long syncNanos) {
+            speed.onSync(TimeUnit.NANOSECONDS.toMillis(syncNanos));
         }
 
         @Override

@@ -17,6 +17,7 @@ import io.rtmlocks.shard.storage.RestoreFolders;
 import io.rtmlocks.shard.storage.ShardStorage;
 import io.rtmlocks.shard.storage.StorageException;
 import io.rtmlocks.shard.storage.StorageListener.StorageStatus;
+import io.rtmlocks.support.time.NodeClocks;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -173,7 +174,7 @@ public final class DataRestore {
         for (int i = 0; i < nodes.size(); i++) {
             members.add(new Member(nodes.get(i), states.get(i).folderId()));
         }
-        ShardBootstrap bootstrap = new ShardBootstrap(ShardBootstrap.newId(System.currentTimeMillis()), members);
+        ShardBootstrap bootstrap = new ShardBootstrap(ShardBootstrap.newId(NodeClocks.SYSTEM), members);
         try (RestoreFolders folders = new RestoreFolders()) {
             for (int i = 0; i < nodes.size(); i++) {
                 String node = nodes.get(i);

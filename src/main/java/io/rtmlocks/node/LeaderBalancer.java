@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterMap;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Spreads the leadership of shards evenly over the nodes that do not drain and whose disk is neither full nor stalled. A draining node (one
- * that is about to stop) hands each of its shards to any such node that has a voting replica. Can be called on any context.
- *
- * @param isUnfitToLead whether the node of this name should not lead; it may be this node
- * @param isDraining whether this node drains
+ * Spreads the leadership of shards evenly over the {@linkplain ClusterMap#fitVoters fit} replicas, and gives it up while this node is
+ * unfit. Can be called on any context.
  */
-record LeaderBalancer(
-        NodeParts node, Supplier<ClusterMap> map, Predicate<String> isUnfitToLead, BooleanSupplier isDraining) {
+final class LeaderBalancer {
 
     static final int REBALANCE_INTERVAL_MILLIS = 5_000;
 
@@ -26,11 +21,32 @@ record LeaderBalancer(
     private static final int CLIENT_DISCONNECT_MILLIS = 500;
     private static final int RETRY_MILLIS = 100;
 
+    /** Nodes notice the slowness of shared storage at different times. The first must not hand its shards to one that is just as slow. */
+    private static final int SLOW_DISK_WAIT_MILLIS = 5_000;
+
+    private final MemberParts node;
+    private final Cluster cluster;
+    private volatile DiskState disk = DiskState.GOOD;
+    private volatile long diskGoodAtMillis;
+
+    LeaderBalancer(MemberParts node, Cluster cluster) {
+        this.node = node;
+        this.cluster = cluster;
+        this.diskGoodAtMillis = node.clocks().monotonicMillis();
+    }
+
+    void onDisk(DiskState state) {
+        disk = state;
+        if (state == DiskState.GOOD) {
+            diskGoodAtMillis = node.clocks().monotonicMillis();
+        }
+    }
+
     /** Starts the transfers that are due, and returns their number. A transfer can fail, so callers repeat the call. */
     Future<Long> rebalance() {
-        Map<Integer, String> transfers = map.get().leaderTransfers(isUnfitToLead.negate());
+        Map<Integer, String> transfers = cluster.map().leaderTransfers();
         return node.shards()
-                .callAll(shard -> shard.transferLeadershipTo(nextLeaders(shard.shard(), transfers)))
+                .callLogs((shard, log) -> log.isLeader() && log.transferLeadershipTo(nextLeaders(shard, transfers)))
                 .map(transfersDue ->
                         transfersDue.stream().filter(isDue -> isDue).count());
     }
@@ -40,9 +56,9 @@ record LeaderBalancer(
      * meanwhile. Fails if this node still leads a shard that another node could lead. Call it once the node is marked as
      * draining.
      */
-    Future<Void> drain() {
+    Future<Void> drain(Supplier<Future<Void>> disconnectClients) {
         return transferLeadership(TRANSFER_TIMEOUT_MILLIS)
-                .transform(any -> node.gateways().drain())
+                .transform(any -> disconnectClients.get())
                 .compose(v -> transferLeadershipAfter(CLIENT_DISCONNECT_MILLIS, CLIENT_DISCONNECT_MILLIS));
     }
 
@@ -63,12 +79,22 @@ record LeaderBalancer(
 
     /** The nodes that are to lead the shard instead of this one, the best first. */
     private List<String> nextLeaders(int shard, Map<Integer, String> transfers) {
-        if (isDraining.getAsBoolean()) {
-            return map.get().votersByLeaders(shard).stream()
-                    .filter(isUnfitToLead.negate())
-                    .toList();
+        if (cluster.isSelfDraining()) {
+            return cluster.map().successors(shard);
         }
         String next = transfers.get(shard);
-        return next == null ? List.of() : List.of(next);
+        return next == null || staysDespiteDisk(shard) ? List.of() : List.of(next);
+    }
+
+    /** Without a fit majority, each commit waits for a slow disk whoever leads, and an election would only put locks at risk. */
+    private boolean staysDespiteDisk(int shard) {
+        if (disk != DiskState.SLOW && disk != DiskState.STALLED) {
+            return false;
+        }
+        ClusterMap map = cluster.map();
+        boolean isTooEarly =
+                disk == DiskState.SLOW && node.clocks().monotonicMillis() - diskGoodAtMillis < SLOW_DISK_WAIT_MILLIS;
+        return isTooEarly
+                || map.fitVoters(shard).size() <= map.groupOf(shard).voters().size() / 2;
     }
 }

@@ -109,7 +109,7 @@ public final class Node {
         try {
             DataFolder data = openData(config);
             if (!config.cluster().isSingleNode()) {
-                return join(options, config, demoNodes, data, earlierGrants(config, notes));
+                return join(options, config, demoNodes, data, earlierGrants(config, notes, NodeClocks.SYSTEM));
             }
             Vertx vertx = Vertx.vertx(options);
             return closeOnFailure(vertx, startAlone(vertx, config, data, notes));
@@ -163,7 +163,7 @@ public final class Node {
     }
 
     static Future<Node> startAlone(Vertx vertx, Config config, @Nullable DataFolder data, @Nullable Path notes) {
-        EarlierGrants grants = earlierGrants(config, notes);
+        EarlierGrants grants = earlierGrants(config, notes, NodeClocks.SYSTEM);
         return deploy(vertx, data)
                 .map(id -> NodeParts.of(NodeThreads.ofSingleNode(vertx), config, newMember(config), data, grants))
                 .compose(parts -> new Node(parts, null).serveAlone());
@@ -172,7 +172,7 @@ public final class Node {
     private static Future<Node> startMember(NodeParts parts, Membership.JoinedNode joined, DemoNodes demoNodes) {
         parts.gateways().setDemoNodes(demoNodes);
         joined.files().forEach(parts.files()::watch);
-        ClusterTasks tasks = new ClusterTasks(parts, joined.membership());
+        ClusterTasks tasks = new ClusterTasks(MemberParts.of(parts), joined.membership());
         return NodeThreads.startPulses(joined, parts.bus().pulses())
                 .compose(id -> new Node(parts, tasks).serveAsMember(tasks));
     }
@@ -217,7 +217,7 @@ public final class Node {
      *
      * @param folder the folder of that file, or null to keep none
      */
-    private static EarlierGrants earlierGrants(Config config, @Nullable Path folder) {
+    static EarlierGrants earlierGrants(Config config, @Nullable Path folder, NodeClocks clocks) {
         int port = config.http().port();
         if (folder == null || port == 0 || !config.data().dir().isEmpty()) {
             return EarlierGrants.NONE;
@@ -227,6 +227,7 @@ public final class Node {
                 Locale.ROOT, "rtm-locks-%s-%s-%d", user, config.node().name(), port);
         EarlierGrants grants = EarlierGrants.read(
                 folder.resolve(name),
+                clocks,
                 config.lockTable().ttlMaxSeconds(),
                 config.data().waitAfterLossSeconds());
         if (grants.trustedMillis() > 0) {
@@ -322,7 +323,7 @@ public final class Node {
     /** Drains the node but keeps its {@link EarlierGrants} file, because the replicas on this node go on applying grants. */
     private Future<Void> transferLeadership() {
         service.onDrain();
-        return clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain();
+        return clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain(parts.gateways()::drain);
     }
 
     /** Deletes the {@link EarlierGrants} file if no replica here can have an owned lock, so that the next process need not pause grants. */

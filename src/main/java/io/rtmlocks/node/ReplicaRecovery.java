@@ -4,32 +4,24 @@ package io.rtmlocks.node;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.shard.log.ReplayedTable;
 import io.rtmlocks.shard.raft.ReplicaStorage;
 import io.rtmlocks.shard.raft.ReplicaStorage.DiscardReason;
 import io.rtmlocks.shard.raft.StoredReplica;
-import io.rtmlocks.shard.storage.DurableLog;
-import io.rtmlocks.shard.storage.FolderBackup;
 import io.rtmlocks.shard.storage.ShardStorage;
 import io.rtmlocks.shard.storage.StorageException;
-import io.rtmlocks.shard.storage.StorageListener.StorageStatus;
-import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
 import io.rtmlocks.wire.binary.BinaryCodecs;
 import io.rtmlocks.wire.binary.BinaryReader;
 import io.rtmlocks.wire.binary.BinaryWriter;
-import java.nio.file.Path;
 import java.util.BitSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Backs up a node's stored state before a shard starts over under a new bootstrap, that is, as a new Raft group.
@@ -48,17 +40,13 @@ import org.slf4j.LoggerFactory;
  * and must be called while the replicas of those shards are stopped.
  */
 final class ReplicaRecovery {
-    /** The folder of the backups, in the data folder. */
-    static final String BACKUPS = "set-aside";
 
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
     private static final int NOTE_KEY = 1;
     private static final BinaryCodec<Note> NOTE = BinaryCodecs.of(Note.class);
     private static final byte[] NO_NOTE = {};
 
-    private final Path folder;
+    private final Backups backups;
     private final Member self;
-    private final DurableLog log;
     private final ShardStorage nodeStorage;
     private final Map<Integer, ReplicaStorage> replicas;
     private @Nullable Note unfinished;
@@ -70,12 +58,25 @@ final class ReplicaRecovery {
     @SuppressWarnings("ArrayRecordComponent") // stored, and never compared
     private record Note(byte[] bootstrap, byte[] shards, String backup) {}
 
+    /** The steps that need real files or another thread. All of them block. */
+    interface Backups {
+        /** Copies the data folder because these shards are about to be replaced, and returns the name of the durable copy. */
+        String create(BitSet replaced, Set<Integer> damagedShards) throws StorageException;
+
+        Backup open(String backup) throws StorageException;
+
+        /** Waits for writes to the data folder, and throws if its disk has failed. */
+        void await(CountDownLatch written) throws StorageException;
+    }
+
+    interface Backup {
+        ReplayedTable replay(int shard) throws StorageException;
+    }
+
     /** @param self this node. Only its name and the id of its data folder are used */
-    ReplicaRecovery(
-            Path folder, Member self, DurableLog log, ShardStorage nodeStorage, Map<Integer, ReplicaStorage> replicas) {
-        this.folder = folder;
+    ReplicaRecovery(Backups backups, Member self, ShardStorage nodeStorage, Map<Integer, ReplicaStorage> replicas) {
+        this.backups = backups;
         this.self = self;
-        this.log = log;
         this.nodeStorage = nodeStorage;
         this.replicas = replicas;
     }
@@ -126,11 +127,8 @@ final class ReplicaRecovery {
     private String backUp(BitSet replaced) throws StorageException {
         CountDownLatch synced = new CountDownLatch(1);
         nodeStorage.whenDurable(synced::countDown);
-        await(synced);
-        String backup = String.valueOf(System.currentTimeMillis());
-        FolderBackup.create(folder, backups().resolve(backup), damagedShards());
-        LogEvent.DATA_SET_ASIDE.log(LOG, "shards", replaced, "backup", backups().resolve(backup));
-        return backup;
+        backups.await(synced);
+        return backups.create(replaced, damagedShards());
     }
 
     /** Repeats a restore that the last process did not complete. Call it before any replica starts. */
@@ -148,12 +146,11 @@ final class ReplicaRecovery {
     private void restore(Note note) throws StorageException {
         unfinished = note;
         ShardBootstrap bootstrap = DataFolder.decodeBootstrap(note.bootstrap);
-        List<StoredNode> backup = List.of(StoredNode.read(backups().resolve(note.backup)));
+        Backup backup = backups.open(note.backup);
         int[] shards = BitSet.valueOf(note.shards).stream().toArray();
         CountDownLatch written = new CountDownLatch(shards.length);
         for (int shard : shards) {
-            ShardCopy copy = ShardCopy.latest(ShardCopy.allIn(backup, shard), shard);
-            Snapshot table = copy.replay().afterRestoreAt(bootstrap.recoveredUtcMillis());
+            Snapshot table = backup.replay(shard).afterRestoreAt(bootstrap.recoveredUtcMillis());
             replica(shard).discard(DiscardReason.SET_ASIDE);
             StoredReplica.write(
                     replica(shard),
@@ -163,7 +160,7 @@ final class ReplicaRecovery {
                     table,
                     written::countDown);
         }
-        await(written);
+        backups.await(written);
         nodeStorage.saveState(NOTE_KEY, NO_NOTE);
         unfinished = null;
     }
@@ -174,25 +171,7 @@ final class ReplicaRecovery {
                 .collect(Collectors.toSet());
     }
 
-    private Path backups() {
-        return folder.resolve(BACKUPS);
-    }
-
     private ReplicaStorage replica(int shard) {
         return Objects.requireNonNull(replicas.get(shard));
-    }
-
-    /** Waits until the writes are durable, or the disk has failed. */
-    private void await(CountDownLatch written) throws StorageException {
-        try {
-            while (!written.await(1, TimeUnit.SECONDS)) {
-                if (log.status() == StorageStatus.FAILED || log.status() == StorageStatus.CLOSED) {
-                    throw new StorageException("the disk under " + folder + " failed: check it", null);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StorageException("interrupted while writing to " + folder, e);
-        }
     }
 }

@@ -3,7 +3,6 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
-import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
@@ -44,17 +43,18 @@ final class ServiceMonitor {
     private boolean isObserving;
 
     /** The time of the start, of the last observation, or of the beginning of the drain. */
-    private long changedMillis = nowMillis();
+    private long changedMillis;
 
     /** @param cluster null for a single node */
     ServiceMonitor(NodeParts node, @Nullable ClusterTasks cluster) {
         this.node = node;
         this.cluster = cluster;
+        this.changedMillis = nowMillis();
         this.rules = new ServiceRules(changedMillis);
     }
 
-    private static long nowMillis() {
-        return NodeClocks.SYSTEM.monotonicMillis();
+    private long nowMillis() {
+        return node.clocks().monotonicMillis();
     }
 
     /** @return completes when the node is ready for the first time */
@@ -131,7 +131,7 @@ final class ServiceMonitor {
 
     private ServiceRules.Observation observation(ShardHealth shards, boolean isLoading) {
         return new ServiceRules.Observation(
-                node.isDiskStalled(),
+                cluster == null ? DiskState.of(node.data()) : cluster.diskState(),
                 isLoading,
                 node.shards().stopped(),
                 node.gateways().lacksKeys(),

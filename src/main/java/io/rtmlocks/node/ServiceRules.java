@@ -54,7 +54,7 @@ final class ServiceRules {
      * @param grantPauseMillis how much longer grants are paused, because clients may still rely on grants that a shard has lost
      */
     record Observation(
-            boolean isDiskStalled,
+            DiskState disk,
             boolean isLoading,
             Set<Integer> stoppedShards,
             boolean lacksKeys,
@@ -82,6 +82,7 @@ final class ServiceRules {
      * @param olderFormat which nodes or shards are too old for this node; empty for none
      * @param relayedNodes those that this node reaches only through a third
      * @param listsOnlyItself whether {@code cluster.members} names none of the other nodes
+     * @param rivalNodes nodes of a second cluster, which serves instead of this one
      */
     record Peers(
             boolean hasQuorum,
@@ -94,11 +95,23 @@ final class ServiceRules {
             String olderFormat,
             Set<String> relayedNodes,
             boolean listsOnlyItself,
+            Set<String> rivalNodes,
             ClusterHealth health) {
 
         /** For a single node. */
         static final Peers NONE = new Peers(
-                true, false, Set.of(), Set.of(), true, true, "", "", Set.of(), false, ClusterHealth.SINGLE_NODE);
+                true,
+                false,
+                Set.of(),
+                Set.of(),
+                true,
+                true,
+                "",
+                "",
+                Set.of(),
+                false,
+                Set.of(),
+                ClusterHealth.SINGLE_NODE);
     }
 
     /** @param startMillis when the node started, on the same clock as the times that are passed to {@link #evaluate} */
@@ -163,7 +176,14 @@ final class ServiceRules {
         if (peers.isDuplicateName) {
             reasons.put(Condition.DUPLICATE_NAME, "another node has the same node.name");
         }
-        if (node.isDiskStalled) {
+        if (!peers.rivalNodes.isEmpty()) {
+            reasons.put(
+                    Condition.SECOND_CLUSTER,
+                    "this node and " + new TreeSet<>(peers.rivalNodes)
+                            + " began separate clusters, so this one has stopped serving, and its data is kept. To join the other cluster,"
+                            + " set cluster.size, and restart this node with an empty data folder");
+        }
+        if (node.disk == DiskState.STALLED) {
             reasons.put(Condition.DISK_STALLED, "the disk with data.dir is not responding");
         }
         if (!node.stoppedShards.isEmpty()) {
@@ -216,6 +236,11 @@ final class ServiceRules {
                     Condition.STATE_FULL,
                     node.shards.stateFull()
                             + " shards refuse requests that add state because their memory is used up: see 'users list'");
+        }
+        if (node.disk == DiskState.SLOW) {
+            reasons.put(
+                    Condition.DISK_SLOW,
+                    "the disk with data.dir is slow: its syncs take " + DiskSpeed.SLOW_MILLIS + " ms or more");
         }
         if (!node.peers.missingNodes.isEmpty()) {
             reasons.put(

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -26,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The shards that have a replica on this node. Can be called on any context. */
-public final class HostedShards {
+public final class HostedShards implements LocalReplicas {
 
     private final Vertx vertx;
     private final NodeBus bus;
@@ -60,11 +59,7 @@ public final class HostedShards {
         return limits;
     }
 
-    /**
-     * Replaces the replicas of these shards on this node by new ones.
-     *
-     * @param logFactory opens the logs of the new replicas
-     */
+    @Override
     public Future<Void> host(IntStream shards, ShardLog.Factory logFactory) {
         return Future.join(shards.mapToObj(shard -> host(shard, logFactory)).toList())
                 .mapEmpty();
@@ -79,7 +74,7 @@ public final class HostedShards {
         return deployment;
     }
 
-    /** Ends the replicas of these shards on this node, until they are hosted again. */
+    @Override
     public Future<Void> stop(IntStream shards) {
         return Future.join(shards.mapToObj(this::stop).toList()).mapEmpty();
     }
@@ -112,12 +107,9 @@ public final class HostedShards {
         return Future.all(callEach(shard -> true, call)).map(CompositeFuture::list);
     }
 
-    /** Calls each shard that has a replica here, on its context. */
-    public void forEach(Consumer<ShardVerticle> call) {
-        callEach(shard -> true, verticle -> {
-            FailureScope.TASK.run(() -> call.accept(verticle));
-            return true;
-        });
+    @Override
+    public <T> Future<List<T>> callLogs(BiFunction<Integer, ShardLog, T> call) {
+        return callAll(each -> call.apply(each.shard(), each.log()));
     }
 
     /** The shards whose replica on this node has stopped. */
@@ -128,7 +120,7 @@ public final class HostedShards {
                 .collect(Collectors.toSet());
     }
 
-    /** The replicas on this node, by shard. */
+    @Override
     public Map<Integer, ReplicaStatus> replicas() {
         Map<Integer, ReplicaStatus> replicas = new HashMap<>();
         verticles.forEach((shard, verticle) -> replicas.put(shard, verticle.replica()));

@@ -347,15 +347,6 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         return replica;
     }
 
-    /**
-     * Transfers leadership to the first of these nodes that can lead.
-     *
-     * @return whether this node leads, and one of them can
-     */
-    public boolean transferLeadershipTo(List<String> nodes) {
-        return log.isLeader() && log.transferLeadershipTo(nodes);
-    }
-
     public ShardCounts counts() {
         return leader == null
                 ? new ShardCounts(

@@ -76,6 +76,9 @@ public enum LogEvent {
     MEMBERS_INCOMPLETE(
             Level.WARN,
             "cluster.members names only this node: add the others, or it will begin a second cluster if it loses its data"),
+    BEGINS_ALONE(
+            Level.WARN,
+            "the name in cluster.members leads only to this node: if there are others, set cluster.size, or two may grant the same lock"),
     NODE_JOINED(Level.INFO, "a node joined the cluster"),
     NODE_LEFT(Level.WARN, "a node left the cluster or is unreachable"),
     DUPLICATE_NAME(Level.ERROR, "two nodes have the same node.name: the later one is ignored; stop it or rename it"),

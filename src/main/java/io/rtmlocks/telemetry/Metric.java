@@ -177,7 +177,7 @@ public enum Metric {
     DISK_STALLED(
             Kind.GAUGE,
             "rtm_disk_stalled",
-            "1 if the disk with data.dir is unresponsive or takes seconds per operation, which makes the node not ready"),
+            "1 if the disk with data.dir is unresponsive or takes seconds per operation"),
     DISK_SNAPSHOT_AGE(
             Kind.GAUGE, "rtm_disk_snapshot_age_seconds", "Time since the last snapshot of a shard, or since the start"),
 

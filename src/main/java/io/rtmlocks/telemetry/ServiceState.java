@@ -42,6 +42,7 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
         STARTING(Status.NOT_READY),
         UNRESPONSIVE(Status.NOT_READY),
         DUPLICATE_NAME(Status.NOT_READY),
+        SECOND_CLUSTER(Status.NOT_READY),
         DISK_STALLED(Status.NOT_READY),
         REPLICA_STOPPED(Status.NOT_READY),
         NO_QUORUM(Status.NOT_READY),
@@ -53,6 +54,7 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
         GRANTS_HELD(Status.LIMITED),
         DISK_FULL(Status.LIMITED),
         STATE_FULL(Status.LIMITED),
+        DISK_SLOW(Status.READY),
         UNDER_REPLICATED(Status.READY),
         MEMBERS_INCOMPLETE(Status.READY);
 

@@ -563,6 +563,7 @@ class ClusterStateTest {
                             0,
                             new Stub()
                                     .answer("bootstrapId", none -> id)
+                                    .run("setSuspended", given -> {})
                                     .run("setMayServeAlone", given -> {})
                                     .run("onPlan", given -> planned.add(id))
                                     .as(ShardLog.class));

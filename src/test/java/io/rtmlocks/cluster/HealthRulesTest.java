@@ -16,26 +16,31 @@ import org.junit.jupiter.api.Test;
 class HealthRulesTest {
 
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
-    private static final ClusterMap MAP = new ClusterMap(
-            NODES.stream()
-                    .map(name -> new ClusterMap.ClusterNode(name, "", true, false, false))
-                    .toList(),
-            Map.of(),
-            new TreeMap<>(Map.of(
-                    0,
-                    new ReplicaGroup(1, NODES.subList(0, 3), List.of()),
-                    1,
-                    new ReplicaGroup(1, NODES.subList(2, 5), List.of()))),
-            new TreeMap<>(),
-            new TreeMap<>(Map.of(0, "a", 1, "e")),
-            Set.of(),
-            Set.of());
 
+    private Set<String> unfit = Set.of();
     private final Map<String, Health> reports = new TreeMap<>(NODES.stream()
             .collect(Collectors.toMap(name -> name, name -> new Health(true, 2, List.of()))));
 
     private ClusterHealth healthOf(String node) {
-        return new HealthRules(node, MAP, reports).evaluate();
+        ClusterMap map = new ClusterMap(
+                NODES.stream()
+                        .map(name -> new ClusterMap.ClusterNode(name, "", true, false, false))
+                        .toList(),
+                Map.of(),
+                new TreeMap<>(Map.of(
+                        0,
+                        new ReplicaGroup(1, NODES.subList(0, 3), List.of()),
+                        1,
+                        new ReplicaGroup(1, NODES.subList(2, 5), List.of()))),
+                new TreeMap<>(),
+                new TreeMap<>(Map.of(0, "a", 1, "e")),
+                unfit,
+                reports.keySet().stream()
+                        .collect(Collectors.toMap(
+                                name -> name, name -> reports.get(name).laggingVoters())),
+                Set.of(),
+                Map.of());
+        return new HealthRules(node, map, reports).evaluate();
     }
 
     private List<String> stoppable() {
@@ -62,6 +67,15 @@ class HealthRulesTest {
         assertThat(stoppable()).containsExactly("b", "d", "e");
         assertThat(confirmed()).containsExactly("a", "c", "d", "e");
         assertThat(healthOf("c").stopProblem()).startsWith("shards [0] would have no quorum");
+    }
+
+    @Test
+    void nodeIsUnfit_theRestOfItsGroupMustNotStop_butItCanBecomeReady() {
+        unfit = Set.of("b");
+
+        assertThat(stoppable()).containsExactly("b", "d", "e");
+        assertThat(confirmed()).isEqualTo(NODES);
+        assertThat(healthOf("c").stopProblem()).contains("[b] do not count");
     }
 
     @Test

@@ -17,6 +17,10 @@ class LeaderTransfersTest {
 
     /** Node b leads all three shards. */
     private static ClusterMap mapWithout(String missingNode) {
+        return map(missingNode, Set.of(), List.of());
+    }
+
+    private static ClusterMap map(String missingNode, Set<String> unfit, List<String> lagging) {
         SortedMap<Integer, ReplicaGroup> groups = new TreeMap<>();
         SortedMap<Integer, String> leaders = new TreeMap<>();
         for (int shard = 0; shard < 3; shard++) {
@@ -26,22 +30,33 @@ class LeaderTransfersTest {
         List<ClusterMap.ClusterNode> nodes = NODES.stream()
                 .map(name -> new ClusterMap.ClusterNode(name, "", !name.equals(missingNode), false, false))
                 .toList();
-        return new ClusterMap(nodes, Map.of(), groups, new TreeMap<>(), leaders, Set.of(), Set.of());
+        return new ClusterMap(
+                nodes, Map.of(), groups, new TreeMap<>(), leaders, unfit, Map.of("b", lagging), Set.of(), Map.of());
     }
 
     @Test
     void allNodesAreUp_leadersAreSpread() {
-        assertThat(mapWithout("").leaderTransfers(node -> true).values()).containsExactly("a", "c");
+        assertThat(mapWithout("").leaderTransfers().values()).containsExactly("a", "c");
+    }
+
+    @Test
+    void voterLagsOrIsUnfit_itIsOfferedNothing() {
+        assertThat(map("", Set.of(), List.of("a")).leaderTransfers().values()).containsExactly("c");
+        assertThat(map("", Set.of("a"), List.of()).leaderTransfers().values()).containsExactly("c");
+    }
+
+    @Test
+    void leaderDrains_aLaggingVoterIsTheLastResort() {
+        assertThat(map("", Set.of("b"), List.of("a")).successors(0)).containsExactly("c", "a");
     }
 
     @Test
     void nodeIsDown_fitLeadersStay() {
-        assertThat(mapWithout("a").leaderTransfers(node -> true)).isEmpty();
+        assertThat(mapWithout("a").leaderTransfers()).isEmpty();
     }
 
     @Test
     void nodeIsDown_unfitLeaderHandsOverToOneThatIsUp() {
-        assertThat(mapWithout("a").leaderTransfers(node -> !node.equals("b")).values())
-                .containsExactly("c", "c", "c");
+        assertThat(map("a", Set.of("b"), List.of()).leaderTransfers().values()).containsExactly("c", "c", "c");
     }
 }

@@ -68,6 +68,13 @@ class MemberAddressesTest {
     }
 
     @Test
+    void nameThatCanGrow_isToldFromAFixedAddress() {
+        assertThat(of("192.0.2.1", "one:5701").hasOpenName()).isTrue();
+        assertThat(of("192.0.2.1", "192.0.2.1:5701").hasOpenName()).isFalse();
+        assertThat(of("127.0.0.1", "localhost:5701").hasOpenName()).isFalse();
+    }
+
+    @Test
     void nameWithSeveralAddresses_allOthersAreTried() {
         assertThat(of("one", "all:5701,unknown:5701").toTry())
                 .containsExactly("192.0.2.2:5701", "192.0.2.3:5701", "unknown:5701");

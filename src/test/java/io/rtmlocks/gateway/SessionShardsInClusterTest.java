@@ -70,11 +70,13 @@ class SessionShardsInClusterTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void requestThatACutOffNodeDeliversLate_isListedAtTheNextLogin(int node) {
+        // Both shards have one leader, so the node sends the request before it hears that the session has moved.
+        List<Integer> shards = cluster.shardsLedBy(0).subList(0, 2);
         TestClient first = cluster.login(2, "late");
-        acquire(first, 1);
+        acquire(first, shards.get(0));
         cluster.isolate(2, FAILOVER_MILLIS + 1_000);
-        first.send(
-                first.request("acquireLock", "channel", channelOf(4), "lockName", "l", "create", true, "retry", true));
+        first.send(first.request(
+                "acquireLock", "channel", channelOf(shards.get(1)), "lockName", "l", "create", true, "retry", true));
         cluster.runFor(FAILOVER_MILLIS);
         TestClient second = cluster.resume(0, first);
         assertThat(second.loginReply.getJsonArray("held")).hasSize(1);
@@ -82,7 +84,10 @@ class SessionShardsInClusterTest {
         cluster.runFor(FAILOVER_MILLIS);
 
         assertThat(cluster.resume(node, second).loginReply.getJsonArray("held")).hasSize(2);
-        assertThat(sessionsByShard()).containsExactly(0, 1, 0, 0, 1, 0, 0, 0);
+        assertThat(sessionsByShard())
+                .containsExactlyElementsOf(IntStream.range(0, SHARDS)
+                        .mapToObj(shard -> shards.contains(shard) ? 1 : 0)
+                        .toList());
     }
 
     @Test
@@ -118,6 +123,7 @@ class SessionShardsInClusterTest {
         cluster.runFor(FAILOVER_MILLIS);
         cluster.resume(1, first);
         assertThat(second.closeCode()).isEqualTo(4409);
+        cluster.settle();
 
         assertThat(cluster.resume(node, second).loginReply.getJsonArray("held")).hasSize(2);
     }

@@ -137,7 +137,7 @@ class FailingPartsTest {
         Config alone = Config.of(Map.of("cluster.port", port, "cluster.members", "127.0.0.1:" + port));
         Membership.JoinedNode joined =
                 Membership.join(self, alone.cluster(), new VertxOptions()).await();
-        ClusterTasks tasks = new ClusterTasks(partsOf(alone), joined.membership());
+        ClusterTasks tasks = new ClusterTasks(MemberParts.of(partsOf(alone)), joined.membership());
         failingMethod.set("ShardVerticle.start");
 
         try {
@@ -157,7 +157,7 @@ class FailingPartsTest {
                 .await();
         failingMethod.set("LocalLog.append");
 
-        parts.shards().forEach(shard -> shard.log().append("", new Command.Tick()));
+        parts.shards().callAll(shard -> shard.log().append("", new Command.Tick()));
 
         await().until(() -> exit.reasons().contains("the only replica of a shard has stopped"));
     }

@@ -2,9 +2,6 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.cluster.ClusterMap;
-import io.rtmlocks.cluster.Member;
-import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.GatewayVerticle;
 import io.rtmlocks.gateway.budget.Accounts;
@@ -14,57 +11,34 @@ import io.rtmlocks.node.admin.AdminNode;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.log.EarlierGrants;
-import io.rtmlocks.shard.webhook.WebhookEndpoint;
-import io.rtmlocks.shard.webhook.Webhooks;
-import io.rtmlocks.support.time.NodeClocks;
-import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The real parts of a {@link Node} that need neither threads nor sockets, made accessible to the simulator. */
 public final class NodeCore implements AdminNode {
 
     private final NodeParts parts;
-    private final Supplier<ClusterMap> map;
-    private final LeaderBalancer balancer;
+    private final ClusterTasks tasks;
+    private final ServiceMonitor service;
     private final NodeGauges gauges;
     private final Admin admin;
-    private boolean isDraining;
 
-    /** @param endpoints by the name of the webhook */
-    public NodeCore(
-            Vertx vertx,
-            NodeClocks clocks,
-            Config config,
-            Member self,
-            Supplier<ClusterMap> map,
-            Map<String, WebhookEndpoint> endpoints) {
-        NodeThreads threads = NodeThreads.ofSingleNode(vertx);
-        Function<Meters, Webhooks> webhooks = meters -> new Webhooks(endpoints, meters, clocks);
-        this.parts = NodeParts.of(threads, clocks, config, self, null, EarlierGrants.NONE, webhooks);
-        this.map = map;
-        this.balancer = new LeaderBalancer(parts, map, this::isUnfitToLead, this::isDraining);
-        this.gauges = new NodeGauges(parts, null, () -> ServiceState.READY);
-        this.admin = new Admin(vertx, config, this, parts.bus(), parts.shards(), clocks);
+    NodeCore(NodeParts parts, ClusterTasks tasks) {
+        this.parts = parts;
+        this.tasks = tasks;
+        this.service = new ServiceMonitor(parts, tasks);
+        this.gauges = new NodeGauges(parts, tasks.cluster(), service::state);
+        this.admin = new Admin(parts.vertx(), parts.config(), this, parts.bus(), parts.shards(), parts.clocks());
     }
 
-    private boolean isUnfitToLead(String node) {
-        return node.equals(parts.self().name())
-                ? isDraining
-                : map.get().unfitNodes().contains(node);
-    }
-
-    public Future<Void> start() {
-        parts.every(LeaderBalancer.REBALANCE_INTERVAL_MILLIS, balancer::rebalance);
+    Future<Void> start() {
+        parts.every(EarlierGrants.TOUCH_INTERVAL_MILLIS, parts.earlierGrants()::touch);
         return parts.gateways()
                 .deploy()
                 .compose(id -> admin.start())
-                .compose(v -> parts.gateways().listen(() -> ServiceState.READY));
+                .compose(v -> parts.gateways().listen(service::state))
+                .compose(v -> service.start());
     }
 
     public NodeBus bus() {
@@ -94,14 +68,14 @@ public final class NodeCore implements AdminNode {
                 .map(v -> Scrape.parse(parts.metrics().scrape()));
     }
 
-    public boolean isDraining() {
-        return isDraining;
+    public ServiceState state() {
+        return service.state();
     }
 
     @Override
     public Future<Void> drain() {
-        isDraining = true;
-        return balancer.drain();
+        service.onDrain();
+        return tasks.drain(parts.gateways()::drain);
     }
 
     @Override
@@ -116,7 +90,7 @@ public final class NodeCore implements AdminNode {
 
     @Override
     public Future<Status> status() {
-        return Future.succeededFuture(new Status("", "", "", ServiceState.READY, 0, 0));
+        return Future.succeededFuture(new Status("", "", "", state(), 0, 0));
     }
 
     @Override

@@ -233,7 +233,7 @@ class ReplicaRecoveryTest {
     }
 
     private Path onlyBackup() throws IOException {
-        try (Stream<Path> backups = Files.list(folder.resolve(ReplicaRecovery.BACKUPS))) {
+        try (Stream<Path> backups = Files.list(folder.resolve(SetAsideFolder.NAME))) {
             List<Path> all = backups.toList();
             assertThat(all).hasSize(1);
             return all.get(0);

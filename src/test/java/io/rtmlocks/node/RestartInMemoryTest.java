@@ -40,10 +40,16 @@ class RestartInMemoryTest {
     }
 
     private RunningNode startNode() {
+        return startNode(0);
+    }
+
+    private RunningNode startNode(int waitAfterLossSeconds) {
         return RunningNode.startedBy(
                 (vertx, config) -> Node.startAlone(vertx, config, null, notes),
                 "http.port",
                 String.valueOf(port),
+                "data.waitAfterLossSeconds",
+                String.valueOf(waitAfterLossSeconds),
                 "lock.ttlMinSeconds",
                 "1",
                 "lock.ttlDefaultSeconds",
@@ -92,6 +98,19 @@ class RestartInMemoryTest {
         JsonObject refusal = acquire(node.login("bob"));
         assertThat(refusal.getInteger("errorCode")).isEqualTo(-14007);
         assertThat(refusal.getString("reason")).contains("restarted");
+    }
+
+    @Test
+    void waitAfterLossIsSet_theWaitOutlastsEveryTtl() {
+        acquire(node.login("alice"));
+        node.close();
+        node = startNode(3_600);
+
+        JsonObject health = new JsonObject(get(node.node().managementPort(), "/health/ready"));
+
+        assertThat(health.getJsonArray("problems").getJsonObject(0).getLong("remainingMs"))
+                .isGreaterThan(3_000_000);
+        assertThat(acquire(node.login("bob")).getInteger("errorCode")).isEqualTo(-14007);
     }
 
     /** Fails unless the status is 200. */

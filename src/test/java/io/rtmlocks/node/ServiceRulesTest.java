@@ -33,7 +33,8 @@ class ServiceRulesTest {
     private static final ClusterHealth CONFIRMED = new ClusterHealth(4, true, "");
     private static final Observation HEALTHY = member(true, true, true, Set.of());
     private static final Observation WITHOUT_QUORUM = member(false, true, true, Set.of());
-    private static final Observation LOADING = new Observation(false, true, Set.of(), false, GOOD, 0, HEALTHY.peers());
+    private static final Observation LOADING =
+            new Observation(DiskState.GOOD, true, Set.of(), false, GOOD, 0, HEALTHY.peers());
 
     private final ServiceRules rules = new ServiceRules(0);
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -43,12 +44,30 @@ class ServiceRulesTest {
 
     private static Observation member(boolean hasQuorum, boolean hasBegun, boolean isVoting, Set<String> missing) {
         Peers peers = new Peers(
-                hasQuorum, false, Set.of("b", "a"), missing, hasBegun, isVoting, "", "", Set.of(), false, CONFIRMED);
-        return new Observation(false, false, Set.of(), false, GOOD, 0, peers);
+                hasQuorum,
+                false,
+                Set.of("b", "a"),
+                missing,
+                hasBegun,
+                isVoting,
+                "",
+                "",
+                Set.of(),
+                false,
+                Set.of(),
+                CONFIRMED);
+        return new Observation(DiskState.GOOD, false, Set.of(), false, GOOD, 0, peers);
     }
 
     private static Observation alone(boolean isDiskStalled, ShardHealth shards, long grantPauseMillis) {
-        return new Observation(isDiskStalled, false, Set.of(), false, shards, grantPauseMillis, Peers.NONE);
+        return new Observation(
+                isDiskStalled ? DiskState.STALLED : DiskState.GOOD,
+                false,
+                Set.of(),
+                false,
+                shards,
+                grantPauseMillis,
+                Peers.NONE);
     }
 
     @BeforeEach
@@ -75,17 +94,31 @@ class ServiceRulesTest {
                 Status.NOT_READY,
                 "waiting for the other nodes; present so far: [a, b]");
         Peers withOlderNode = new Peers(
-                false, false, Set.of("a"), Set.of("b"), true, true, "", "the nodes [b]", Set.of(), false, CONFIRMED);
+                false,
+                false,
+                Set.of("a"),
+                Set.of("b"),
+                true,
+                true,
+                "",
+                "the nodes [b]",
+                Set.of(),
+                false,
+                Set.of(),
+                CONFIRMED);
         expect(
-                new Observation(false, false, Set.of(), false, GOOD, 0, withOlderNode),
+                new Observation(DiskState.GOOD, false, Set.of(), false, GOOD, 0, withOlderNode),
                 Status.NOT_READY,
                 "the nodes [b] are too old; a rolling upgrade starts from format " + FormatVersion.PREVIOUS);
         expect(member(true, true, false, Set.of()), Status.NOT_READY, "catching up with the other nodes");
         expect(alone(false, new ShardHealth(4, 3, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
         expect(alone(true, FULL, 1), Status.NOT_READY, "the disk with data.dir is not responding");
-        expect(new Observation(false, false, Set.of(), true, GOOD, 0, Peers.NONE), Status.NOT_READY, "auth.keysUrl");
         expect(
-                new Observation(false, true, Set.of(3, 1), false, GOOD, 0, WITHOUT_QUORUM.peers()),
+                new Observation(DiskState.GOOD, false, Set.of(), true, GOOD, 0, Peers.NONE),
+                Status.NOT_READY,
+                "auth.keysUrl");
+        expect(
+                new Observation(DiskState.GOOD, true, Set.of(3, 1), false, GOOD, 0, WITHOUT_QUORUM.peers()),
                 Status.NOT_READY,
                 "the replicas of shards [1, 3] have stopped, and their data is kept");
         assertThat(evaluateFor(HEALTHY, INTERVAL_MILLIS)).isEqualTo(ServiceState.READY);
@@ -121,8 +154,20 @@ class ServiceRulesTest {
 
     private static Observation serving(int shards, ClusterHealth health, String... relayedNodes) {
         Peers peers = new Peers(
-                true, false, Set.of("a", "b"), Set.of(), true, true, "", "", Set.of(relayedNodes), false, health);
-        return new Observation(false, false, Set.of(), false, new ShardHealth(shards, 4 - shards, 0, 0), 0, peers);
+                true,
+                false,
+                Set.of("a", "b"),
+                Set.of(),
+                true,
+                true,
+                "",
+                "",
+                Set.of(relayedNodes),
+                false,
+                Set.of(),
+                health);
+        return new Observation(
+                DiskState.GOOD, false, Set.of(), false, new ShardHealth(shards, 4 - shards, 0, 0), 0, peers);
     }
 
     @Test
@@ -242,10 +287,11 @@ class ServiceRulesTest {
 
     @Test
     void grownClusterListsOnlyThisNode_nodeIsReadyAndWarns() {
-        Peers peers = new Peers(true, false, Set.of("a", "b"), Set.of(), true, true, "", "", Set.of(), true, CONFIRMED);
+        Peers peers = new Peers(
+                true, false, Set.of("a", "b"), Set.of(), true, true, "", "", Set.of(), true, Set.of(), CONFIRMED);
 
         expect(
-                new Observation(false, false, Set.of(), false, HEALTHY.shards(), 0, peers),
+                new Observation(DiskState.GOOD, false, Set.of(), false, HEALTHY.shards(), 0, peers),
                 Status.READY,
                 "cluster.members names only this node");
     }

@@ -88,6 +88,18 @@ class StalledDiskNodeTest {
     }
 
     @Test
+    void idleNodeWithASlowDisk_saysSoAndStaysReady() throws Exception {
+        disk.setSyncMillis(700);
+
+        await().atMost(TIMEOUT).until(() -> get("/health/ready").body().contains("disk_slow"));
+
+        assertThat(get("/health/ready").statusCode()).isEqualTo(200);
+        assertThat(get("/metrics").body()).contains("rtm_condition{condition=\"disk_slow\"} 1");
+        assertThat(get("/admin/api/v1/nodes").body()).contains("the disk with data.dir is slow");
+        disk.setSyncMillis(0);
+    }
+
+    @Test
     void requestDuringTheStall_isExecutedWhenTheDiskAnswers() throws Exception {
         TestClient alice = node.login("alice");
         disk.setHanging(true);

@@ -19,7 +19,7 @@ final class ExceptionInjector {
     private final Simulation simulation;
     private final VirtualScheduler scheduler;
     private final SplittableRandom random;
-    private final Set<SimulatedNode> nodesWithStoppedReplica = new HashSet<>();
+    private final Set<ObservedNode> nodesWithStoppedReplica = new HashSet<>();
     private boolean isStopped;
 
     ExceptionInjector(Simulation simulation, VirtualScheduler scheduler, long seed) {
@@ -38,7 +38,7 @@ final class ExceptionInjector {
                 String name = simulation
                         .nodeNames()
                         .get(random.nextInt(simulation.nodeNames().size()));
-                SimulatedNode node = simulation.node(name);
+                ObservedNode node = simulation.node(name);
                 Site site = Site.values()[random.nextInt(Site.values().length)];
                 node.process().failurePoints().arm(site, () -> isFailing(node, site));
                 scheduleNext();
@@ -47,7 +47,7 @@ final class ExceptionInjector {
     }
 
     /** Like a crash, an exception that stops a replica must leave a majority. */
-    private boolean isFailing(SimulatedNode node, Site site) {
+    private boolean isFailing(ObservedNode node, Site site) {
         boolean stopsReplica = site == Site.ENTRY || FailurePoints.isInScopeOfReplica();
         if (random.nextInt(POINTS_PER_FAILURE) != 0 || (stopsReplica && !simulation.isHealthy())) {
             return false;

@@ -28,7 +28,7 @@ final class FaultInjector {
     private static final int POWER_CUTS_PERCENT = 40;
     private static final int LOAD_FAULT_MILLIS_MAX = 25_000;
     private static final int POWER_CUT_MILLIS = 50;
-    private static final int DRAIN_MILLIS_MIN = 1_400;
+    private static final int DRAIN_MILLIS_MIN = 100;
     private static final int DRAIN_MILLIS_MAX = 3_000;
     private static final long START_MILLIS = 2_000;
 
@@ -120,7 +120,7 @@ final class FaultInjector {
 
     /** Restarts some replicas of a running node. */
     private void restartReplicas(String node) {
-        SimulatedNode simulatedNode = simulation.node(node);
+        ObservedNode simulatedNode = simulation.node(node);
         if (simulation.isHealthy()) {
             simulatedNode
                     .process()
@@ -145,7 +145,7 @@ final class FaultInjector {
     /** Drains and restarts a node, as an operator does; some are killed while they close the connections. */
     private void drainAndRestart(String node) {
         if (simulation.isHealthy()) {
-            SimulatedNode simulatedNode = simulation.node(node);
+            ObservedNode simulatedNode = simulation.node(node);
             simulatedNode.drain();
             scheduler.after(random.nextInt(DRAIN_MILLIS_MIN, DRAIN_MILLIS_MAX), () -> {
                 if (simulation.isRunning(simulatedNode) && simulation.isHealthy()) {

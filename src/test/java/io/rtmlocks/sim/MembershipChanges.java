@@ -68,7 +68,7 @@ final class MembershipChanges {
     }
 
     /** Asks until the node has no replicas, then stops it. Gives up when it has started again meanwhile. */
-    private void remove(String name, SimulatedNode node) {
+    private void remove(String name, ObservedNode node) {
         if (simulation.node(name) != node || node.process().isDead()) {
             scheduleNext();
         } else if (simulation.hasReplicas(name)) {

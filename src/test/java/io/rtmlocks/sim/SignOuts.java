@@ -62,7 +62,7 @@ public final class SignOuts implements Invariant {
 
     private void atAnyNode(Consumer<GatewayUsers> action) {
         List<String> names = simulation.nodeNames();
-        SimulatedNode node = simulation.node(names.get(random.nextInt(names.size())));
+        ObservedNode node = simulation.node(names.get(random.nextInt(names.size())));
         if (simulation.versionOf(node.process().name()) >= UserBlock.SINCE) {
             node.process().run(() -> action.accept(node.users()));
         }

@@ -16,11 +16,11 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.shard.log.LoadedTable;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.raft.EffectiveGroup;
-import io.rtmlocks.shard.raft.ReplicaStorage;
 import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.sim.client.Client;
 import io.rtmlocks.sim.client.ClientLogins;
@@ -56,7 +56,6 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>First many faults happen. Then they end, and every request must get its reply.
  */
-public final class Simulation {
+public final class Simulation implements SimulatedNode.Surroundings {
 
     static final int SHARDS = 2;
 
@@ -113,12 +112,12 @@ public final class Simulation {
     private final boolean isElastic;
     private final Map<String, SimulatedDisk> disksByNode = new HashMap<>();
     private final Set<String> nodesWithoutPower = new HashSet<>();
-    private final Set<SimulatedNode> leavingNodes = new HashSet<>();
+    private final Set<ObservedNode> leavingNodes = new HashSet<>();
     private final SplittableRandom random;
     private final VirtualScheduler scheduler = new VirtualScheduler();
     private final Network network;
     private final List<CommittedHistory> histories = new ArrayList<>();
-    private final Map<String, SimulatedNode> nodesByName = new LinkedHashMap<>();
+    private final Map<String, ObservedNode> nodesByName = new LinkedHashMap<>();
     private final Map<String, Integer> startCounts = new HashMap<>();
     private final List<Client> clients = new ArrayList<>();
     private final List<Worker> workers = new ArrayList<>();
@@ -265,7 +264,7 @@ public final class Simulation {
     }
 
     private boolean needsRestart(String name) {
-        SimulatedNode node = nodesByName.get(name);
+        ObservedNode node = nodesByName.get(name);
         return node != null && (versionOf(name) < FormatVersion.CURRENT || node.isDraining());
     }
 
@@ -289,8 +288,8 @@ public final class Simulation {
         return millis > upgradedMillis;
     }
 
-    /** The {@link FormatVersion} that the node knows. */
-    int versionOf(String node) {
+    @Override
+    public int versionOf(String node) {
         return NODES.contains(node) && startCounts.getOrDefault(node, 1) == 1 ? firstVersion() : FormatVersion.CURRENT;
     }
 
@@ -344,7 +343,7 @@ public final class Simulation {
 
     /** Starts a node unless it runs. */
     public void start(String name) {
-        SimulatedNode former = nodesByName.get(name);
+        ObservedNode former = nodesByName.get(name);
         if (former != null && !former.process().isDead()) {
             return;
         }
@@ -357,22 +356,21 @@ public final class Simulation {
                 random.nextLong(-CLOCK_OFFSET_MILLIS_MAX, CLOCK_OFFSET_MILLIS_MAX),
                 START_UTC_MILLIS + random.nextLong(-500, 500));
         process.setFault(loadFault);
-        SimulatedNode node = new SimulatedNode(
+        ObservedNode node = new ObservedNode(
                 this,
                 process,
                 hasDisks ? "i1~" + number : "i" + number,
-                hasDisks ? replicas(process) : Map.of(),
+                hasDisks ? openFolder(process) : null,
                 new Random(random.nextLong()));
         nodesByName.put(name, node);
         node.start();
     }
 
-    private Map<Integer, ReplicaStorage> replicas(SimulatedProcess process) {
+    private SimulatedDataFolder openFolder(SimulatedProcess process) {
         SimulatedDisk disk = disksByNode.computeIfAbsent(process.name(), none -> new SimulatedDisk());
         disk.failReads(process::isReadFailing);
         Runnable kill = () -> kill(process.name());
-        SimulatedDataFolder folder = new SimulatedDataFolder(process, disk, new Random(random.nextLong()), kill, kill);
-        return IntStream.range(0, SHARDS).boxed().collect(Collectors.toMap(shard -> shard, folder::openReplica));
+        return new SimulatedDataFolder(process, disk, new Random(random.nextLong()), kill, kill);
     }
 
     boolean hasDisks() {
@@ -393,7 +391,7 @@ public final class Simulation {
 
     /** Cuts the power after a few more calls to the disk, or soon. What was not synced is lost, or a part of it. */
     void cutPower(String name) {
-        SimulatedNode node = node(name);
+        ObservedNode node = node(name);
         nodesWithoutPower.add(name);
         Objects.requireNonNull(disksByNode.get(name)).cutPowerAfter(random.nextInt(8));
         scheduler.after(random.nextInt(20), () -> {
@@ -426,11 +424,11 @@ public final class Simulation {
     }
 
     /** Whether this run of a node has not ended: the node was neither killed nor removed since. */
-    public boolean isRunning(SimulatedNode node) {
+    public boolean isRunning(ObservedNode node) {
         return nodesByName.get(node.process().name()) == node && !node.process().isDead();
     }
 
-    public SimulatedNode node(String name) {
+    public ObservedNode node(String name) {
         return Objects.requireNonNull(nodesByName.get(name));
     }
 
@@ -518,7 +516,7 @@ public final class Simulation {
     }
 
     /** An operator removes a node while its successor is out of reach. That asks for groups of two, which survive no loss. */
-    private boolean expectsTooFewNodes(SimulatedNode node) {
+    private boolean expectsTooFewNodes(ObservedNode node) {
         return node.cluster().map().nodes().stream()
                         .filter(each -> !each.isLeaving() && !leavingNodes.contains(nodesByName.get(each.name())))
                         .count()
@@ -564,8 +562,9 @@ public final class Simulation {
     }
 
     /** Routes a message between nodes. Messages of replicas can be lost, doubled and reordered. */
-    void routeMessage(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
-        for (SimulatedNode node : nodesByName.values()) {
+    @Override
+    public void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
+        for (ObservedNode node : nodesByName.values()) {
             if (node.platform().hasConsumer(address)
                     && !network.stalls(sender.process().name(), node.process().name(), address, message.length)) {
                 SimulatedProcess receiver = node.process();
@@ -586,8 +585,8 @@ public final class Simulation {
     }
 
     /** Whether both know what the other one's shards use. A node that was away when the others went on to a version stays out. */
-    private boolean isConnected(String sender, SimulatedNode receiver) {
-        SimulatedNode from = nodesByName.get(sender);
+    private boolean isConnected(String sender, ObservedNode receiver) {
+        ObservedNode from = nodesByName.get(sender);
         return from != null
                 && versionOf(sender) >= receiver.usedVersion()
                 && versionOf(receiver.process().name()) >= from.usedVersion();
@@ -619,10 +618,17 @@ public final class Simulation {
         }
     }
 
-    /** Sends a heartbeat to another node, also after its restart. */
-    void sendToNode(SimulatedProcess sender, String name, Consumer<SimulatedNode> message) {
+    @Override
+    public void sendToOthers(SimulatedProcess sender, Consumer<SimulatedNode> message) {
+        nodeNames().stream()
+                .filter(name -> !name.equals(sender.name()))
+                .forEach(name -> sendToNode(sender, name, message));
+    }
+
+    /** The message also arrives if the node restarts meanwhile. */
+    private void sendToNode(SimulatedProcess sender, String name, Consumer<SimulatedNode> message) {
         network.sendInOrder(sender.name(), name, () -> {
-            SimulatedNode node = nodesByName.get(name);
+            ObservedNode node = nodesByName.get(name);
             if (node != null && isConnected(sender.name(), node)) {
                 node.process().run(() -> message.accept(node));
             }

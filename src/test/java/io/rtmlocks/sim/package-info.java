@@ -10,6 +10,8 @@
  *   <li>{@code GroupScriptTest}: what the replicas of a shard do when a node returns, dies, leaves or is replaced.
  *   <li>{@code FailoverSimulationTest}: real clients keep their grants and places when one node is killed, frozen, unplugged or cut off.
  *   <li>{@code BrokenLinksTest}, {@code ElectionSimulationTest}: links that are cut or drop large packets; distant nodes and slow disks.
+ *   <li>{@code SlowGroupSimulationTest}, {@code SlowDiskSimulationTest}: progress while disks, links and processors take up to seconds.
+ *   <li>{@code GrantsAfterLossTest}: a cluster that has lost locks waits before it grants them again.
  *   <li>{@code PowerCutSimulationTest}: disks that lose or tear unsynced writes, and whose syncs fail.
  *   <li>{@code FailingCommandSimulationTest}, {@code ExceptionSimulationTest}, {@code FailureScopesTest}: unexpected exceptions, and what
  *       each one ends.
@@ -19,6 +21,8 @@
  *   <li>{@code LocksUnderPressureTest}: whatever keeps or frees a lock works while the disk, the state, a shard or the allowance is short.
  *   <li>{@code WorkCountsTest}, {@code IdleTrafficTest}: log commands, syncs, allocated bytes and traffic, compared with recorded figures.
  * </ul>
+ *
+ * <p>Every simulated member of a cluster is a {@code node.SimulatedNode}, which runs the real {@code Cluster} and {@code ClusterTasks}.
  *
  * <p>The lock table alone has {@code lock.LockTablePropertyTest} and its neighbours, the Java client has
  * {@code testing.ClientSimulationTest}, and {@code exec} has {@code cli.ExecSimulationTest}. Both clients must pass the scenarios in

@@ -4,7 +4,7 @@ package io.rtmlocks.shard.log;
 import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.support.time.BootClock;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.LogEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class EarlierGrants {
 
     /** For a node without an earlier process. */
-    public static final EarlierGrants NONE = new EarlierGrants(null, 0, 0, 0);
+    public static final EarlierGrants NONE = new EarlierGrants(null, NodeClocks.SYSTEM, 0, 0, 0);
 
     public static final long TOUCH_INTERVAL_MILLIS = 1_000;
 
@@ -49,19 +49,27 @@ public final class EarlierGrants {
     private static final Logger LOG = LoggerFactory.getLogger(EarlierGrants.class);
 
     private final @Nullable Path file;
+    private final NodeClocks clocks;
     private final long trustedMillisAtStart;
     private final long waitSecondsMin;
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** When this object was created, on a clock that is not affected by changes to the time of day. */
-    private final long startNanos = BootClock.SYSTEM.getAsLong();
+    private final long startNanos;
 
     private volatile long longestTtlSeconds;
     private boolean isUnwritable;
 
-    private EarlierGrants(@Nullable Path file, long trustedMillisAtStart, long longestTtlSeconds, long waitSecondsMin) {
+    private EarlierGrants(
+            @Nullable Path file,
+            NodeClocks clocks,
+            long trustedMillisAtStart,
+            long longestTtlSeconds,
+            long waitSecondsMin) {
         this.waitSecondsMin = waitSecondsMin;
         this.file = file;
+        this.clocks = clocks;
+        this.startNanos = clocks.nanos().getAsLong();
         this.trustedMillisAtStart = trustedMillisAtStart;
         this.longestTtlSeconds = longestTtlSeconds;
     }
@@ -73,16 +81,16 @@ public final class EarlierGrants {
      * @param ttlMaxSeconds the longest ttl that a lock may have
      * @param waitSecondsMin how long grants count as trusted even if every ttl is shorter
      */
-    public static EarlierGrants read(Path file, long ttlMaxSeconds, long waitSecondsMin) {
+    public static EarlierGrants read(Path file, NodeClocks clocks, long ttlMaxSeconds, long waitSecondsMin) {
         try {
             FileTime lastAlive = Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS);
             long ttlSeconds = Math.min(ttlMaxSeconds, readTtl(file));
-            long sinceMillis = Math.max(0, System.currentTimeMillis() - lastAlive.toMillis());
+            long sinceMillis = Math.max(0, clocks.utcMillis().getAsLong() - lastAlive.toMillis());
             long leftMillis = TimeUnit.SECONDS.toMillis(Math.max(ttlSeconds, waitSecondsMin))
                     + ALIVE_AFTER_TOUCH_MILLIS
                     - sinceMillis;
             if (ttlSeconds > 0 && leftMillis > 0) {
-                return new EarlierGrants(file, leftMillis, ttlSeconds, waitSecondsMin);
+                return new EarlierGrants(file, clocks, leftMillis, ttlSeconds, waitSecondsMin);
             }
             Files.delete(file);
         } catch (NoSuchFileException e) {
@@ -90,7 +98,7 @@ public final class EarlierGrants {
         } catch (IOException e) {
             LogEvent.EARLIER_GRANTS_UNKNOWN.log(LOG, "why", e);
         }
-        return new EarlierGrants(file, 0, 0, waitSecondsMin);
+        return new EarlierGrants(file, clocks, 0, 0, waitSecondsMin);
     }
 
     private static long readTtl(Path file) throws IOException {
@@ -107,7 +115,7 @@ public final class EarlierGrants {
 
     /** For how long no lock may be granted; 0 if locks may be granted now. */
     public long trustedMillis() {
-        long elapsedNanos = BootClock.SYSTEM.getAsLong() - startNanos;
+        long elapsedNanos = clocks.nanos().getAsLong() - startNanos;
         return Math.max(0, trustedMillisAtStart - TimeUnit.NANOSECONDS.toMillis(elapsedNanos));
     }
 
@@ -159,7 +167,8 @@ public final class EarlierGrants {
     public synchronized void touch() {
         try {
             if (file != null && longestTtlSeconds > 0 && !isUnwritable) {
-                Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis()));
+                Files.setLastModifiedTime(
+                        file, FileTime.fromMillis(clocks.utcMillis().getAsLong()));
             }
         } catch (IOException e) {
             report(e);

@@ -116,6 +116,9 @@ public interface ShardLog {
      */
     default void setMayServeAlone(boolean mayServe) {}
 
+    /** A suspended replica keeps its data, but neither serves clients nor replicates entries. */
+    default void setSuspended(boolean isSuspended) {}
+
     /** The id of the bootstrap (the initial configuration of the Raft group), or an empty string on a single node. */
     default String bootstrapId() {
         return "";

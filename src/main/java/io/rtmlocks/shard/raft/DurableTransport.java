@@ -10,17 +10,23 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.microraft.transport.Transport;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.telemetry.FailureScope;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends Raft messages to the other replicas. A message that reports a vote, a term or log entries is sent only once these are durable, so
  * that the replica still knows after a power cut what it has promised.
+ *
+ * <p>A follower that waits for a slow disk would look dead, and its leader would step down. It therefore repeats its previous response
+ * meanwhile. That promises nothing new: to Raft, it is a message that the network has duplicated.
  *
  * <p>MicroRaft tells each follower of each commit in a request of its own, which doubles the messages of an entry. Here the commit index
  * travels with the next entry or heartbeat. It does no harm that followers learn of commits later: only the leader replies to clients, and
@@ -34,7 +40,13 @@ final class DurableTransport implements Transport {
      */
     private static final long RECENT_MILLIS = TimeUnit.SECONDS.toMillis(RaftSettings.HEARTBEAT_PERIOD_SECONDS) / 5;
 
+    private static final long REPEAT_AFTER_MILLIS = Times.BUSY_REPLICA_MILLIS / 3;
+
+    /** After this time without a sync, the disk hangs, and the replica falls silent. */
+    private static final long REPEAT_UNTIL_MILLIS = 30_000;
+
     private final RaftPorts.Transport transport;
+    private final LongSupplier monotonicMillis;
     private final Supplier<RaftInternals> raft;
     private final Supplier<SpareFollower> spare;
     private final HeldMessages promises;
@@ -43,17 +55,22 @@ final class DurableTransport implements Transport {
     /** The followers that were sent entries recently, and when. */
     private final Map<RaftEndpoint, Long> entriesSentMillis = new HashMap<>();
 
+    private @Nullable SentResponse lastResponse;
+
+    private record SentResponse(int term, RaftEndpoint target, long atMillis, Runnable send) {}
+
     /**
      * @param whenDurable runs an action when everything that the replica has written is durable
      * @param mayServe false while the replica's data may be outdated, so that it must not overwrite the log of another replica
      */
     DurableTransport(
-            RaftPorts.Transport transport,
+            RaftPorts ports,
             Supplier<RaftInternals> raft,
             Supplier<SpareFollower> spare,
             Consumer<Runnable> whenDurable,
             BooleanSupplier mayServe) {
-        this.transport = transport;
+        this.transport = ports.transport();
+        this.monotonicMillis = ports.monotonicMillis();
         this.raft = raft;
         this.spare = spare;
         this.mayServe = mayServe;
@@ -76,18 +93,28 @@ final class DurableTransport implements Transport {
             return;
         }
         byte[] bytes = RaftMessageCodec.encode(withCommitIndex(message), transport.version());
-        if (isPromise(message)) {
-            promises.add(() -> transport.send((ReplicaEndpoint) target, bytes));
+        Runnable send = () -> transport.send((ReplicaEndpoint) target, bytes);
+        if (message instanceof AppendEntriesSuccessResponse || message instanceof AppendEntriesFailureResponse) {
+            promises.add(() -> {
+                lastResponse = new SentResponse(message.getTerm(), target, monotonicMillis.getAsLong(), send);
+                send.run();
+            });
+            repeatIfOverdue(target, message.getTerm());
+        } else if (message instanceof VoteRequest || message instanceof VoteResponse) {
+            promises.add(send);
         } else {
-            transport.send((ReplicaEndpoint) target, bytes);
+            send.run();
         }
     }
 
-    private static boolean isPromise(RaftMessage message) {
-        return message instanceof AppendEntriesSuccessResponse
-                || message instanceof AppendEntriesFailureResponse
-                || message instanceof VoteRequest
-                || message instanceof VoteResponse;
+    private void repeatIfOverdue(RaftEndpoint leader, int term) {
+        SentResponse last = lastResponse;
+        if (last != null && last.term == term && last.target.equals(leader)) {
+            long silentMillis = monotonicMillis.getAsLong() - last.atMillis;
+            if (silentMillis >= REPEAT_AFTER_MILLIS && silentMillis < REPEAT_UNTIL_MILLIS) {
+                last.send.run();
+            }
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.rtmlocks.shard.raft;
 
 import io.microraft.RaftEndpoint;
 import io.microraft.model.message.PreVoteRequest;
+import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.rtmlocks.bus.NodePulses;
@@ -56,7 +57,17 @@ final class PeerLiveness {
         this.timeoutMillis = settings.heartbeatTimeoutMillis();
     }
 
-    void onMessage(RaftMessage message) {
+    /**
+     * A voter asks for pre-votes until it hears the winner, which takes long over a slow link. The winner must not take that for a failure.
+     *
+     * @param isServing whether this replica leads, and has committed an entry in its term
+     */
+    void onMessage(RaftMessage message, boolean isServing) {
+        if ((message instanceof PreVoteRequest || message instanceof PreVoteResponse)
+                && !raft.isFollower()
+                && !isServing) {
+            return;
+        }
         lastMessages.put(
                 message.getSender(),
                 new LastMessage(message.getTerm(), ports.monotonicMillis().getAsLong()));

@@ -31,6 +31,7 @@ import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteRequest;
+import io.microraft.model.message.VoteRequest;
 import io.microraft.report.RaftGroupMembers;
 import io.microraft.statemachine.StateMachine;
 import java.lang.reflect.Field;
@@ -218,6 +219,19 @@ final class RaftInternals {
 
     void forgetLeader() {
         node.leader(null);
+    }
+
+    /** Sends this candidate's vote request again, in the same term. */
+    void repeatVoteRequest() {
+        VoteRequest request = MODEL.createVoteRequestBuilder()
+                .setGroupId(node.getGroupId())
+                .setSender(node.getLocalEndpoint())
+                .setTerm(term())
+                .setLastLogTerm(lastTerm())
+                .setLastLogIndex(lastIndex())
+                .setSticky(true)
+                .build();
+        node.state().remoteVotingMembers().forEach(voter -> node.send(voter, request));
     }
 
     /** Does nothing while a pre-vote is under way. */

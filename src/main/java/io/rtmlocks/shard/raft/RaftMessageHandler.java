@@ -14,6 +14,7 @@ import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
+import io.microraft.model.message.VoteResponse;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
@@ -76,6 +77,8 @@ record RaftMessageHandler(
             candidacy.handle(request);
         } else if (message instanceof VoteRequest request) {
             candidacy.handle(request);
+        } else if (message instanceof VoteResponse response) {
+            candidacy.handle(response);
         } else {
             raft.node().handle(message);
         }

@@ -385,6 +385,13 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
     }
 
+    @Override
+    public void setSuspended(boolean isSuspended) {
+        if (log != null) {
+            log.setSuspended(isSuspended);
+        }
+    }
+
     private List<ReplicaEndpoint> initialMembers() {
         return ReplicaEndpoint.listOf(factory.initialMembers().apply(shard));
     }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * ELECTED  | a later term, or no quorum responds | FOLLOWER   |
  * LEADER   | append                              | LEADER     | ACCEPTED, or BUSY when too many commands are pending
  * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
- * LEADER   | it may no longer serve alone        | FOLLOWER   | as for a later term
+ * LEADER   | suspended, or may not serve alone   | FOLLOWER   | as for a later term
  * LEADER   | endTerm                             | FOLLOWER   | after a transfer of leadership, or a second
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
@@ -80,6 +80,7 @@ public final class ReplicatedLog {
     private final EntryBatcher batcher;
     private final SpareFollower spare;
     private final PeerLiveness liveness;
+    private final Candidacy candidacy;
     private final QuorumCheck quorumCheck;
     private final AppliedMark mark;
     private final EntryApplier applier;
@@ -90,6 +91,7 @@ public final class ReplicatedLog {
     private @Nullable ShardLogEntry firstBatchOfTerm;
     private boolean isFirstBatchApplied;
     private boolean mayServeAlone;
+    private boolean isSuspended;
     private List<Long> followerLags = List.of();
 
     /**
@@ -119,6 +121,7 @@ public final class ReplicatedLog {
                 settings.timeScale(),
                 this::flush,
                 () -> liveness().refresh(),
+                (nextTerm, timeoutMillis) -> candidacy().onCandidate(nextTerm, timeoutMillis),
                 this::halt);
         RaftStateStore store = storage == null ? null : new RaftStateStore(storage);
         BatchStateMachine entries = new BatchStateMachine();
@@ -126,8 +129,7 @@ public final class ReplicatedLog {
         this.raft = new RaftInternals(settings.nodeBuilder(self, initialMembers, store, restored)
                 .setGroupId(shard)
                 .setExecutor(executor)
-                .setTransport(new DurableTransport(
-                        ports.transport(), this::raft, this::spare, this::whenDurable, this::mayServe))
+                .setTransport(new DurableTransport(ports, this::raft, this::spare, this::whenDurable, this::mayServe))
                 .setStateMachine(entries)
                 .setRaftNodeReportListener(report -> executor.runOrHalt(() -> onReport(report)))
                 .setRandom(ports.random())
@@ -136,7 +138,7 @@ public final class ReplicatedLog {
         this.batcher = new EntryBatcher(raft.node(), settings, ports, executor, this::complete);
         this.spare = new SpareFollower(raft, settings, ports, executor);
         this.liveness = new PeerLiveness(raft, ports, settings, executor);
-        Candidacy candidacy = new Candidacy(raft, ports, settings, liveness);
+        this.candidacy = new Candidacy(raft, ports, settings, liveness, executor, this::whenDurable);
         this.messageHandler = new RaftMessageHandler(
                 raft,
                 candidacy,
@@ -171,6 +173,10 @@ public final class ReplicatedLog {
 
     private SpareFollower spare() {
         return spare;
+    }
+
+    private Candidacy candidacy() {
+        return candidacy;
     }
 
     private PeerLiveness liveness() {
@@ -246,7 +252,7 @@ public final class ReplicatedLog {
             RaftMessage message = RaftMessageCodec.decode(bytes);
             boolean isOfShard = message.getGroupId().equals(raft.node().getGroupId());
             if (isOfShard) {
-                liveness.onMessage(message);
+                liveness.onMessage(message, state == State.LEADER);
                 executor.execute(() -> messageHandler.handle(message));
             }
             return isOfShard;
@@ -297,8 +303,13 @@ public final class ReplicatedLog {
         executor.runUnlessStopped(this::updateServing);
     }
 
+    void setSuspended(boolean suspended) {
+        isSuspended = suspended;
+        executor.runUnlessStopped(this::updateServing);
+    }
+
     private boolean mayServe() {
-        return mayServeAlone || raft.voters().size() > 1;
+        return !isSuspended && (mayServeAlone || raft.voters().size() > 1);
     }
 
     private void updateServing() {
@@ -318,6 +329,9 @@ public final class ReplicatedLog {
         }
         if (report.getStatus() == RaftNodeStatus.TERMINATED) {
             onRemoved();
+        }
+        if (raft.leaderEndpoint() != null) {
+            candidacy.onLeaderKnown();
         }
         boolean isElected = report.getRole() == RaftRole.LEADER;
         if (isElected && state == State.FOLLOWER) {

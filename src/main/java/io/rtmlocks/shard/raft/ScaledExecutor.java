@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,25 +26,21 @@ final class ScaledExecutor implements RaftNodeExecutor {
 
     private static final int TASKS_PER_TURN_MAX = 1_000;
 
-    /** This many attempts of an election use the configured timeout. Later ones wait longer, in case voters are slow to respond. */
-    private static final int QUICK_ELECTION_ATTEMPTS = 2;
-
-    private static final int ELECTION_TIMEOUT_FACTOR_MAX = 6;
-
     private final RaftPorts.ShardExecutor executor;
     private final int timeScale;
     private final Runnable flushTask;
     private final Runnable beforePeriodicTask;
+    private final ObjLongConsumer<Runnable> electionTimer;
     private final Consumer<Throwable> halt;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private boolean isRunScheduled;
     private boolean isStopped;
     private long backdatedMillis;
-    private int failedElections;
 
     /**
      * @param flushTask replaces MicroRaft's flush task, which assumes that everything written is durable
      * @param beforePeriodicTask runs before each of the tasks in which MicroRaft checks for timeouts
+     * @param electionTimer gets the task that would start the next term of an election, and its delay in real milliseconds
      * @param halt stops the replica when a task fails, because that task might have had to schedule the next heartbeat or election
      */
     ScaledExecutor(
@@ -51,11 +48,13 @@ final class ScaledExecutor implements RaftNodeExecutor {
             int timeScale,
             Runnable flushTask,
             Runnable beforePeriodicTask,
+            ObjLongConsumer<Runnable> electionTimer,
             Consumer<Throwable> halt) {
         this.executor = executor;
         this.timeScale = timeScale;
         this.flushTask = flushTask;
         this.beforePeriodicTask = beforePeriodicTask;
+        this.electionTimer = electionTimer;
         this.halt = halt;
     }
 
@@ -123,24 +122,10 @@ final class ScaledExecutor implements RaftNodeExecutor {
                 runUnlessStopped(task);
             });
         } else if (RaftInternals.isElectionTimeout(task)) {
-            scheduleElectionTimeout(task, delayMillis);
+            electionTimer.accept(task, delayMillis);
         } else {
             executor.schedule(delayMillis, () -> runUnlessStopped(task));
         }
-    }
-
-    /**
-     * Schedules an election timeout that grows with the number of failed attempts. Unless the election is over, MicroRaft's task starts the
-     * next attempt and calls this method again, so {@code failedElections} is set only while that task runs.
-     */
-    private void scheduleElectionTimeout(Runnable task, long delayMillis) {
-        int attempt = failedElections + 1;
-        int factor = Math.min(ELECTION_TIMEOUT_FACTOR_MAX, 1 + Math.max(0, attempt - QUICK_ELECTION_ATTEMPTS));
-        executor.schedule(factor * delayMillis, () -> {
-            failedElections = attempt;
-            runUnlessStopped(task);
-            failedElections = 0;
-        });
     }
 
     void runUnlessStopped(Runnable task) {

@@ -11,8 +11,8 @@
  * follower counts as failed. A leader whose node refuses a connection counts as failed at once, and logins stop waiting for that node, but
  * clients of that node do not lose their locks any sooner. A follower can win the resulting election only if the other follower's
  * connection was refused too. While a leader's node sends pulses (the heartbeats between nodes), a gateway waits 3 s longer for the
- * leader's periodic announcement. An election that fails twice waits longer for each further attempt, up to 1.5 s, so that it ends even if
- * votes are slow. A leader never transfers its leadership to a follower that counts as failed.
+ * leader's periodic announcement. {@link Candidacy} lets an election take as long as its votes need.
+ * A leader never transfers its leadership to a follower that counts as failed.
  *
  * <p><b>Snapshots.</b> A snapshot is due after 2 MiB of entries or 8,000 entries, but not before the log takes half as much memory as the
  * last snapshot. Entries are discarded only when the snapshot is complete. When MicroRaft installs a leader's snapshot, it asks the store
@@ -54,8 +54,8 @@
  *   <li>{@link AppendRejection}: going back by only one entry after a rejected append request
  *   <li>{@link RaftInternals#run}: handlers and timers that swallow their exceptions; this calls a protected method
  *   <li>{@link QuorumCheck}: learners that count towards a leader's majority
- *   <li>{@link PeerLiveness}, {@link ScaledExecutor}: timeouts that mistake a busy replica for a dead one
- *   <li>{@link Candidacy}: split votes that repeat when disks or links are slow
+ *   <li>{@link PeerLiveness}: timeouts that mistake a busy replica for a dead one
+ *   <li>{@link Candidacy}: elections that never end when disks or links are slow
  *   <li>{@link SpareFollower}, {@link DurableTransport}: messages that a commit does not need
  *   <li>{@link MembershipRepair}: a leadership transfer that never ends if its target is removed
  *   <li>{@link LogCompaction}, {@link LogCapacity}: snapshots after a fixed number of entries, and a log of fixed size; this sets two

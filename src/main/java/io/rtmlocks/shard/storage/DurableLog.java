@@ -107,7 +107,11 @@ public final class DurableLog implements AutoCloseable {
     public void checkDisk() {
         log.stalled(stalls.check());
         if (stalls.isProbeDue()) {
-            log.background(stalls::probe);
+            log.background(() -> {
+                long startNanos = System.nanoTime();
+                stalls.probe();
+                log.listener.probed(System.nanoTime() - startNanos);
+            });
         }
     }
 

@@ -15,6 +15,9 @@ public interface StorageListener {
      */
     default void synced(int records, long syncNanos) {}
 
+    /** An idle disk has taken this long for a test write and its sync. */
+    default void probed(long syncNanos) {}
+
     /** A snapshot has replaced the entries of a shard. */
     default void snapshotSaved() {}
 

@@ -13,6 +13,7 @@ import io.rtmlocks.lock.model.GrantTerms;
 import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.LogEvent;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,11 +64,12 @@ class EarlierGrantsTest {
 
     /** @return for how long the next process grants nothing */
     private long grantAndRestart(Request request, long waitSeconds) {
-        EarlierGrants grants = EarlierGrants.read(folder.resolve("note"), TTL_MAX_SECONDS, waitSeconds);
+        EarlierGrants grants =
+                EarlierGrants.read(folder.resolve("note"), NodeClocks.SYSTEM, TTL_MAX_SECONDS, waitSeconds);
         grants.noteTtl(10);
         grants.noteTtlOf(request, TableLimits.STANDARD);
         grants.noteTtlOf(request, TableLimits.STANDARD);
-        return EarlierGrants.read(folder.resolve("note"), TTL_MAX_SECONDS, waitSeconds)
+        return EarlierGrants.read(folder.resolve("note"), NodeClocks.SYSTEM, TTL_MAX_SECONDS, waitSeconds)
                 .trustedMillis();
     }
 

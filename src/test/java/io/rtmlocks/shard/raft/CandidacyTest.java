@@ -9,6 +9,7 @@ import static io.rtmlocks.shard.raft.RaftMessages.voteRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.microraft.model.message.PreVoteResponse;
+import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -68,6 +69,41 @@ class CandidacyTest {
         replica.runFor(300);
 
         assertThat(replica.log().term()).isEqualTo(2);
+    }
+
+    @Test
+    void voteIsLate_candidateAsksAgainInTheSameTermAndWins() {
+        becomeCandidate();
+        replica.runFor(20_000);
+        assertThat(replica.sent())
+                .filteredOn(VoteRequest.class::isInstance)
+                .hasSizeGreaterThan(10)
+                .allMatch(each -> each.getTerm() == 1);
+
+        replica.receive(RaftMessages.vote(1));
+        assertThat(replica.log().isLeader()).isTrue();
+    }
+
+    @Test
+    void termsElectNobody_voterYieldsLonger() {
+        for (int term = 1; term <= 4; term++) {
+            assertThat(grantsVote(B, term)).isTrue();
+        }
+
+        assertThat(termAfterPreVoteIn(2_900)).isEqualTo(4);
+        assertThat(termAfterPreVoteIn(200)).isEqualTo(5);
+    }
+
+    @Test
+    void leaderWasKnown_voterYieldsBrieflyAgain() {
+        for (int term = 1; term <= 4; term++) {
+            assertThat(grantsVote(B, term)).isTrue();
+        }
+        replica.receive(RaftMessages.appendRequest(4, 0, 0, List.of()));
+        replica.runFor(1_000);
+        assertThat(grantsVote(B, 5)).isTrue();
+
+        assertThat(termAfterPreVoteIn(800)).isEqualTo(6);
     }
 
     @Test

@@ -9,11 +9,10 @@ public final class ReplicaRestart {
     private ReplicaRestart() {}
 
     public static void of(HostedShards shards, int shard) {
-        shards.forEach(each -> {
-            if (each.shard() == shard) {
-                each.log().halt(new IllegalStateException("the test has stopped this replica"));
-                ((ReplicatedLog.Host) each.log()).onRemoved();
-            }
+        shards.callEach(number -> number == shard, each -> {
+            each.log().halt(new IllegalStateException("the test has stopped this replica"));
+            ((ReplicatedLog.Host) each.log()).onRemoved();
+            return true;
         });
     }
 }

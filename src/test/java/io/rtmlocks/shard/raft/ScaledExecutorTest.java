@@ -21,7 +21,8 @@ class ScaledExecutorTest {
             throw new InjectedFailure();
         };
         RaftPorts ports = VirtualPorts.of(scheduler, 0, (target, message) -> {});
-        ScaledExecutor executor = new ScaledExecutor(ports.executor(), 1, () -> {}, throwing, halts::add);
+        ScaledExecutor executor =
+                new ScaledExecutor(ports.executor(), 1, () -> {}, throwing, (task, millis) -> {}, halts::add);
 
         executor.schedule(() -> {}, 1, TimeUnit.SECONDS);
         scheduler.runUntil(1_000);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard.storage;
 
+import io.rtmlocks.harness.RealTime;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
@@ -12,6 +13,7 @@ public final class SmallDisk extends ForwardingDisk {
     private volatile boolean isFull;
     private final AtomicInteger syncsLeft = new AtomicInteger(Integer.MAX_VALUE);
     private boolean hangs;
+    private volatile long syncMillis;
 
     public SmallDisk(Path folder) throws StorageException {
         super(FolderDisk.create(folder));
@@ -19,6 +21,10 @@ public final class SmallDisk extends ForwardingDisk {
 
     public void setFull(boolean isFull) {
         this.isFull = isFull;
+    }
+
+    public void setSyncMillis(long millis) {
+        syncMillis = millis;
     }
 
     /** All syncs fail after so many more. */
@@ -36,6 +42,7 @@ public final class SmallDisk extends ForwardingDisk {
             while (hangs) {
                 wait();
             }
+            RealTime.sleepMillis(syncMillis);
         } catch (InterruptedException e) {
             throw new InterruptedIOException();
         }

@@ -3,7 +3,7 @@ package io.rtmlocks.sim.client;
 
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.sim.Mode;
-import io.rtmlocks.sim.SimulatedNode;
+import io.rtmlocks.sim.ObservedNode;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.client.HeldLocks.Grant;
 import io.rtmlocks.sim.invariant.InvariantViolation;
@@ -144,7 +144,7 @@ public final class Client implements SimulatedConnection.ClientHandler {
 
     /** Whether the server has been silent for so long that the connection must be dead. */
     boolean isServerSilent() {
-        return scheduler.nowMillis() - lastReceivedMillis > SimulatedNode.OFFLINE_AFTER_MILLIS;
+        return scheduler.nowMillis() - lastReceivedMillis > ObservedNode.OFFLINE_AFTER_MILLIS;
     }
 
     public String describe() {
@@ -152,7 +152,7 @@ public final class Client implements SimulatedConnection.ClientHandler {
                 + ", holds " + heldLocks.all();
     }
 
-    void connect(SimulatedNode node) {
+    void connect(ObservedNode node) {
         simulation.trace(() -> name + " connects to " + node.process().processId());
         connection = open(node);
         heartbeatMillis.clear();
@@ -165,25 +165,25 @@ public final class Client implements SimulatedConnection.ClientHandler {
     }
 
     /** Sends a login on a connection that stalls, and gives that up. The login arrives all the same. */
-    void sendLateLogin(SimulatedNode node, long delayMillis) {
+    void sendLateLogin(ObservedNode node, long delayMillis) {
         JsonObject login = logins.nextLateLogin(++lastId);
         simulation.count("late logins");
         scheduler.after(delayMillis, () -> {
             SimulatedConnection late = openWebSocket(node, new AbandonedConnection());
             simulation.trace(() -> name + " is late at " + node.process().processId());
             send(late, login);
-            scheduler.after(random.nextInt(SimulatedNode.OFFLINE_AFTER_MILLIS), late::disconnect);
+            scheduler.after(random.nextInt(ObservedNode.OFFLINE_AFTER_MILLIS), late::disconnect);
         });
     }
 
-    private SimulatedConnection open(SimulatedNode node) {
+    private SimulatedConnection open(ObservedNode node) {
         if (simulation.has(Mode.CLIENTS_OVER_HTTP) && random.nextBoolean()) {
             return new SimulatedHttpConnection(simulation, scheduler, node, random.split(), this);
         }
         return openWebSocket(node, this);
     }
 
-    private SimulatedConnection openWebSocket(SimulatedNode node, SimulatedConnection.ClientHandler handler) {
+    private SimulatedConnection openWebSocket(ObservedNode node, SimulatedConnection.ClientHandler handler) {
         SimulatedWebSocket webSocket =
                 new SimulatedWebSocket(scheduler, node.process(), random.split(), handler, name, simulation.defect());
         node.process().run(() -> node.platform().accept(webSocket.serverSocket()));

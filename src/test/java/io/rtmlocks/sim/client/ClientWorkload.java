@@ -2,7 +2,7 @@
 package io.rtmlocks.sim.client;
 
 import io.rtmlocks.sim.Mode;
-import io.rtmlocks.sim.SimulatedNode;
+import io.rtmlocks.sim.ObservedNode;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.client.HeldLocks.Grant;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
@@ -69,7 +69,7 @@ public final class ClientWorkload {
     }
 
     private void reconnect() {
-        SimulatedNode node = anyNode();
+        ObservedNode node = anyNode();
         boolean canReconnect = scheduler.nowMillis() >= reconnectAtMillis || simulation.isWindingDown();
         if (!canReconnect || node.process().isDead()) {
             return;
@@ -85,7 +85,7 @@ public final class ClientWorkload {
         client.connect(node);
     }
 
-    private SimulatedNode anyNode() {
+    private ObservedNode anyNode() {
         List<String> names = simulation.nodeNames();
         return simulation.node(names.get(random.nextInt(names.size())));
     }

@@ -5,7 +5,7 @@ import io.rtmlocks.gateway.MisbehavingUser;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.Mode;
-import io.rtmlocks.sim.SimulatedNode;
+import io.rtmlocks.sim.ObservedNode;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.runtime.SimulatedConnection;
 import io.rtmlocks.sim.runtime.SimulatedHttpConnection;
@@ -49,7 +49,7 @@ public final class MisbehavingWorkload {
 
     private SimulatedConnection connect(SimulatedLink link) {
         List<String> names = simulation.nodeNames();
-        SimulatedNode node = simulation.node(names.get(random.nextInt(names.size())));
+        ObservedNode node = simulation.node(names.get(random.nextInt(names.size())));
         if (simulation.has(Mode.CLIENTS_OVER_HTTP) && random.nextBoolean()) {
             return new SimulatedHttpConnection(simulation, scheduler, node, random.split(), link);
         }

@@ -2,7 +2,7 @@
 package io.rtmlocks.sim.client;
 
 import io.rtmlocks.lock.model.ChannelKey;
-import io.rtmlocks.sim.SimulatedNode;
+import io.rtmlocks.sim.ObservedNode;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.runtime.SimulatedCall;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
@@ -165,7 +165,7 @@ public final class Worker {
                 mayDelegate ? ClientLogins.ALL_RIGHTS : job.channel.name() + "=*",
                 (status, body) ->
                         scheduler.after(random.nextInt(DELAY_MILLIS_MAX), () -> listener.onEnd(status, body)));
-        SimulatedNode node = simulation.node(pick(simulation.nodeNames()));
+        ObservedNode node = simulation.node(pick(simulation.nodeNames()));
         int delayMillis = random.nextInt(DELAY_MILLIS_MAX);
         scheduler.after(
                 delayMillis, () -> node.process().run(() -> node.platform().accept(call.asRequest())));

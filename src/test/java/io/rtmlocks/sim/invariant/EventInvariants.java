@@ -6,7 +6,7 @@ import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.LockEvent;
-import io.rtmlocks.sim.SimulatedNode;
+import io.rtmlocks.sim.ObservedNode;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.client.Client;
 import io.rtmlocks.sim.client.Frames;
@@ -157,7 +157,7 @@ final class EventInvariants {
      */
     static final class LockLostBeforeNextGrant implements Invariant {
         private static final String LOCK_LOST = "LOCK_LOST";
-        private static final long STABLE_MILLIS = SimulatedNode.OFFLINE_AFTER_MILLIS + SimulatedNode.HEARTBEAT_MILLIS;
+        private static final long STABLE_MILLIS = ObservedNode.OFFLINE_AFTER_MILLIS + ObservedNode.HEARTBEAT_MILLIS;
 
         private record Loser(Client client, @Nullable SimulatedConnection connection) {}
 

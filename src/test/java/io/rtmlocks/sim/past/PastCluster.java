@@ -4,6 +4,7 @@ package io.rtmlocks.sim.past;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.runtime.Network;
@@ -20,9 +21,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The machines of a {@link PastSimulation}, with their network and a supervisor for each node. */
-final class PastCluster {
+final class PastCluster implements SimulatedNode.Surroundings {
     static final int REPLICAS = 3;
 
     private static final long START_UTC_MILLIS = 1_800_000_000_000L;
@@ -60,7 +62,8 @@ final class PastCluster {
         return List.copyOf(nodes.values());
     }
 
-    int versionOf(String node) {
+    @Override
+    public int versionOf(String node) {
         return versions.get(node);
     }
 
@@ -89,37 +92,38 @@ final class PastCluster {
 
     /** Cuts the node's power, and takes its disk out of the cluster. */
     Folder stop(PastNode node) {
-        node.process.kill();
+        node.process().kill();
         nodes.remove(node.name());
         return node.folder.afterPowerCut(new Random(random.nextLong()));
     }
 
     void restart(PastNode node, int downMillis) {
-        if (!node.process.isDead()) {
-            node.process.kill();
+        if (!node.process().isDead()) {
+            node.process().kill();
             scheduler.after(downMillis, () -> start(stop(node)));
         }
     }
 
     /** Runs a step of the node, and restarts the node if the step ends its process. */
-    void supervise(PastNode node, Runnable step) {
+    <T> T supervise(PastNode node, Supplier<T> step) {
         Failures.setExit((reason, cause) -> restart(node, RESTART_MILLIS));
         try {
-            step.run();
+            return step.get();
         } finally {
             Failures.setExit(null);
         }
     }
 
-    void route(SimulatedVertx sender, String address, Class<?> type, byte[] sent) {
+    @Override
+    public void route(SimulatedVertx sender, String address, Class<?> type, byte[] sent) {
         for (PastNode node : nodes.values()) {
-            if (node.platform.hasConsumer(address)) {
+            if (node.platform().hasConsumer(address)) {
                 byte[] message = type == ReplicaMessage.class && reverted.contains(node) ? toReverted(sent) : sent;
-                network.connect(sender, node.process);
+                network.connect(sender, node.process());
                 network.sendDatagram(
                         sender.process().name(),
                         node.name(),
-                        () -> node.process.run(() -> node.platform.receive(address, message)));
+                        () -> node.process().run(() -> node.platform().receive(address, message)));
             }
         }
     }
@@ -129,10 +133,12 @@ final class PastCluster {
         return NodeMessages.encode(defect.toRevertedReplica(message), NodeMessages.versionOf(sent));
     }
 
-    void sendToOthers(PastNode sender, Consumer<PastNode> message) {
+    @Override
+    public void sendToOthers(SimulatedProcess sender, Consumer<SimulatedNode> message) {
         for (PastNode node : nodes.values()) {
-            if (node != sender) {
-                network.sendInOrder(sender.name(), node.name(), () -> node.process.run(() -> message.accept(node)));
+            if (node.process() != sender) {
+                network.sendInOrder(
+                        sender.name(), node.name(), () -> node.process().run(() -> message.accept(node)));
             }
         }
     }

@@ -67,10 +67,12 @@ final class PastOracle {
         if (cluster.scheduler.nowMillis() % WRITE_MILLIS == 0 && node.status().term() > 0) {
             String lock = "l" + ++writes;
             ChannelKey channel = new ChannelKey(ChannelType.MESSAGE, "c" + writes / LOCKS_PER_CHANNEL);
-            node.process.run(() -> node.shard()
-                    .executeAsOperator(
-                            "writer-" + lock, new Request.SetLock(channel, lock, 0, false, false, 0, 0, 0, false))
-                    .onSuccess(reply -> acknowledged.add(lock)));
+            node.process()
+                    .run(() -> node.shard()
+                            .executeAsOperator(
+                                    "writer-" + lock,
+                                    new Request.SetLock(channel, lock, 0, false, false, 0, 0, 0, false))
+                            .onSuccess(reply -> acknowledged.add(lock)));
         }
     }
 
@@ -140,8 +142,8 @@ final class PastOracle {
                 && !node.status().isStopped()
                 && node.status().bootstrapId().equals(bootstrapId)
                 && node.storage.group().equals(group)
-                && node.state.size() == cluster.nodes().size()
-                && node.state.health().stopProblem().isEmpty();
+                && node.cluster().size() == cluster.nodes().size()
+                && node.cluster().health().stopProblem().isEmpty();
     }
 
     private void require(boolean holds, String invariant, String problem) {

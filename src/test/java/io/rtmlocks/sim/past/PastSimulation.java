@@ -126,7 +126,7 @@ final class PastSimulation {
     }
 
     private void remove(PastNode node) {
-        cluster.nodes().forEach(each -> each.state.remove(node.name()));
+        cluster.nodes().forEach(each -> each.cluster().remove(node.name()));
         oracle.await(
                 "the removal of " + node.name(),
                 () -> cluster.nodes().stream()
@@ -141,7 +141,7 @@ final class PastSimulation {
         cluster.start(successor);
         oracle.runFor(BOOT_MILLIS);
         if (random.nextInt(4) > 0) {
-            cluster.nodes().forEach(each -> each.state.remove(dead.name()));
+            cluster.nodes().forEach(each -> each.cluster().remove(dead.name()));
         }
     }
 
@@ -226,8 +226,8 @@ final class PastSimulation {
             case 1 -> cluster.network.partition(node.name(), NAMES, true, random.nextBoolean(), millis);
             case 2 -> cluster.network.changeFaultRates(networkRandom);
             default -> {
-                node.process.pause();
-                cluster.scheduler.after(millis, node.process::resume);
+                node.process().pause();
+                cluster.scheduler.after(millis, node.process()::resume);
             }
         }
     }

@@ -168,7 +168,7 @@ class RarePastsTest {
     /** Returns the folder of the remaining node, which is stopped. */
     private Folder shrinkToOneNode() {
         for (PastNode node : cluster.nodes().subList(1, 3)) {
-            cluster.nodes().forEach(each -> each.state.remove(node.name()));
+            cluster.nodes().forEach(each -> each.cluster().remove(node.name()));
             runWithoutWrites();
             cluster.stop(node);
         }

@@ -25,6 +25,10 @@ final class GroupFaults {
     private static final int PAUSE_MILLIS_MAX = 9_000;
     private static final int PARTITION_MILLIS_MAX = 9_000;
     private static final int REMOVAL_CHECK_MILLIS = 500;
+    private static final int FIRST_VOTER_DIES_ONE_IN = 4;
+
+    /** Longer than the time for which a replica that has just started refuses to vote. */
+    private static final int LOST_VOTE_MILLIS = 1_000;
 
     private final GroupSimulation simulation;
     private final SimulatedShard shard;
@@ -34,12 +38,29 @@ final class GroupFaults {
     private long lastDeathMillis;
     private boolean isChangingNodes;
     private boolean isStopped;
+    private boolean killsNextVoter;
 
     GroupFaults(GroupSimulation simulation, SimulatedShard shard, SplittableRandom random) {
         this.simulation = simulation;
         this.shard = shard;
         this.random = random;
         this.intervalMillisMax = random.nextInt(INTERVAL_MILLIS_MIN, INTERVAL_MILLIS_MAX);
+        this.killsNextVoter = !simulation.hasDisks() && intervalMillisMax % FIRST_VOTER_DIES_ONE_IN == 0;
+    }
+
+    /** In some runs the first candidate restarts before anybody has heard it, and the others then need its vote in the same term. */
+    void onVote(String name) {
+        if (killsNextVoter) {
+            killsNextVoter = false;
+            simulation.isolate(name, LOST_VOTE_MILLIS);
+            List<String> others =
+                    Simulation.NODES.stream().filter(each -> !each.equals(name)).toList();
+            others.forEach(each -> shard.network().partition(each, others, true, true, DOWN_MILLIS_MAX));
+            shard.scheduler().after(0, () -> {
+                simulation.kill(name);
+                simulation.start(name);
+            });
+        }
     }
 
     void start() {

@@ -2,114 +2,120 @@
 package io.rtmlocks.sim.replica;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Member;
-import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.config.Config;
+import io.rtmlocks.node.SimulatedNode;
+import io.rtmlocks.shard.LocalReplicas;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.shard.log.ShardLog;
-import io.rtmlocks.shard.raft.ReplicaStorage;
 import io.rtmlocks.shard.raft.ReplicatedLog;
-import io.rtmlocks.shard.raft.ReplicatedLogFactory;
 import io.rtmlocks.sim.Simulation;
-import io.rtmlocks.sim.runtime.SimulatedMembership;
+import io.rtmlocks.sim.runtime.SimulatedDataFolder;
 import io.rtmlocks.sim.runtime.SimulatedProcess;
-import io.rtmlocks.sim.runtime.SimulatedVertx;
-import io.rtmlocks.support.time.NodeClocks;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a node of {@link GroupSimulation}: a replica, and what the node knows of the others. */
-final class GroupNode {
+/** A node of {@link GroupSimulation}: its only shard is a {@link ReplicaNode}, in which commands can be made to fail. */
+final class GroupNode extends SimulatedNode implements LocalReplicas {
+    private static final Config CONFIG = memberConfig(Simulation.NODES.size(), 1, "15s");
 
     private final GroupSimulation simulation;
-    private final Member self;
-    private final SimulatedMembership membership;
-    private final ReplicaNode replica;
+    private final SimulatedShard shard;
+    private final NodeBus bus;
+    private @Nullable ReplicaNode replica;
 
-    /** @param storage what is on the disk of this node; null to keep everything in memory */
+    /** @param folder null to keep everything in memory */
     GroupNode(
             GroupSimulation simulation,
             SimulatedShard shard,
             SimulatedProcess process,
             String incarnation,
-            @Nullable ReplicaStorage storage,
+            @Nullable SimulatedDataFolder folder,
             Random random) {
+        super(simulation, process, new Member(process.name(), incarnation), CONFIG, folder, random);
         this.simulation = simulation;
-        this.self = new Member(process.name(), incarnation);
-        SimulatedVertx platform = new SimulatedVertx(process, simulation::route);
-        NodeBus bus = new NodeBus(platform.asVertx(), SimulatedMembership.nodeId(process.name(), incarnation));
-        bus.shared().setBootstrapId(ReplicaNode.SHARD, Simulation.BOOTSTRAP.id());
-        this.membership = new SimulatedMembership(
-                process,
-                self,
-                bus,
-                1,
-                storage == null ? Map.of() : Map.of(ReplicaNode.SHARD, storage),
-                node -> FormatVersion.CURRENT);
-        membership.listen(platform.asVertx().getOrCreateContext());
-        NodeClocks clocks = new NodeClocks(process::utcMillis, process::nanos, random);
-        ReplicatedLogFactory logFactory = new ReplicatedLogFactory(
-                Simulation.BOOTSTRAP.id(),
-                process.name(),
-                self.stateId(),
-                Simulation.BOOTSTRAP::initialMembersOf,
-                membership::addressOf,
-                ReplicaNode.RAFT_SETTINGS,
-                bus,
-                clocks,
-                number -> storage,
-                Simulation.BOOTSTRAP.encode());
-        this.replica = new ReplicaNode(
-                shard,
-                simulation.failures(),
-                platform,
-                bus,
-                node -> logFactory.open(
-                        ReplicaNode.SHARD,
-                        platform.asVertx(),
-                        platform.asVertx().getOrCreateContext(),
-                        clocks.clock(6_000),
-                        node));
+        this.shard = shard;
+        this.bus = new NodeBus(platform().asVertx(), self.id());
     }
 
     void start() {
-        log().start();
-        process().every(SimulatedMembership.HEARTBEAT_MILLIS, this::sendHeartbeats);
-        process().every(SimulatedMembership.CHECK_MILLIS, () -> {
-            membership.update(Map.of(
-                    ReplicaNode.SHARD,
-                    new ReplicaStatus(
-                            log().bootstrapId(),
-                            log().isVoter(),
-                            replica.isStopped(),
-                            log().status().failures() > 0,
-                            replica.isServing() ? 1 : 0,
-                            group(),
-                            log().laggingVoters())));
-            log().onMembershipChange(membership.stateIds());
-            ClusterMap map = membership.cluster().map();
-            Set<String> planned = simulation.defect().plan(map.nextNodesOf(ReplicaNode.SHARD));
-            log().setMayServeAlone(!map.unconfirmedShards().contains(ReplicaNode.SHARD));
-            log().onPlan(map.groupOf(ReplicaNode.SHARD), planned, map.leaders().containsKey(ReplicaNode.SHARD));
-        });
+        fixBootstrap(Simulation.BOOTSTRAP);
+        join(bus, this, ReplicaNode.RAFT_SETTINGS);
     }
 
-    private void sendHeartbeats() {
-        simulation.sendToOthers(process(), node -> node.membership.onHeartbeat(self));
-        membership.sendReports(false);
+    @Override
+    public Future<Void> host(IntStream shards, ShardLog.Factory logFactory) {
+        Vertx vertx = platform().asVertx();
+        replica = new ReplicaNode(
+                shard,
+                simulation.failures(),
+                platform(),
+                bus,
+                node -> logFactory.open(
+                        ReplicaNode.SHARD, vertx, vertx.getOrCreateContext(), clocks.clock(6_000), node));
+        log().start();
+        return Future.succeededFuture();
+    }
+
+    @Override
+    public Future<Void> stop(IntStream shards) {
+        if (replica != null) {
+            log().stop();
+        }
+        return Future.succeededFuture();
+    }
+
+    @Override
+    public Map<Integer, ReplicaStatus> replicas() {
+        if (replica == null) {
+            return Map.of();
+        }
+        return Map.of(
+                ReplicaNode.SHARD,
+                new ReplicaStatus(
+                        log().bootstrapId(),
+                        log().isVoter(),
+                        replica.isStopped(),
+                        log().status().failures() > 0,
+                        replica.isServing() ? 1 : 0,
+                        group(),
+                        log().laggingVoters()));
+    }
+
+    @Override
+    public <T> Future<List<T>> callLogs(BiFunction<Integer, ShardLog, T> call) {
+        return Future.succeededFuture(List.of(call.apply(ReplicaNode.SHARD, logWithDefect())));
+    }
+
+    @SuppressWarnings("unchecked")
+    private ShardLog logWithDefect() {
+        return (ShardLog) Proxy.newProxyInstance(
+                ShardLog.class.getClassLoader(), new Class<?>[] {ShardLog.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("onPlan")) {
+                        arguments[1] = simulation.defect().plan((Set<String>) arguments[1]);
+                    }
+                    return method.invoke(log(), arguments);
+                });
     }
 
     /** How many replicas the group is to have, as far as this node knows. */
     int plannedReplicas() {
-        return membership.cluster().map().nextNodesOf(ReplicaNode.SHARD).size();
+        return cluster().map().nextNodesOf(ReplicaNode.SHARD).size();
     }
 
     /** Gives the replica of a node away, as this node is told by an operator. */
     void remove(String node) {
-        process().run(() -> membership.cluster().remove(node));
+        process().run(() -> cluster().remove(node));
     }
 
     /** Lets the replica begin anew, as if its group had removed it. */
@@ -117,16 +123,12 @@ final class GroupNode {
         process().run(((ReplicatedLog.Host) log())::onRemoved);
     }
 
-    SimulatedProcess process() {
-        return replica.process();
-    }
-
     ReplicaNode replica() {
-        return replica;
+        return Objects.requireNonNull(replica);
     }
 
     ShardLog log() {
-        return replica.log();
+        return replica().log();
     }
 
     ReplicaGroup group() {

@@ -94,7 +94,7 @@ class GroupScriptTest {
                 case "damage" ->
                     assertThat(simulation.damageSnapshot(arguments.get(0))).isTrue();
                 case "append" -> append(Integer.parseInt(arguments.get(0)));
-                case "wait" -> waitFor(Integer.parseInt(arguments.get(0)) * MILLIS_PER_SECOND);
+                case "wait" -> waitFor((int) (Double.parseDouble(arguments.get(0)) * MILLIS_PER_SECOND));
                 default -> throw new IllegalArgumentException("unknown command: " + words);
             }
         }

@@ -8,9 +8,8 @@ import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.shard.log.ReplicaGroup;
-import io.rtmlocks.shard.raft.ReplicaStorage;
-import io.rtmlocks.shard.raft.Vote;
 import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.Simulation;
@@ -40,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * The replicas of one shard on nodes that join, leave, die and return, without gateways and clients: a run takes a tenth of the time of
  * {@link Simulation}. Membership, placement, consensus and storage are the real ones.
  */
-public final class GroupSimulation {
+public final class GroupSimulation implements SimulatedNode.Surroundings {
 
     private static final ChannelKey CHANNEL = new ChannelKey(ChannelType.MESSAGE, "c");
     private static final int REPLICAS_MAX = 3;
@@ -57,6 +56,7 @@ public final class GroupSimulation {
     private final Map<String, SimulatedDisk> disks = new HashMap<>();
     private final Map<String, LoadFault> faults = new HashMap<>();
     private final Set<String> damagedNodes = new HashSet<>();
+    private Consumer<String> onVote = node -> {};
     private boolean hasCommonFaults;
     private long lastReplicaRestartMillis = -1;
     private Defect defect = Defect.NONE;
@@ -101,6 +101,7 @@ public final class GroupSimulation {
                 () -> failures.nextCommands(this::nextCommand).forEach(this::append));
         GroupFaults groupFaults = new GroupFaults(this, shard, random.split());
         groupFaults.start();
+        onVote = groupFaults::onVote;
         CommonFaults commonFaults = hasCommonFaults ? new CommonFaults(this, shard, random.split()) : null;
         if (commonFaults != null) {
             commonFaults.start();
@@ -315,7 +316,11 @@ public final class GroupSimulation {
         nodes.values().forEach(node -> node.process().run(() -> node.replica().append(command)));
     }
 
-    private Command nextCommand() {
+    boolean isLastCommandApplied() {
+        return isLastCommandApplied;
+    }
+
+    Command nextCommand() {
         if (lastRequestId == 0 || random.nextInt(20) == 0) {
             return new Command.SessionOnline("s", ++lastRequestId, "u", "g");
         }
@@ -338,18 +343,17 @@ public final class GroupSimulation {
                 shard,
                 process,
                 (hasDisks ? "i1~" : "i") + defect.startNumber(process.startNumber()),
-                hasDisks ? openStorage(process) : null,
+                hasDisks ? openFolder(process) : null,
                 new Random(random.nextLong()));
         nodes.put(name, node);
         node.start();
     }
 
-    private ReplicaStorage openStorage(SimulatedProcess process) {
+    private SimulatedDataFolder openFolder(SimulatedProcess process) {
         SimulatedDisk disk = disks.computeIfAbsent(process.name(), none -> new SimulatedDisk());
         disk.failReads(process::isReadFailing);
         Runnable kill = () -> kill(process.name());
-        return new SimulatedDataFolder(process, disk, new Random(random.nextLong()), kill, kill)
-                .openReplica(ReplicaNode.SHARD);
+        return new SimulatedDataFolder(process, disk, new Random(random.nextLong()), kill, kill);
     }
 
     boolean hasDisks() {
@@ -382,9 +386,10 @@ public final class GroupSimulation {
         return List.copyOf(nodes.values());
     }
 
-    void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
-        if (type == ReplicaMessage.class) {
-            Vote unused = shard.voteIn(message);
+    @Override
+    public void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
+        if (type == ReplicaMessage.class && shard.voteIn(message) != null) {
+            onVote.accept(sender.process().name());
         }
         for (GroupNode node : nodes.values()) {
             if (node.replica().hasAddress(address)) {
@@ -398,7 +403,8 @@ public final class GroupSimulation {
         }
     }
 
-    void sendToOthers(SimulatedProcess sender, Consumer<GroupNode> message) {
+    @Override
+    public void sendToOthers(SimulatedProcess sender, Consumer<SimulatedNode> message) {
         for (String name : List.copyOf(nodes.keySet())) {
             if (!name.equals(sender.name())) {
                 shard.network().sendInOrder(sender.name(), name, () -> {

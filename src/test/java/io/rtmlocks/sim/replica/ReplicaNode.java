@@ -61,7 +61,6 @@ final class ReplicaNode implements ShardLog.ShardStateMachine, ReplicaTable.Host
         process().every(ReplicaTable.POLL_MILLIS, table::poll);
         bus.registerShard(SHARD, platform.asVertx().getOrCreateContext(), this);
         bus.open();
-        platform.startPulses(bus.pulses());
         this.log = logFactory.apply(this);
     }
 

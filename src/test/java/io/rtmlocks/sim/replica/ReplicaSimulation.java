@@ -17,6 +17,7 @@ import io.rtmlocks.shard.raft.ReplicatedLogFactory;
 import io.rtmlocks.shard.raft.Vote;
 import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.sim.Defect;
+import io.rtmlocks.sim.invariant.CommittedHistory;
 import io.rtmlocks.sim.invariant.ConsensusFailures;
 import io.rtmlocks.sim.invariant.InvariantViolation;
 import io.rtmlocks.sim.runtime.SimulatedDataFolder;
@@ -183,6 +184,7 @@ final class ReplicaSimulation {
         NodeClocks clocks = new NodeClocks(process::utcMillis, process::nanos, nodeRandom);
         ReplicaNode node =
                 new ReplicaNode(shard, failures, platform, bus, host -> openLog(host, platform, bus, clocks, folder));
+        platform.startPulses(bus.pulses());
         node.log().start();
         node.log().onMembershipChange(members());
         return node;

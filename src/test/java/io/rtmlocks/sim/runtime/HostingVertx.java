@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.runtime;
 
+import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -68,7 +69,11 @@ public final class HostingVertx {
     private Timer timer(long millis) {
         Promise<Void> fired = Promise.promise();
         platform.process().after(millis, fired::complete);
-        return override(Timer.class, fired.future(), Map.of());
+        // A future without a context would swallow what a periodic task throws.
+        Function<Object[], Object> onSuccess = given -> fired.future()
+                .onSuccess(v -> FailureScope.TASK.run(
+                        () -> SimulatedVertx.handler(given).handle(v)));
+        return override(Timer.class, fired.future(), Map.of("onSuccess", onSuccess));
     }
 
     /** Ignores an initial delay. */

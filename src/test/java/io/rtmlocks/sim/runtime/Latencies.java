@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.runtime;
 
+import java.util.IntSummaryStatistics;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
-/** The slow links and disks with which a cluster must still fail over in time. */
+/** Makes disks, links and processors slow. */
 public final class Latencies {
 
     /** In each direction: half of the longest round trip that a cluster allows. */
@@ -12,8 +15,41 @@ public final class Latencies {
 
     private static final int DISK_MILLIS_MAX = 100;
 
+    private static final int SLOWEST_DISK_MILLIS = 8_000;
+    private static final int SLOWEST_LINK_MILLIS = 2_000;
+    private static final int SLOWEST_TURN_MILLIS = 2_000;
+
     private Latencies() {}
 
+    /** A time from 1 ms to the maximum, in which each order of magnitude is equally likely. */
+    public static int anyMillis(SplittableRandom random, int millisMax) {
+        return (int) Math.round(Math.pow(millisMax, random.nextDouble()));
+    }
+
+    /**
+     * Draws a speed for each disk, each processor, and each direction of each link. A cluster must still make progress, if slowly.
+     *
+     * @return the longest of the times
+     */
+    public static int drawAny(SplittableRandom random, Network network, List<SimulatedProcess> processes) {
+        IntSummaryStatistics drawn = new IntSummaryStatistics();
+        IntUnaryOperator draw = millisMax -> {
+            int millis = anyMillis(random, millisMax);
+            drawn.accept(millis);
+            return millis;
+        };
+        for (SimulatedProcess process : processes) {
+            process.setDiskLatency(draw.applyAsInt(SLOWEST_DISK_MILLIS));
+            process.slowDown(draw.applyAsInt(SLOWEST_TURN_MILLIS));
+            processes.stream()
+                    .filter(other -> other != process)
+                    .forEach(other ->
+                            network.setLatency(process.name(), other.name(), draw.applyAsInt(SLOWEST_LINK_MILLIS)));
+        }
+        return drawn.getMax();
+    }
+
+    /** Draws links and disks with which a cluster must fail over before any owner loses its lock. */
     public static void draw(SplittableRandom random, Network network, Stream<SimulatedProcess> processes) {
         network.setLatency(random.nextInt(NETWORK_MILLIS_MAX + 1));
         processes.forEachOrdered(process -> process.setDiskLatency(random.nextInt(DISK_MILLIS_MAX + 1)));

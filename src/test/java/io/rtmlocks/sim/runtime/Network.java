@@ -59,6 +59,7 @@ public final class Network {
     private final Map<String, Long> lastArrivals = new HashMap<>();
     private FaultRates faultRates = FaultRates.NONE;
     private int latencyMillis;
+    private final Map<String, Integer> linkLatencies = new HashMap<>();
 
     public Network(VirtualScheduler scheduler, SplittableRandom random) {
         this.scheduler = scheduler;
@@ -68,6 +69,11 @@ public final class Network {
     /** Every message takes this much longer from now on. */
     void setLatency(int millis) {
         latencyMillis = millis;
+    }
+
+    /** The same for one direction of one link. */
+    void setLatency(String from, String to, int millis) {
+        linkLatencies.put(from + ">" + to, millis);
     }
 
     /** Half of the time all is well then, otherwise messages are lost, doubled and late. */
@@ -175,7 +181,7 @@ public final class Network {
     public void sendDatagram(String from, String to, Runnable delivery) {
         for (int i = isChosen(faultRates.duplicatePerMille) ? 2 : 1; i > 0; i--) {
             if (!isChosen(faultRates.lossPerMille)) {
-                deliverAfter(from, to, delayMillis(), delivery);
+                deliverAfter(from, to, delayMillis(from, to), delivery);
             }
         }
     }
@@ -185,8 +191,8 @@ public final class Network {
         if (from.equals(to)) {
             scheduler.after(0, delivery);
         } else if (!isChosen(faultRates.lossPerMille)) {
-            long arrivalMillis =
-                    Math.max(scheduler.nowMillis() + delayMillis(), lastArrivals.getOrDefault(from + ">" + to, 0L));
+            long arrivalMillis = Math.max(
+                    scheduler.nowMillis() + delayMillis(from, to), lastArrivals.getOrDefault(from + ">" + to, 0L));
             lastArrivals.put(from + ">" + to, arrivalMillis);
             deliverAfter(from, to, arrivalMillis - scheduler.nowMillis(), delivery);
         }
@@ -200,8 +206,9 @@ public final class Network {
         });
     }
 
-    private long delayMillis() {
-        long delayMillis = latencyMillis + random.nextInt(faultRates.delayMillisMax + 1);
+    private long delayMillis(String from, String to) {
+        int linkMillis = linkLatencies.isEmpty() ? 0 : linkLatencies.getOrDefault(from + ">" + to, 0);
+        long delayMillis = latencyMillis + linkMillis + random.nextInt(faultRates.delayMillisMax + 1);
         return isChosen(faultRates.delayedPerMille) ? delayMillis + random.nextInt(SLOW_MILLIS_MAX) : delayMillis;
     }
 

@@ -1,18 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.runtime;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.rtmlocks.shard.log.ReplayedTable;
 import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.raft.StoredReplica;
 import io.rtmlocks.shard.storage.Disk;
 import io.rtmlocks.shard.storage.DurableLog;
 import io.rtmlocks.shard.storage.LogOwner;
 import io.rtmlocks.shard.storage.LogThreads;
 import io.rtmlocks.shard.storage.SimulatedDisk;
+import io.rtmlocks.shard.storage.SimulatedThreads;
 import io.rtmlocks.shard.storage.StorageException;
 import io.rtmlocks.shard.storage.StorageListener;
 import io.rtmlocks.shard.storage.StorageListener.StorageStatus;
 import io.rtmlocks.shard.storage.StorageSettings;
 import io.rtmlocks.sim.invariant.InvariantViolation;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The log of one run of a node on its simulated disk. Each task takes time, and the power or a sync can fail during a task. */
@@ -22,12 +30,16 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
     private static final int TASK_MILLIS_MAX = 12;
     private static final int SLOW_TASK_MILLIS_MAX = 400;
     private static final int SLOW_TASK_ONE_IN = 200;
+    private static final int PROBE_MILLIS = 2_500;
 
     private final SimulatedProcess process;
     private final Random random;
     private final Runnable onPowerCut;
     private final Runnable onFailedSync;
+    private final Disk disk;
     private final DurableLog log;
+    private final List<Runnable> pendingTasks = new ArrayList<>();
+    private LongConsumer onSync = millis -> {};
     private long commitsUntilMillis;
     private long backgroundsUntilMillis;
 
@@ -48,6 +60,7 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
     public SimulatedDataFolder(
             SimulatedProcess process, Disk disk, Random random, Runnable onPowerCut, Runnable onFailedSync) {
         this.process = process;
+        this.disk = disk;
         this.random = random;
         this.onPowerCut = onPowerCut;
         this.onFailedSync = onFailedSync;
@@ -65,6 +78,35 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
 
     private InvariantViolation unreadable(@Nullable String message) {
         return new InvariantViolation("DiskIsReadable", process.name() + ": " + message);
+    }
+
+    /** Opens the log of a folder that no node uses. */
+    public static DurableLog openOffline(Disk disk, String node, LogThreads threads) throws StorageException {
+        return DurableLog.open(disk, threads, new LogOwner("sim", node), SETTINGS, new StorageListener() {});
+    }
+
+    /** Reads a shard's table from a copy of the disk. */
+    public static ReplayedTable replay(SimulatedDisk disk, String node, int shard) {
+        return assertDoesNotThrow(() -> {
+            try (DurableLog copy = openOffline(disk.copy(), node, new SimulatedThreads(1))) {
+                return StoredReplica.read(copy.shard(shard, Runnable::run).restore());
+            }
+        });
+    }
+
+    /** Reports the duration of each sync. An idle disk is probed, as a real one is. */
+    public void onSync(LongConsumer receiver) {
+        onSync = receiver;
+        process.every(PROBE_MILLIS, () -> {
+            if (pendingTasks.isEmpty()) {
+                long millis = process.diskLatencyMillis();
+                process.after(millis, () -> receiver.accept(millis));
+            }
+        });
+    }
+
+    public Disk disk() {
+        return disk;
     }
 
     public DurableLog log() {
@@ -85,6 +127,23 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
                 + random.nextInt(random.nextInt(SLOW_TASK_ONE_IN) == 0 ? SLOW_TASK_MILLIS_MAX : TASK_MILLIS_MAX);
     }
 
+    private void runAt(long millis, Runnable task) {
+        Runnable pending = () -> run(task);
+        pendingTasks.add(pending);
+        process.after(millis - process.monotonicMillis(), () -> {
+            if (pendingTasks.remove(pending)) {
+                pending.run();
+            }
+        });
+    }
+
+    /** Runs the pending tasks at once, for a caller that would block until they are done. */
+    public void finishTasks() {
+        while (!pendingTasks.isEmpty()) {
+            pendingTasks.remove(0).run();
+        }
+    }
+
     private void run(Runnable task) {
         try {
             task.run();
@@ -95,14 +154,18 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
 
     @Override
     public void commit(Runnable task) {
-        commitsUntilMillis = Math.max(commitsUntilMillis, process.monotonicMillis()) + durationMillis();
-        process.after(commitsUntilMillis - process.monotonicMillis(), () -> run(task));
+        long millis = durationMillis();
+        commitsUntilMillis = Math.max(commitsUntilMillis, process.monotonicMillis()) + millis;
+        runAt(commitsUntilMillis, () -> {
+            task.run();
+            onSync.accept(millis);
+        });
     }
 
     @Override
     public void background(Runnable task) {
         backgroundsUntilMillis = Math.max(backgroundsUntilMillis, process.monotonicMillis()) + durationMillis();
-        process.after(backgroundsUntilMillis - process.monotonicMillis(), () -> run(task));
+        runAt(backgroundsUntilMillis, task);
     }
 
     @Override

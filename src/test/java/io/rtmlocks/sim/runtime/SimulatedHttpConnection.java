@@ -2,7 +2,7 @@
 package io.rtmlocks.sim.runtime;
 
 import io.rtmlocks.gateway.socket.HttpConnections;
-import io.rtmlocks.sim.SimulatedNode;
+import io.rtmlocks.sim.ObservedNode;
 import io.rtmlocks.sim.Simulation;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
@@ -50,7 +50,7 @@ public final class SimulatedHttpConnection implements SimulatedConnection {
     public SimulatedHttpConnection(
             Simulation simulation,
             VirtualScheduler scheduler,
-            SimulatedNode home,
+            ObservedNode home,
             SplittableRandom random,
             ClientHandler client) {
         this.scheduler = scheduler;
@@ -131,7 +131,7 @@ public final class SimulatedHttpConnection implements SimulatedConnection {
 
     private SimulatedVertx randomNode(Simulation simulation, boolean isBalanced) {
         List<String> names = simulation.nodeNames();
-        SimulatedNode any = simulation.node(names.get(random.nextInt(names.size())));
+        ObservedNode any = simulation.node(names.get(random.nextInt(names.size())));
         return isBalanced && connectionId != null && simulation.isRunning(any) ? any.platform() : home;
     }
 

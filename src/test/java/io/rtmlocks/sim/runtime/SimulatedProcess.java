@@ -157,6 +157,19 @@ public final class SimulatedProcess {
         isPaused = true;
     }
 
+    /** From now on, each turn of the event loops takes this long. */
+    void slowDown(int turnMillis) {
+        if (!isDead) {
+            block();
+            scheduler.after(turnMillis, () -> {
+                if (isBusy) {
+                    resume();
+                }
+                scheduler.after(1, () -> slowDown(turnMillis));
+            });
+        }
+    }
+
     public void resume() {
         isBusy = false;
         isPaused = false;

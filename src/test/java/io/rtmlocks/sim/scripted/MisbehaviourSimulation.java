@@ -9,6 +9,7 @@ import io.rtmlocks.gateway.MisbehaviourScenario;
 import io.rtmlocks.harness.HttpRequests;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.sim.runtime.SimulatedCall;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,7 @@ public final class MisbehaviourSimulation {
 
         @Override
         public CompletableFuture<Response> start(Request request) {
-            ScriptedNode node = cluster.node(choices.applyAsInt(nodes.length));
+            SimulatedNode node = cluster.node(choices.applyAsInt(nodes.length));
             CompletableFuture<Response> result = new CompletableFuture<>();
             SimulatedCall call =
                     new SimulatedCall(request, (status, body) -> result.complete(new Response(status, body)));

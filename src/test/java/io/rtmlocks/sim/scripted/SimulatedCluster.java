@@ -3,12 +3,16 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.cluster.ClusterMap;
+import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.node.ops.Scrape;
+import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.shard.raft.ReplicaRestart;
 import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.shard.webhook.WebhookEndpoint;
@@ -17,6 +21,7 @@ import io.rtmlocks.sim.client.Worker;
 import io.rtmlocks.sim.runtime.Network;
 import io.rtmlocks.sim.runtime.SimulatedCall;
 import io.rtmlocks.sim.runtime.SimulatedConnection;
+import io.rtmlocks.sim.runtime.SimulatedDataFolder;
 import io.rtmlocks.sim.runtime.SimulatedHttpConnection;
 import io.rtmlocks.sim.runtime.SimulatedLink;
 import io.rtmlocks.sim.runtime.SimulatedPost;
@@ -34,6 +39,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.HostAndPort;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -43,7 +49,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes n0, n1 and so on of a cluster of up to three, in the thread of a test and in virtual time. There are no faults and no clients
@@ -51,7 +59,7 @@ import java.util.stream.IntStream;
  *
  * <p>The delays of messages come from a fixed seed; {@code -Drtm.seed} chooses another one.
  */
-public final class SimulatedCluster {
+public final class SimulatedCluster implements SimulatedNode.Surroundings {
 
     /** Longer than the longest backoff of a webhook. */
     private static final long TIMEOUT_MILLIS = 120_000;
@@ -66,10 +74,12 @@ public final class SimulatedCluster {
     private final Network network;
     private final Map<String, String> settings = new HashMap<>();
     private final Map<String, WebhookEndpoint> webhooks;
-    private final Map<Integer, ScriptedNode> nodes = new TreeMap<>();
+    private final Map<Integer, SimulatedNode> nodes = new TreeMap<>();
     private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
+    private final Map<Integer, String> folderIds = new HashMap<>();
     private final Map<String, Handler<Object>> repliers = new HashMap<>();
     private final List<SimulatedWebSocket> sockets = new ArrayList<>();
+    private @Nullable Path notes;
 
     /** @param settings of every node, keys and values in turn; with any {@code data.dir}, each node gets a simulated disk */
     public static SimulatedCluster of(int size, String... settings) {
@@ -87,7 +97,8 @@ public final class SimulatedCluster {
         return cluster;
     }
 
-    private SimulatedCluster(long seed, Map<String, WebhookEndpoint> webhooks, int size, String... keysAndValues) {
+    /** Starts no node. */
+    SimulatedCluster(long seed, Map<String, WebhookEndpoint> webhooks, int size, String... keysAndValues) {
         this.random = new SplittableRandom(seed);
         this.network = new Network(scheduler, random.split());
         this.webhooks = webhooks;
@@ -99,6 +110,22 @@ public final class SimulatedCluster {
     }
 
     // --- nodes
+
+    /** The nodes that start from now on note the longest ttl in this folder, as real ones do among the temporary files. */
+    void keepNotesIn(Path folder) {
+        notes = folder;
+    }
+
+    /** Changes a setting for the nodes that start from now on. */
+    void configure(String key, String value) {
+        settings.put(key, value);
+    }
+
+    /** Gives a stopped node an empty disk. */
+    void replaceDisk(int number) {
+        disks.remove(number);
+        folderIds.remove(number);
+    }
 
     /** Starts stopped nodes with their names and disks, and waits until the cluster has settled. */
     public void start(int... numbers) {
@@ -115,9 +142,22 @@ public final class SimulatedCluster {
         own.put("node.name", process.name());
         SimulatedDisk disk =
                 disks.compute(number, (key, used) -> used == null ? new SimulatedDisk() : used.afterKill());
-        ScriptedNode node = new ScriptedNode(this, process, Config.of(own), disk, new Random(random.nextLong()));
+        Config config = Config.of(own);
+        Random nodeRandom = new Random(random.nextLong());
+        String start = "i" + process.startNumber();
+        boolean hasFolder = !config.data().dir().isEmpty();
+        SimulatedNode node = new SimulatedNode(
+                this,
+                process,
+                hasFolder
+                        ? Member.withFolder(
+                                process.name(), folderIds.computeIfAbsent(number, key -> "f" + start), start)
+                        : new Member(process.name(), start),
+                config,
+                hasFolder ? new SimulatedDataFolder(process, disk, nodeRandom, process::kill, process::kill) : null,
+                nodeRandom);
         nodes.put(number, node);
-        node.start(network, nodes.values());
+        node.startWhole(webhooks, notes);
         runFor(0);
     }
 
@@ -127,8 +167,31 @@ public final class SimulatedCluster {
                 "a settled cluster",
                 () -> nodes.values().stream()
                         .filter(node -> !node.process().isDead())
-                        .allMatch(node -> node.isSettled()
-                                && resultOf(node.core().shardHealth()).withoutLeader() == 0));
+                        .allMatch(this::isSettled));
+    }
+
+    private boolean isSettled(SimulatedNode node) {
+        ClusterMap map = node.cluster().map();
+        return map.leaders().keySet().equals(map.bootstraps().keySet())
+                && map.leaderTransfers().isEmpty()
+                && map.leaders().values().stream()
+                        .allMatch(leader -> map.laggingVoters().containsKey(leader)
+                                && map.laggingVoters().get(leader).stream().allMatch(this::isDead))
+                && node.core().shards().replicas().values().stream().allMatch(ReplicaStatus::isVoter)
+                && resultOf(node.core().shardHealth()).withoutLeader() == 0;
+    }
+
+    private boolean isDead(String name) {
+        return nodes.values().stream()
+                .anyMatch(each -> each.name().equals(name) && each.process().isDead());
+    }
+
+    public List<Integer> shardsLedBy(int number) {
+        return node(number).core().shards().replicas().entrySet().stream()
+                .filter(each -> each.getValue().term() > 0)
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 
     public void drain(int number) {
@@ -160,7 +223,7 @@ public final class SimulatedCluster {
         network.partition("n" + from, "n" + to, millis);
     }
 
-    ScriptedNode node(int number) {
+    SimulatedNode node(int number) {
         return nodes.get(number);
     }
 
@@ -196,7 +259,7 @@ public final class SimulatedCluster {
     /** Makes the replicas of a shard on these nodes give up their state at the same moment. */
     public void restartReplicas(int shard, int... numbers) {
         for (int number : numbers) {
-            ScriptedNode node = nodes.get(number);
+            SimulatedNode node = nodes.get(number);
             node.process().run(() -> ReplicaRestart.of(node.core().shards(), shard));
         }
     }
@@ -209,7 +272,7 @@ public final class SimulatedCluster {
     }
 
     SimulatedWebSocket openSocket(int number, SimulatedConnection.ClientHandler client, Defect defect) {
-        ScriptedNode node = nodes.get(number);
+        SimulatedNode node = nodes.get(number);
         SimulatedWebSocket socket =
                 new SimulatedWebSocket(scheduler, node.process(), random.split(), client, "client", defect);
         sockets.add(socket);
@@ -258,7 +321,7 @@ public final class SimulatedCluster {
         Worker.Job job = new Worker.Job("", method, path, new ChannelKey(ChannelType.MESSAGE, channel), body, false);
         SimulatedCall call =
                 new SimulatedCall(job, "", (status, fields) -> response.complete(fields.put("httpStatus", status)));
-        ScriptedNode node = nodes.get(number);
+        SimulatedNode node = nodes.get(number);
         node.process().run(() -> node.platform().accept(call.asRequest()));
         return response.future();
     }
@@ -344,9 +407,10 @@ public final class SimulatedCluster {
 
     // --- for the nodes
 
-    void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
+    @Override
+    public void route(SimulatedVertx sender, String address, Class<?> type, byte[] message) {
         String from = sender.process().name();
-        for (ScriptedNode node : nodes.values()) {
+        for (SimulatedNode node : nodes.values()) {
             String to = node.process().name();
             if (node.platform().hasConsumer(address) && !network.stalls(from, to, address, message.length)) {
                 network.connect(sender, node.process());
@@ -357,11 +421,18 @@ public final class SimulatedCluster {
         }
     }
 
-    Map<String, Handler<Object>> repliers() {
+    @Override
+    public Map<String, Handler<Object>> repliers() {
         return repliers;
     }
 
-    Map<String, WebhookEndpoint> webhooks() {
-        return webhooks;
+    @Override
+    public void sendToOthers(SimulatedProcess sender, Consumer<SimulatedNode> message) {
+        for (SimulatedNode node : nodes.values()) {
+            if (node.process() != sender) {
+                network.sendInOrder(
+                        sender.name(), node.name(), () -> node.process().run(() -> message.accept(node)));
+            }
+        }
     }
 }

@@ -11,6 +11,7 @@ import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.sim.client.Worker;
 import io.rtmlocks.sim.runtime.SimulatedCall;
 import io.vertx.core.json.JsonArray;
@@ -212,7 +213,7 @@ class UserFootprintTest {
     void spentAllowance_inventedLeasesUseUpTheCreditIfTheCallerHangsUp() {
         cluster = SimulatedCluster.of(3, SMALL_ALLOWANCE);
         spendAllowanceOf("backend");
-        ScriptedNode node = cluster.node(0);
+        SimulatedNode node = cluster.node(0);
 
         for (int i = 0; i < 2_100; i++) {
             ChannelKey channel = new ChannelKey(ChannelType.MESSAGE, "c");

@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.StateBudget;
-import io.rtmlocks.cluster.ClusterMap;
-import io.rtmlocks.cluster.ClusterState;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewaySettings;
@@ -17,22 +15,22 @@ import io.rtmlocks.gateway.fanout.FanOutLimits;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.node.SimulatedNode;
+import io.rtmlocks.shard.HostedShards;
+import io.rtmlocks.shard.LocalReplicas;
 import io.rtmlocks.shard.ShardMeters;
-import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.shard.log.EarlierGrants;
-import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.raft.RaftSettings;
-import io.rtmlocks.shard.raft.ReplicaStorage;
-import io.rtmlocks.shard.raft.ReplicatedLogFactory;
 import io.rtmlocks.shard.webhook.Webhooks;
 import io.rtmlocks.sim.client.ClientLogins;
-import io.rtmlocks.sim.runtime.SimulatedMembership;
+import io.rtmlocks.sim.runtime.ForwardingReplicas;
+import io.rtmlocks.sim.runtime.SimulatedDataFolder;
 import io.rtmlocks.sim.runtime.SimulatedProcess;
-import io.rtmlocks.sim.runtime.SimulatedVertx;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.Meters;
 import io.rtmlocks.telemetry.ServiceState;
+import io.vertx.core.Future;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -43,10 +41,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** One run of a node: the real gateway and shards with their real logs, on a simulated Vert.x. */
-public final class SimulatedNode {
+/** A node of {@link Simulation}: its gateways and shards have small limits, and the invariants see what its shards do. */
+public final class ObservedNode extends SimulatedNode {
 
     /** So costly that a round to a few subscribers is followed by a long pause. */
     private static final int WRITE_NANOS = 10_000_000;
@@ -56,9 +55,8 @@ public final class SimulatedNode {
     static final int SESSION_RETENTION_MILLIS = 300_000;
 
     private static final Meters METERS = Meters.unexported();
-    private static final int LEADER_BALANCE_MILLIS = 5_000;
+    private static final Config MEMBER = memberConfig(Simulation.NODES.size(), Simulation.SHARDS, "15s");
     private static final int GATEWAY_CHECK_MILLIS = 250;
-    private static final int LEADERSHIP_TRANSFER_MILLIS = 1_500;
     private static final int STATE_PERCENT_PER_USER = 40;
     private static final int LIMITS_VARIANTS = 3;
 
@@ -72,35 +70,24 @@ public final class SimulatedNode {
     private static final Map<String, Config> CONFIGS = new ConcurrentHashMap<>();
 
     private final Simulation simulation;
-    private final SimulatedVertx platform;
-    private final SimulatedProcess process;
-    private final Member self;
     private final NodeBus bus;
-    private final SimulatedMembership membership;
     private final List<GatewayVerticle> gateways = new ArrayList<>();
-    private final List<ShardVerticle> shards = new ArrayList<>();
+    private final HostedShards shards;
     private final Map<Integer, ShardLog> logsByShard = new TreeMap<>();
     private final Map<Integer, ShardLog.ShardStateMachine> stateMachinesByShard = new TreeMap<>();
 
-    private boolean isDraining;
-
-    /** @param replicas what is on the disk of this node, empty for a node that keeps everything in memory */
-    SimulatedNode(
+    /** @param folder null to keep everything in memory */
+    ObservedNode(
             Simulation simulation,
             SimulatedProcess process,
             String incarnation,
-            Map<Integer, ReplicaStorage> replicas,
+            @Nullable SimulatedDataFolder folder,
             Random random) {
+        super(simulation, process, new Member(process.name(), incarnation), MEMBER, folder, random);
         this.simulation = simulation;
-        this.process = process;
-        this.self = new Member(process.name(), incarnation);
-        this.platform = new SimulatedVertx(process, simulation::routeMessage);
         process.setWriteCost(WRITE_NANOS);
-        NodeClocks clocks = new NodeClocks(process::utcMillis, process::nanos, process::cpuNanos, random);
-        String nodeId = SimulatedMembership.nodeId(process.name(), incarnation);
-        this.bus = new NodeBus(platform.asVertx(), nodeId);
-        this.membership =
-                new SimulatedMembership(process, self, bus, Simulation.SHARDS, replicas, simulation::versionOf);
+        String nodeId = process.name() + "-" + incarnation;
+        this.bus = new NodeBus(platform().asVertx(), self.id());
         TicketSigner tickets = TicketSigner.ofSecret("", "");
         GatewayVerticle first =
                 new GatewayVerticle(settings(process.name()), ClientLogins.AUTHENTICATOR, tickets, bus, clocks, METERS);
@@ -108,35 +95,20 @@ public final class SimulatedNode {
         for (int number = 1; number < simulation.gatewaysPerNode(); number++) {
             gateways.add(first.another(number));
         }
-        ReplicatedLogFactory logFactory = new ReplicatedLogFactory(
-                Simulation.BOOTSTRAP.id(),
-                process.name(),
-                self.stateId(),
-                Simulation.BOOTSTRAP::initialMembersOf,
-                membership::addressOf,
-                raftSettings(simulation),
-                bus,
-                clocks,
-                replicas::get,
-                Simulation.BOOTSTRAP.encode());
         TableLimits limits = limits(nodeId).withJournal(simulation.receiver().settingsOf(nodeId));
         Webhooks webhooks = new Webhooks(simulation.receiver().endpointsFor(process), METERS, clocks);
         bus.shared().setLimits(limits);
         bus.shared().setStateBudget(new StateBudget(simulation.stateBytesMax(nodeId), STATE_PERCENT_PER_USER));
         NodeClocks shardClocks =
                 new NodeClocks(process::utcMillis, () -> simulation.defect().shardNanos(process.nanos()), random);
-        for (int i = 0; i < Simulation.SHARDS; i++) {
-            bus.shared().setBootstrapId(i, Simulation.BOOTSTRAP.id());
-            shards.add(new ShardVerticle(
-                    i,
-                    limits,
-                    shardClocks.clock(OFFLINE_AFTER_MILLIS),
-                    bus,
-                    withHistory(logFactory),
-                    new ShardMeters(METERS, clocks.nanos()),
-                    EarlierGrants.NONE,
-                    webhooks));
-        }
+        shards = new HostedShards(
+                vertx(),
+                bus,
+                limits,
+                () -> shardClocks.clock(OFFLINE_AFTER_MILLIS),
+                new ShardMeters(METERS, clocks.nanos()),
+                EarlierGrants.NONE,
+                webhooks);
     }
 
     /** Each node starts with other limits, as during a rolling change of the settings. */
@@ -165,7 +137,7 @@ public final class SimulatedNode {
     private ShardLog.Factory withHistory(ShardLog.Factory logFactory) {
         return (shard, vertx, context, clock, host) -> {
             ShardLog.ShardStateMachine observedStateMachine =
-                    simulation.withHistory(shard, self.incarnation() + "@" + process.name(), host);
+                    simulation.withHistory(shard, self.incarnation() + "@" + name(), host);
             stateMachinesByShard.put(shard, host);
             ShardLog log = logFactory.open(shard, vertx, context, clock, observedStateMachine);
             logsByShard.put(shard, log);
@@ -203,79 +175,39 @@ public final class SimulatedNode {
     }
 
     void start() {
-        updateMembership();
-        platform.startPulses(bus.pulses());
-        gateways.forEach(platform::deploy);
-        shards.forEach(platform::deploy);
+        LocalReplicas observed = new ForwardingReplicas(shards) {
+            @Override
+            public Future<Void> host(IntStream numbers, ShardLog.Factory logFactory) {
+                return super.host(numbers, withHistory(logFactory));
+            }
+        };
+        fixBootstrap(Simulation.BOOTSTRAP);
+        join(bus, observed, raftSettings(simulation));
+        gateways.forEach(platform()::deploy);
         gateways.get(0).listen(0, () -> ServiceState.READY);
         gateways.stream().skip(1).forEach(this::listenWhenConnected);
-        membership.listen(platform.asVertx().getOrCreateContext());
-        process.every(SimulatedMembership.HEARTBEAT_MILLIS, this::sendHeartbeats);
-        process.every(SimulatedMembership.CHECK_MILLIS, () -> {
-            updateMembership();
-            Map<String, String> stateIds = membership.stateIds();
-            ClusterMap map = cluster().map();
-            forEachShard(shard -> {
-                shard.log().onMembershipChange(stateIds);
-                map.passPlanTo(shard.shard(), shard.log());
-            });
-        });
-        process.every(LEADER_BALANCE_MILLIS, this::balanceLeaders);
     }
 
     /** As the node does with its other gateways. */
     private void listenWhenConnected(GatewayVerticle gateway) {
-        process.after(
-                GATEWAY_CHECK_MILLIS,
-                () -> gateway.shardHealth().onSuccess(health -> {
-                    if (health.withoutLeader() == 0) {
-                        simulation.count("other gateways");
-                        gateway.listen(0, () -> ServiceState.READY);
-                    } else {
-                        listenWhenConnected(gateway);
-                    }
-                }));
+        process()
+                .after(
+                        GATEWAY_CHECK_MILLIS,
+                        () -> gateway.shardHealth().onSuccess(health -> {
+                            if (health.withoutLeader() == 0) {
+                                simulation.count("other gateways");
+                                gateway.listen(0, () -> ServiceState.READY);
+                            } else {
+                                listenWhenConnected(gateway);
+                            }
+                        }));
     }
 
-    private void balanceLeaders() {
-        Map<Integer, String> transfers = cluster()
-                .map()
-                .leaderTransfers(node -> !cluster().map().unfitNodes().contains(node));
-        forEachShard(shard -> {
-            String next = transfers.get(shard.shard());
-            if (!isDraining && next != null) {
-                shard.transferLeadershipTo(List.of(next));
-            }
-        });
-    }
-
-    private void forEachShard(Consumer<ShardVerticle> action) {
-        shards.forEach(each -> each.call(shard -> {
-            action.accept(shard);
-            return true;
-        }));
-    }
-
-    private void sendHeartbeats() {
-        membership.sendReports(isDraining);
-        for (String other : simulation.nodeNames()) {
-            if (!other.equals(process.name())) {
-                simulation.sendToNode(process, other, node -> node.membership.onHeartbeat(self));
-            }
-        }
-    }
-
-    private void updateMembership() {
-        Map<Integer, ReplicaStatus> replicas = new TreeMap<>();
-        shards.forEach(shard -> replicas.put(shard.shard(), shard.replica()));
-        membership.update(replicas);
-    }
-
-    /** Hands over its shards, then disconnects its clients. */
-    void drain() {
-        isDraining = true;
-        forEachShard(shard -> shard.transferLeadershipTo(membership.others()));
-        process.after(LEADERSHIP_TRANSFER_MILLIS, () -> gateways.forEach(GatewayVerticle::drain));
+    @Override
+    public Future<Void> drain() {
+        return drain(
+                () -> Future.all(gateways.stream().map(GatewayVerticle::drain).toList())
+                        .mapEmpty());
     }
 
     GatewayUsers users() {
@@ -283,7 +215,7 @@ public final class SimulatedNode {
     }
 
     boolean isDraining() {
-        return isDraining;
+        return cluster().isSelfDraining();
     }
 
     /** With which it is configured. */
@@ -294,18 +226,6 @@ public final class SimulatedNode {
     /** The highest version that any shard uses, as far as this node knows. */
     int usedVersion() {
         return bus.shared().usedVersion();
-    }
-
-    public SimulatedVertx platform() {
-        return platform;
-    }
-
-    public SimulatedProcess process() {
-        return process;
-    }
-
-    ClusterState cluster() {
-        return membership.cluster();
     }
 
     /** The logs of the replicas on this node. */

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.sim.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.sim.Simulation;
+import io.rtmlocks.sim.runtime.Latencies;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** A shard elects a leader and commits entries while its disks, links and processors stay slow. */
+class SlowGroupSimulationTest {
+    private static final Seeds SEEDS = new Seeds(12, 100, 3_000);
+    private static final int STEP_MILLIS = 200;
+
+    /** How many of the slowest steps an election and a commit may take. */
+    private static final int SLOW_STEPS_MAX = 30;
+
+    @Test
+    void eachPartHasItsOwnSpeed_shardMakesProgress() {
+        SEEDS.forEach(seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            GroupSimulation group = started(random);
+            checkProgress(
+                    group,
+                    random,
+                    Latencies.drawAny(
+                            random,
+                            group.network(),
+                            group.nodes().stream().map(GroupNode::process).toList()));
+        });
+    }
+
+    @Test
+    void allDisksAreEquallySlow_shardMakesProgress() {
+        SEEDS.forEach(seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            GroupSimulation group = started(random);
+            int syncMillis = 100 * Latencies.anyMillis(random, 50);
+            group.nodes().forEach(each -> each.process().setDiskLatency(syncMillis));
+            checkProgress(group, random, syncMillis);
+        });
+    }
+
+    private static GroupSimulation started(SplittableRandom random) {
+        GroupSimulation group = new GroupSimulation(random.nextLong(), true);
+        Simulation.NODES.forEach(group::start);
+        group.runFor(random.nextInt(4_000, 5_000));
+        return group;
+    }
+
+    private static void checkProgress(GroupSimulation group, SplittableRandom random, int slowestMillis) {
+        String leader = group.leader();
+        awaitCommit(group, slowestMillis);
+        int faultMillis = 1_500 + slowestMillis;
+        switch (random.nextInt(3)) {
+            case 0 -> group.kill(leader);
+            case 1 -> group.isolate(leader, faultMillis);
+            default -> Simulation.NODES.forEach(node -> group.isolate(node, faultMillis));
+        }
+        group.runFor(faultMillis);
+        awaitCommit(group, slowestMillis);
+        awaitCommit(group, slowestMillis);
+    }
+
+    /** Keeps sending a new command until it is committed. */
+    private static void awaitCommit(GroupSimulation group, int slowestMillis) {
+        Command command = group.nextCommand();
+        long millis = 0;
+        do {
+            assertThat(millis)
+                    .as(() -> "steps of " + slowestMillis + " ms: " + group.describe())
+                    .isLessThan(3_000L + SLOW_STEPS_MAX * slowestMillis);
+            group.append(command);
+            group.runFor(STEP_MILLIS);
+            millis += STEP_MILLIS;
+        } while (!group.isLastCommandApplied());
+    }
+}

@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.sim.scripted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.client.AcquireOptions;
+import io.rtmlocks.client.ClientBuilder;
+import io.rtmlocks.client.Grant;
+import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.Seeds;
+import io.rtmlocks.shard.log.ReplicaStatus;
+import io.rtmlocks.sim.Defect;
+import io.rtmlocks.sim.runtime.Latencies;
+import io.rtmlocks.telemetry.ServiceState;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Whole nodes with slow disks, under real clients that own locks while others keep the shards busy. */
+class SlowDiskSimulationTest {
+    private static final Seeds SEEDS = new Seeds(1, 4, 200);
+    private static final int NODES = 3;
+    private static final int OWNERS = 6;
+
+    private static final class Service {
+        private final SimulatedCluster cluster;
+        private final List<String> losses = new ArrayList<>();
+        private int calls;
+
+        Service(SplittableRandom random) {
+            cluster = SimulatedCluster.started(
+                    random.nextLong(), Map.of(), NODES, "data.dir", "simulated", "cluster.shards", "3");
+            RealClients clients = new RealClients(cluster, random.split(), Defect.NONE);
+            for (int i = 0; i < OWNERS; i++) {
+                String name = "owner" + i;
+                ClientBuilder builder =
+                        LocksClient.builder("ws://n" + i % NODES, name).url("ws://n" + (i + 1) % NODES);
+                CompletableFuture<Grant> grant = clients.open(
+                                name,
+                                builder,
+                                url -> Integer.parseInt(url.getHost().substring(1)))
+                        .acquireAsync(name, "lock", AcquireOptions.CREATE);
+                cluster.await("a grant", grant::isDone);
+                grant.join().onLost(cause -> losses.add(name + " " + cause));
+            }
+        }
+
+        Future<JsonObject> lease() {
+            calls++;
+            return cluster.startApiCall(
+                    2,
+                    "POST",
+                    "owner" + calls % OWNERS,
+                    "leases",
+                    JsonObject.of("lockName", "l" + calls, "create", true, "seconds", 10));
+        }
+
+        void workFor(long millis) {
+            for (long passed = 0; passed < millis; passed += 500) {
+                lease();
+                cluster.runFor(500);
+            }
+        }
+
+        void slowDown(int millis, int... nodes) {
+            IntStream.of(nodes).forEach(node -> cluster.process(node).setDiskLatency(millis));
+        }
+
+        List<Integer> nodesWhere(Predicate<ServiceState> condition) {
+            return IntStream.range(0, NODES)
+                    .filter(node -> condition.test(cluster.node(node).core().state()))
+                    .boxed()
+                    .toList();
+        }
+
+        List<Integer> stoppable() {
+            return nodesWhere(state -> state.stopProblem().isEmpty());
+        }
+
+        Collection<String> leaders() {
+            return cluster.node(2).cluster().map().leaders().values();
+        }
+
+        /** Changes with each election. */
+        List<Integer> terms() {
+            return IntStream.range(0, NODES)
+                    .boxed()
+                    .flatMap(node -> cluster.node(node).core().shards().replicas().values().stream())
+                    .map(ReplicaStatus::term)
+                    .toList();
+        }
+    }
+
+    @Test
+    void oneDiskOfAnySpeed_andAStoppableNodeStops_noOwnerLosesItsLock() {
+        SEEDS.forEach(seed -> {
+            SplittableRandom random = new SplittableRandom(seed);
+            Service service = new Service(random);
+            int syncMillis = Latencies.anyMillis(random, 10_000);
+            service.slowDown(syncMillis, 0);
+            service.workFor(15_000 + 2L * syncMillis);
+
+            int node = service.stoppable().contains(1) ? 1 : 0;
+            service.cluster.drain(node);
+            service.cluster.stop(node);
+            service.workFor(15_000);
+
+            assertThat(service.losses).as("with syncs of %d ms", syncMillis).isEmpty();
+        });
+    }
+
+    @Test
+    void oneSlowDisk_itsNodeSaysSo_leadsNothing_andOnlyItMayStop_untilItRecovers() {
+        Service service = new Service(new SplittableRandom(0));
+        service.slowDown(800, 0);
+        service.workFor(15_000);
+        List<Integer> terms = service.terms();
+        service.workFor(15_000);
+
+        assertThat(service.nodesWhere(state -> state.has(ServiceState.Condition.DISK_SLOW)))
+                .containsExactly(0);
+        assertThat(service.leaders()).hasSize(3).doesNotContain("n0");
+        assertThat(service.terms()).isEqualTo(terms);
+        assertThat(service.stoppable()).containsExactly(0);
+
+        service.slowDown(0, 0);
+        service.cluster.await(
+                "its return",
+                () -> service.leaders().contains("n0") && service.stoppable().size() == NODES);
+        assertThat(service.losses).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 1000", "3, 1000", "3, 4000"})
+    void mostDisksBecomeSlow_leadersStay_andAllNodesStayInTheLoadBalancer(int disks, int syncMillis) {
+        Service service = new Service(new SplittableRandom(0));
+        List<Integer> terms = service.terms();
+        for (int node = 0; node < disks; node++) {
+            service.slowDown(syncMillis, node);
+            service.workFor(1_500);
+        }
+        service.workFor(25_000);
+
+        assertThat(service.terms()).isEqualTo(terms);
+        assertThat(service.nodesWhere(state -> state.isReady() && state.isServing()))
+                .hasSize(NODES);
+        assertThat(service.losses).isEmpty();
+    }
+
+    @Test
+    void allDisksTakeASecond_andANodePauses_everyShardGrantsAgain() {
+        SEEDS.forEach(seed -> {
+            Service service = new Service(new SplittableRandom(seed));
+            service.slowDown(1_000, 0, 1, 2);
+            service.workFor(4_000);
+            service.cluster.process(1).pause();
+            service.workFor(1_500);
+            service.cluster.process(1).resume();
+            service.workFor(20_000);
+
+            assertThat(service.nodesWhere(ServiceState::isReady)).hasSize(NODES);
+            for (int i = 0; i < OWNERS; i++) {
+                assertThat(service.cluster.resultOf(service.lease()).getInteger("httpStatus"))
+                        .isEqualTo(201);
+            }
+        });
+    }
+}
