@@ -5,7 +5,7 @@
 set -eu
 cd "$(dirname "$0")/../.."
 
-commit=8f203dc7
+commit=dad90913
 [ "${1:-}" != --commit ] || exec echo "$commit"
 
 commit=${1:-$commit}

@@ -3,6 +3,7 @@ package io.rtmlocks.bus;
 
 import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
+import io.rtmlocks.lock.model.GatewayAddress;
 import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -25,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * These buses share the state of the node.
  */
 public final class NodeBus {
-
-    private static final String PREFIX = "node.";
 
     private final Vertx vertx;
     private final Context busContext;
@@ -87,16 +86,16 @@ public final class NodeBus {
      * @param number numbers the additional gateways, starting at 1
      */
     public NodeBus ofGateway(int number) {
-        return new NodeBus(vertx, busContext, number + "." + address, this);
+        return new NodeBus(vertx, busContext, GatewayAddress.of(number, address), this);
     }
 
     public static String addressOf(String id) {
-        return PREFIX + id;
+        return GatewayAddress.ofNode(id);
     }
 
     /** The address of the node that has this gateway. */
     public static String nodeOf(String gateway) {
-        return gateway.startsWith(PREFIX) ? gateway : gateway.substring(gateway.indexOf('.') + 1);
+        return GatewayAddress.nodeOf(gateway);
     }
 
     /** The address of this gateway. */

@@ -5,6 +5,7 @@ import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
+import io.rtmlocks.lock.model.GatewayAddress;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Rejection;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node that stops promises its clients {@code returnMillis} to reconnect. A client that relies on this promise may come online at
  * another node and go offline again at once. That can happen before the new node has confirmed the client's locks, and even before the
  * shard hears that the first connection has ended. The promised time therefore also covers later periods offline, and it also starts
- * whenever an online session moves to another gateway.
+ * whenever an online session moves to another node.
  *
  * <p>A gateway <em>announces</em> a session with {@link Command.SessionOnline}. If the table rejects an announcement, its answer names the
  * epoch that the table knows. If the announcement is accepted, the table sends the session's recent {@code LOCK_LOST} notices again,
@@ -235,7 +236,11 @@ final class Sessions {
         if (session.online && !session.gateway.equals(command.gateway())) {
             context.effects.add(
                     new Effect.SessionTransferred(session.gateway, session.id, session.epoch, command.epoch()));
-            keepFor(Times.RETURN_MILLIS, session, context);
+            boolean isSameNode =
+                    GatewayAddress.nodeOf(session.gateway).equals(GatewayAddress.nodeOf(command.gateway()));
+            if (!isSameNode || !context.knows(FormatVersion.MOVES_WITHIN_A_NODE)) {
+                keepFor(Times.RETURN_MILLIS, session, context);
+            }
         }
         goOnline(session, command.epoch(), command.gateway(), context);
         if (context.hasExplicitGrants()) {

@@ -56,6 +56,21 @@ class GatewayCountTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"0, 10", "1, 30"})
+    void ownerResumesAndThenDisconnects_onlyAMoveToAnotherNodeExtendsItsTtl(int node, long seconds) {
+        start(3);
+        TestClient bob = cluster.login(2, "bob");
+        TestClient alice = cluster.login(0, "alice");
+        alice.callLock("acquireLock", "l", "create", true, "ttl", 10);
+        cluster.resume(node, alice).disconnect();
+
+        cluster.runFor((seconds - 1) * 1_000);
+        bob.callRefused(-14007, bob.lockRequest("acquireLock", "l"));
+        cluster.runFor(2_000);
+        bob.callLock("acquireLock", "l");
+    }
+
+    @ParameterizedTest
     @CsvSource({"0, 1000", "0, 1001", "0, 4001", "1, 1000", "1, 4001"})
     void closeDuringAResume_releasesTheLocks(int node, int code) {
         start(3);
