@@ -167,6 +167,14 @@ test("waiterOnASlowLine_givesEachAttemptLonger_thoughItHasHadNoReply", inWorld(a
   await spareAfter(world, 1800);
 }));
 
+test("waiterReconnectsToAFrozenNode_triesOthersWhileItHasItsPlace", inWorld(async (world) => {
+  const rtm = await (await world.page()).loggedIn({ url: URLS });
+  rtm.lock.acquireLock({ ...LOCK, retry: true });
+  await world.last.hangUp(1006);
+  assert.equal((await spareAfter(world, 5000)).url, URLS[0]);
+  for (const ms of [1000, 2000, 1000]) await spareAfter(world, ms);
+}));
+
 test("ownLoginThatClosesTheOldConnection_endsNoGrant", inWorld(async (world) => {
   const { rtm, grant } = await owner(world);
   const spare = await spareAfter(world, 4900);

@@ -77,8 +77,15 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   /** @type {Timer} */
   let timer;
 
+  /**
+   * This many heartbeat intervals after the session was last served, if it has something to lose. A disconnected waiter keeps its place for
+   * a ttl that it does not know. It therefore acts like the owner of a grant with the default ttl, which is two intervals.
+   * @param {number} heartbeats
+   */
+  const afterLastServed = (heartbeats) => (login.heartbeatMs && hasLocks() ? servedAt + heartbeats * login.heartbeatMs : Infinity);
+
   const dueAt = () => {
-    if (!isLoggedIn()) return halfValidAt();
+    if (!isLoggedIn()) return Math.min(halfValidAt(), afterLastServed(1));
     if (isCommitted) return -Infinity;
     const patienceMs = hasLocks() ? login.heartbeatMs + LATE_MS : login.offlineAfterMs + yieldMs;
     return Math.max(login.at + LATE_MS, Math.min(halfValidAt(), servedAt + patienceMs));
@@ -94,12 +101,13 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
 
   /**
    * The minimum time to allow for opening a socket after an earlier one has hung, or 0 if none has. It starts at `SLOW_STEP_MS` and then
-   * doubles, because the network may be slower than measured. The doubled time is capped at half of the time until a grant ends or the
-   * session goes offline, which leaves time for another attempt if this one reaches a dead node.
+   * doubles, because the network may be slower than measured. The doubled time is capped at half of the time until a grant or wait ends
+   * or the session goes offline, which leaves time for another attempt if this one reaches a dead node.
    */
   const grownMs = () => {
     if (hungMs < SLOW_STEP_MS) return hungMs && SLOW_STEP_MS;
-    const leftMs = Math.min(validUntil(), isLoggedIn() ? servedAt + login.offlineAfterMs : Infinity) - now();
+    const placeLostAt = afterLastServed(2) > now() ? afterLastServed(2) : Infinity;
+    const leftMs = Math.min(validUntil(), isLoggedIn() ? servedAt + login.offlineAfterMs : placeLostAt) - now();
     return Math.min(OUTAGE_STEP_MS, 2 * hungMs, leftMs / 2);
   };
 

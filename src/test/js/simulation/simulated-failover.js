@@ -68,6 +68,7 @@ export class FailoverSimulation extends Simulation {
       this.trace(`${fault} ${node.name} for ${ms} ms`);
       for (const connection of this.#connections(node)) this.server.awaitReturn(connection, RETURN_MS);
       this[fault](node, ms);
+      if (this.chance(0.5)) this.#disconnectWaiters(queues);
       await this.advance(LEFT_WITHIN_MS);
       const hasStayed = ms === LONG_MS && this.#connections(node).length;
       await this.advance(Math.max(0, ms - LEFT_WITHIN_MS - 1));
@@ -80,6 +81,12 @@ export class FailoverSimulation extends Simulation {
       for (const { rtm, lock } of queues.map((queue) => queue.shift())) rtm.lock.releaseLock(lock);
       await this.advance(SETTLE_MS);
     }
+  }
+
+  /** Their next attempt may reach the node that has just failed. */
+  #disconnectWaiters(queues) {
+    const waiters = queues.flatMap((queue) => queue.slice(1)).map(({ userId }) => userId);
+    for (const each of this.#connections()) if (waiters.includes(each.session.userId)) this.server.close(each, BROKEN);
   }
 
   #checkGrants(queues) {

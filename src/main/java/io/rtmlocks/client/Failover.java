@@ -198,7 +198,7 @@ final class Failover {
     private long dueMillis() {
         long halfValidMillis = session.locks().halfValidMillis();
         if (!connection.isLoggedIn()) {
-            return halfValidMillis;
+            return Math.min(halfValidMillis, afterLastServed(1));
         }
         if (isCommitted) {
             return Long.MIN_VALUE;
@@ -207,6 +207,16 @@ final class Failover {
                 ? login.heartbeatMillis + LATE_MILLIS
                 : login.offlineAfterMillis + yieldMillis;
         return Math.max(login.atMillis + LATE_MILLIS, Math.min(halfValidMillis, servedMillis + patienceMillis));
+    }
+
+    /**
+     * This many heartbeat intervals after the session was last served, if it has something to lose. A disconnected waiter keeps its place
+     * for a ttl that it does not know. It therefore acts like the owner of a grant with the default ttl, which is two intervals.
+     */
+    private long afterLastServed(int heartbeats) {
+        return login.heartbeatMillis > 0 && session.needsConnection()
+                ? servedMillis + heartbeats * login.heartbeatMillis
+                : NEVER;
     }
 
     private long stepMillis() {
@@ -225,13 +235,14 @@ final class Failover {
     /**
      * The longer timeout for opening a socket after an earlier one has timed out, or 0 if none has. It grows because the network may have
      * become slower. But the cause may also be a dead node, so only the first long attempt may take more than half of the time until a
-     * grant expires or the session goes offline.
+     * grant expires, a waiter loses its place, or the session goes offline.
      */
     private long grownMillis() {
         if (hungMillis < SLOW_STEP_MILLIS) {
             return hungMillis == 0 ? 0 : SLOW_STEP_MILLIS;
         }
-        long offlineMillis = connection.isLoggedIn() ? servedMillis + login.offlineAfterMillis : NEVER;
+        long placeLostMillis = afterLastServed(2) > loop.nowMillis() ? afterLastServed(2) : NEVER;
+        long offlineMillis = connection.isLoggedIn() ? servedMillis + login.offlineAfterMillis : placeLostMillis;
         long leftMillis = Math.min(session.locks().validUntilMillis(), offlineMillis) - loop.nowMillis();
         return Math.min(OUTAGE_STEP_MILLIS, Math.min(2 * hungMillis, leftMillis / 2));
     }

@@ -256,6 +256,16 @@ class FailoverTest {
     }
 
     @Test
+    void waiterReconnectsToAFrozenNode_triesOthersWhileItHasItsPlace() {
+        node.loggedIn().acquireAsync("c", "l", AcquireOptions.EXISTING);
+        node.expect("acquireLock");
+        node.hangUp(1006);
+
+        assertThat(spareAfter(5_000).url).hasHost("a");
+        LongStream.of(1_000, 2_000).forEach(this::spareAfter);
+    }
+
+    @Test
     void reconnectOnASlowLine_isNotCutShortByItsSpares() {
         Grant grant = owner();
         node.hangUp(1006);
