@@ -199,7 +199,7 @@ final class ChannelFeed {
             copy = new LockListSync.Copy();
         }
         services.meters.channelRead();
-        services.shardSender.send(shard, readForAsked());
+        services.shardSender.sendRead(channel, readForAsked());
         if (isLarge()) {
             services.timers.after(READ_INTERVAL_MILLIS, () -> {
                 isPausing = false;
@@ -210,7 +210,7 @@ final class ChannelFeed {
         }
     }
 
-    private Command readForAsked() {
+    private Command.ReadChannel readForAsked() {
         Request.Subscribe kinds = new Request.Subscribe(
                 channel, isAsked(EventKind.LOCK), isAsked(EventKind.STORAGE), isAsked(EventKind.QUEUE));
         boolean withEmptyQueues = asked.stream()

@@ -149,6 +149,11 @@ public final class ShardSender {
         reads.get(shard).send(new SharedReads.Outgoing(caller, request, call, null, pending, request.readsChannel()));
     }
 
+    /** Sends the read for the snapshots of a channel's subscribers, in order with the requests for that channel. */
+    public void sendRead(ChannelKey channel, Command.ReadChannel read) {
+        reads.get(shardOf(channel)).send(channel, read);
+    }
+
     /** Sends a command that belongs to no session. If the stream ends, the command is not resent automatically. */
     public void send(int shard, Command command) {
         add(shard, command, null);

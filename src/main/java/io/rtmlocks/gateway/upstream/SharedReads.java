@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * has no round | a read that can be shared                       | it is sent at once, and begins a round
  * has a round  | a read that can be shared                       | it waits for the next round
  * has a round  | any request of a session whose read is waiting  | it waits behind that read
+ * has a round  | a read for snapshots, while requests wait       | it waits behind them
  * has a round  | all reads are answered, or two timer ticks pass | the waiting requests are sent as the next round
  * has a round  | a command about a session, such as its logout   | that session's waiting requests are sent first
  * any          | the stream to the shard restarts                | all requests are dropped here; the gateway resends them
@@ -113,6 +114,7 @@ final class SharedReads {
          */
         private final Set<Request> kinds = new HashSet<>();
 
+        private Command.@Nullable ReadChannel snapshotRead;
         private int unanswered;
         private int pauseMillis;
 
@@ -155,6 +157,16 @@ final class SharedReads {
             sendRead(List.of(next));
         } else {
             sendAlone(next);
+        }
+    }
+
+    /** Sends the read for the snapshots of a channel's subscribers, after their earlier requests. It replaces any such read that waits. */
+    void send(ChannelKey channel, Command.ReadChannel read) {
+        Round round = rounds.get(channel);
+        if (round == null || (round.waitingBySession.isEmpty() && round.snapshotRead == null)) {
+            sender.send(shard, read);
+        } else {
+            round.snapshotRead = read;
         }
     }
 
@@ -211,7 +223,12 @@ final class SharedReads {
 
     private void end(Round round) {
         if (rounds.remove(round.channel, round)) {
-            sender.stream(shard).run(() -> sendInOrder(new ArrayList<>(round.waitingBySession.values())));
+            sender.stream(shard).run(() -> {
+                sendInOrder(new ArrayList<>(round.waitingBySession.values()));
+                if (round.snapshotRead != null) {
+                    sender.send(shard, round.snapshotRead);
+                }
+            });
         }
     }
 

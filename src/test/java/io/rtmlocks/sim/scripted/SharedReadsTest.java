@@ -3,6 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.MetadataItems;
 import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.Future;
@@ -97,6 +98,49 @@ class SharedReadsTest {
             checks.forEach(Runnable::run);
             cluster.runFor(1_000);
         });
+    }
+
+    @Test
+    void snapshot_showsTheSessionsEarlierWrites_butNotItsLaterOnes() {
+        List<TestClient> pages = pages(4);
+        new Seeds(30, 100, 1_000).forEach(seed -> {
+            Random random = new Random(seed);
+            String channel = "c" + seed;
+            List<Runnable> checks = new ArrayList<>();
+            for (TestClient page : pages) {
+                cluster.runFor(random.nextInt(20));
+                List<String> earlier = sendMix(page, channel, random);
+                page.send("subscribe", "channel", channel, "withStorage", true, "withQueue", random.nextBoolean());
+                List<String> later = sendMix(page, channel, random);
+                checks.add(() -> {
+                    String snapshots = page.lockEvent("SNAPSHOT") + " " + page.storageEvent("SNAPSHOT");
+                    assertThat(earlier).allMatch(snapshots::contains);
+                    assertThat(later).noneMatch(snapshots::contains);
+                    page.callSuccessfully("unsubscribe", "channel", channel);
+                });
+            }
+            checks.forEach(Runnable::run);
+            cluster.runFor(1_000);
+        });
+    }
+
+    /** Sends reads and writes without waiting for replies, and returns the names of the locks and items that they create. */
+    private List<String> sendMix(TestClient page, String channel, Random random) {
+        List<String> names = new ArrayList<>();
+        for (int left = random.nextInt(6); left > 0; left--) {
+            String name = "n" + random.nextLong();
+            if (random.nextBoolean()) {
+                page.send(random.nextBoolean() ? "getLock" : "getChannelMetadata", "channel", channel);
+                continue;
+            }
+            names.add(name);
+            switch (random.nextInt(3)) {
+                case 0 -> page.send("setLock", "channel", channel, "lockName", name);
+                case 1 -> page.send("acquireLock", "channel", channel, "lockName", name, "create", true);
+                default -> page.send("setChannelMetadata", "channel", channel, "data", MetadataItems.of(name, "v"));
+            }
+        }
+        return names;
     }
 
     @Test
