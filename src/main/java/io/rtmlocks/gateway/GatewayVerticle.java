@@ -14,6 +14,7 @@ import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.gateway.budget.BufferBudget;
 import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.fanout.ChannelFeeds;
+import io.rtmlocks.gateway.fanout.FanOutScheduler;
 import io.rtmlocks.gateway.fanout.NodeFeeds;
 import io.rtmlocks.gateway.fanout.SubscriptionLimits;
 import io.rtmlocks.gateway.fanout.Subscriptions;
@@ -27,7 +28,6 @@ import io.rtmlocks.gateway.socket.ClientServer;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.socket.NodeLimits;
 import io.rtmlocks.gateway.socket.SocketMeters;
-import io.rtmlocks.gateway.socket.WritePacer;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.upstream.ShardSender;
@@ -163,7 +163,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     // Created when the verticle starts
     private TimerWheel timers;
-    private WritePacer pacer;
+    private FanOutScheduler scheduler;
     private SessionRegistry sessions;
     private ShardSender shardSender;
     private RequestTimeouts timeouts;
@@ -238,7 +238,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     private void createParts(GatewaySettings settings, NodeClocks clocks) {
         timers = new TimerWheel(vertx, clocks.clock(config.session().offlineAfterMs()), clocks::monotonicMillis);
-        pacer = new WritePacer(Slices.on(vertx), shared.limits.buffers());
+        scheduler = new FanOutScheduler(context, settings.fanOut().writesPerTurn(), clocks, shared.limits.buffers());
         sessions = new SessionRegistry(settings.resumeSecrets(), shared.sessions, bus.address(), clocks.random());
         shardSender = new ShardSender(
                 bus,
@@ -255,22 +255,14 @@ public final class GatewayVerticle extends VerticleBase {
         admission = new Admission(
                 settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
         ChannelFeeds feeds = new ChannelFeeds(
-                shardSender,
-                meters,
-                timers,
-                context,
-                clocks,
-                settings.fanOut(),
-                load,
-                shared.limits.memory(),
-                shared.feeds);
+                shardSender, meters, timers, scheduler, settings.fanOut(), load, shared.limits.memory(), shared.feeds);
         subscriptions = new Subscriptions(
                 feeds,
                 new SubscriptionLimits(config.limits(), shared.limits.memory(), meters),
                 shardSender,
                 meters,
                 timers);
-        calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, pacer, timers, meters);
+        calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, scheduler, timers, meters);
         presence = new Presence(sessions, subscriptions, shardSender, timers, settings);
         locator = new SessionLocator(bus, sessions, shardSender, presence, timers);
         signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
@@ -282,7 +274,8 @@ public final class GatewayVerticle extends VerticleBase {
     }
 
     private EffectHandler createEffectHandler() {
-        SessionReplies replies = new SessionReplies(subscriptions, admission, pacer, meters, timers, vertx, tickets);
+        SessionReplies replies =
+                new SessionReplies(subscriptions, admission, scheduler, meters, timers, vertx, tickets);
         PresenceReports reports = new PresenceReports(bus.address(), shardSender, presence, subscriptions, heartbeats);
         return new EffectHandler(shardSender, sessions, calls, replies, reports, subscriptions, locator, admission);
     }

@@ -4,13 +4,13 @@ package io.rtmlocks.gateway;
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.gateway.budget.Cost;
+import io.rtmlocks.gateway.fanout.FanOutScheduler;
 import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.socket.SharedReply;
-import io.rtmlocks.gateway.socket.WritePacer;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Effect;
@@ -35,7 +35,7 @@ final class SessionReplies {
 
     private final Subscriptions subscriptions;
     private final Admission admission;
-    private final WritePacer pacer;
+    private final FanOutScheduler scheduler;
     private final GatewayMeters meters;
     private final TimerWheel timers;
     private final Vertx vertx;
@@ -54,14 +54,14 @@ final class SessionReplies {
     SessionReplies(
             Subscriptions subscriptions,
             Admission admission,
-            WritePacer pacer,
+            FanOutScheduler scheduler,
             GatewayMeters meters,
             TimerWheel timers,
             Vertx vertx,
             TicketSigner tickets) {
         this.subscriptions = subscriptions;
         this.admission = admission;
-        this.pacer = pacer;
+        this.scheduler = scheduler;
         this.meters = meters;
         this.timers = timers;
         this.vertx = vertx;
@@ -126,7 +126,7 @@ final class SessionReplies {
     private SharedReply encodeOnce(Operation operation, StampedReply reply) {
         if (latestRead == null || latestRead.reply != reply) {
             forgetSharedReply();
-            latestRead = new Encoded(reply, new SharedReply(operation, reply, pacer));
+            latestRead = new Encoded(reply, new SharedReply(operation, reply, scheduler::addReply));
         }
         return latestRead.frame;
     }

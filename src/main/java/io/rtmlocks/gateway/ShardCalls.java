@@ -3,10 +3,10 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.gateway.api.CallId;
 import io.rtmlocks.gateway.api.Problem;
+import io.rtmlocks.gateway.fanout.FanOutScheduler;
 import io.rtmlocks.gateway.session.Admitted;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
-import io.rtmlocks.gateway.socket.WritePacer;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.gateway.upstream.ShardStream;
@@ -67,7 +67,7 @@ final class ShardCalls {
     private final String address;
     private final RequestTimeouts timeouts;
     private final Admission admission;
-    private final WritePacer pacer;
+    private final FanOutScheduler scheduler;
     private final TimerWheel timers;
     private final GatewayMeters meters;
 
@@ -138,14 +138,14 @@ final class ShardCalls {
             String address,
             RequestTimeouts timeouts,
             Admission admission,
-            WritePacer pacer,
+            FanOutScheduler scheduler,
             TimerWheel timers,
             GatewayMeters meters) {
         this.shardSender = shardSender;
         this.address = address;
         this.timeouts = timeouts;
         this.admission = admission;
-        this.pacer = pacer;
+        this.scheduler = scheduler;
         this.timers = timers;
         this.meters = meters;
     }
@@ -293,7 +293,7 @@ final class ShardCalls {
         Rejection rejection = reply.rejection();
         remove(attempt, rejection == null ? null : ErrorCode.of(rejection.kind()));
         if (attempt.request().readsChannel()) {
-            pacer.write(lengthOf(reply), () -> attempt.reply.complete(reply));
+            scheduler.addReply(() -> attempt.reply.complete(reply), lengthOf(reply));
         } else {
             attempt.reply.complete(reply);
         }

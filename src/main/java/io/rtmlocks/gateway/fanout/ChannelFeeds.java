@@ -8,9 +8,7 @@ import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.time.TimerWheel;
-import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,14 +28,13 @@ public final class ChannelFeeds {
             ShardSender shardSender,
             GatewayMeters meters,
             TimerWheel timers,
-            Context context,
-            NodeClocks clocks,
+            FanOutScheduler scheduler,
             FanOutLimits limits,
             GatewayLoad load,
             ConnectionMemory memory,
             NodeFeeds nodeFeeds) {
         this.shardSender = shardSender;
-        this.scheduler = new FanOutScheduler(context, limits.writesPerTurn(), clocks);
+        this.scheduler = scheduler;
         this.services = new ChannelFeed.Services(
                 shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, memory, nodeFeeds);
     }

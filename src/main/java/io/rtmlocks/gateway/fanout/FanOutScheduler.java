@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
+import io.rtmlocks.gateway.budget.BufferBudget;
 import io.rtmlocks.support.time.NodeClocks;
+import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -10,7 +12,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Spreads the writes to subscribers over turns of the event loop, so that a crowd on one channel delays neither other channels nor the
+ * Spreads events and long replies over turns of the event loop, so that a crowd on one channel delays neither other channels nor the
  * shards on the same thread. Jobs take turns. Confined to the gateway's context.
  *
  * <p>It also limits the CPU time of these writes. Each turn reserves a period of {@value #TIME_PER_COST} times the CPU time that it has
@@ -19,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * events only if they follow each other so quickly that they arrive before it ends. CPU time is used because elapsed time would also count
  * garbage collections and other threads.
  */
-final class FanOutScheduler {
+public final class FanOutScheduler {
 
     /** Up to this many subscribers get their snapshots immediately, in the same write as their replies. */
     private static final int FEW_SUBSCRIBERS = 4;
@@ -28,6 +30,14 @@ final class FanOutScheduler {
 
     /** The longest time from the start of one round to the next, unless the round itself takes longer. */
     private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** This many bytes of a long reply count as one write, so that a turn cannot fill the memory before the buffer budget acts. */
+    private static final int REPLY_BYTES_PER_WRITE = 2 * 1024;
+
+    /** While the buffers are more than half full, replies pause for this long after each turn, so that clients can read their copies. */
+    private static final int SCARCE_PAUSE_MILLIS = 50;
+
+    private record Reply(Runnable write, int bytes) {}
 
     /** A series of writes that can be interrupted, and continued in a later turn. */
     interface Job {
@@ -46,11 +56,15 @@ final class FanOutScheduler {
     private final Queue<Job> jobs = new ArrayDeque<>();
     private final Queue<Subscriber> urgent = new ArrayDeque<>();
 
+    private final Queue<Reply> replies = new ArrayDeque<>();
+    private final BufferBudget buffers;
+    private boolean hasReplyJob;
     private boolean isScheduled;
     private long lastTurnEndNanos;
     private long bookedUntilNanos;
 
-    FanOutScheduler(Context context, int writesPerTurn, NodeClocks clocks) {
+    public FanOutScheduler(Context context, int writesPerTurn, NodeClocks clocks, BufferBudget buffers) {
+        this.buffers = buffers;
         this.context = context;
         this.writesPerTurn = writesPerTurn;
         this.clocks = clocks;
@@ -65,6 +79,30 @@ final class FanOutScheduler {
             isScheduled = true;
             context.runOnContext(v -> runTurn());
         }
+    }
+
+    /** Schedules the write of a reply of about this size. All replies together are one job, because one read can answer thousands. */
+    public void addReply(Runnable write, int bytes) {
+        replies.add(new Reply(write, bytes));
+        if (!hasReplyJob) {
+            hasReplyJob = true;
+            add(this::writeReplies);
+        }
+    }
+
+    private int writeReplies(int budget) {
+        int left = budget;
+        while (left > 0 && !replies.isEmpty()) {
+            Reply next = replies.remove();
+            left -= 1 + next.bytes / REPLY_BYTES_PER_WRITE;
+            FailureScope.TASK.run(next.write);
+        }
+        if (left < budget && buffers.isHalfFull()) {
+            context.owner().setTimer(SCARCE_PAUSE_MILLIS, id -> add(this::writeReplies));
+            return Math.max(1, left);
+        }
+        hasReplyJob = left <= 0;
+        return left;
     }
 
     /** Runs the action when a channel may begin its next round. Call it from the job that has finished the round. */

@@ -274,12 +274,11 @@ public final class FrameDelivery {
         if (socket == null) {
             return;
         }
-        socket.onHeartbeatSent(sentHeartbeat + 1);
         sentHeartbeat++;
         if (standing.isConfirmedOnline) {
             confirmedHeartbeat = acknowledged;
         }
-        socket.send(FrameWriter.event(out -> {
+        String frame = FrameWriter.event(out -> {
             out.text("event", "heartbeat")
                     .number("n", sentHeartbeat)
                     .number("acked", acknowledged)
@@ -289,7 +288,8 @@ public final class FrameDelivery {
             if (standing.held != null) {
                 out.list("held", standing.held);
             }
-        }));
+        });
+        socket.send(frame, sentHeartbeat);
     }
 
     /** The client has received all that was sent before this heartbeat. Ignores numbers that were never sent. */

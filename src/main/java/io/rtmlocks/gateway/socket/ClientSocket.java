@@ -60,14 +60,14 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** What the socket reports, on the gateway's context. */
+    /** What the socket reports, on the gateway's context. If a method throws, the connection is closed. */
     public interface Listener {
         void onText(String text);
 
         /** It is time for a regular heartbeat. Not called while the connection's write queue is full. */
         void onHeartbeatDue();
 
-        /** The client has been sent many events, and a heartbeat should show how fast it reads them. */
+        /** The client has been sent much data, and a heartbeat should show how fast it reads. */
         void onExtraHeartbeatDue();
 
         /** No frame came for the time after which a client counts as offline. */
@@ -98,9 +98,8 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private final ViolationLimits violations;
     private final RateLimit inboundByteLimit;
     private final IdleTimeout idleTimeout;
-    private final ReadLag readLag;
     private final PartialMessage message = new PartialMessage();
-    private final ReplyQueue replies;
+    private final SendQueue queue;
 
     private Listener listener;
     private @Nullable Account user;
@@ -110,8 +109,6 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private boolean isPaused;
     private boolean isThrottled;
     private boolean wasJammed;
-    private boolean isExtraHeartbeatScheduled;
-    private long queuedBytes;
     private Timer heartbeatTimer = Timer.NONE;
 
     @SuppressWarnings("NullAway.Init")
@@ -122,21 +119,16 @@ public final class ClientSocket implements FrameTransport.Receiver {
         this.config = config;
         this.timers = timers;
         this.meters = meters;
-        this.replies = new ReplyQueue(
-                transport,
-                timers,
-                this::runOrClose,
-                () -> meters.limits().requestRefused(Limit.QUEUED_BYTES, userId()));
+        this.queue = new SendQueue(this, transport, timers);
         this.violations = new ViolationLimits(
                 config.limits().badFramesPerMinute(), config.limits().refusalsInARow());
-        this.idleTimeout = new IdleTimeout(timers, config.session(), () -> listener.onIdle(), this::disconnect);
-        this.readLag = new ReadLag(timers::millis);
+        this.idleTimeout = new IdleTimeout(timers, config.session(), () -> runOrClose(listener::onIdle), this::disconnect);
         this.inboundByteLimit = new RateLimit(config.limits().bytesPerSecond(), idleTimeout.lastReceivedMillis());
     }
 
     /** Begins to read. */
     public void open(Listener newListener) {
-        listener = new ScopedListener(newListener, this);
+        listener = newListener;
         meters.connectionOpened();
         transport.open(this, Math.min(WRITE_QUEUE_BYTES_MAX, config.limits().queuedBytesPerConnection()));
         heartbeatTimer = timers.every(config.session().heartbeatMs(), this::onHeartbeatDue);
@@ -213,19 +205,15 @@ public final class ClientSocket implements FrameTransport.Receiver {
     @Override
     public void onDataReceived() {
         if (!isClosed && idleTimeout.onReceived()) {
-            listener.onActiveAgain();
+            runOrClose(listener::onActiveAgain);
         }
     }
 
     @Override
     public void onPong() {
         if (!isClosed && idleTimeout.onPong()) {
-            listener.onActiveAgain();
+            runOrClose(listener::onActiveAgain);
         }
-    }
-
-    public void onHeartbeatSent(long number) {
-        readLag.onHeartbeatSent(number);
     }
 
     /**
@@ -235,8 +223,8 @@ public final class ClientSocket implements FrameTransport.Receiver {
      */
     public void onHeartbeatReply(long number, boolean isVisible) {
         idleTimeout.onHeartbeatReply(isVisible);
-        if (readLag.onAnswer(number)) {
-            listener.onWritable();
+        if (queue.onHeartbeatReply(number)) {
+            runOrClose(listener::onWritable);
         }
     }
 
@@ -308,68 +296,48 @@ public final class ClientSocket implements FrameTransport.Receiver {
         if (text == null) {
             close(NOT_UTF8_CODE, "text frames must be valid UTF-8", Closure.OTHER);
         } else {
-            listener.onText(text);
+            runOrClose(() -> listener.onText(text));
         }
         isOverByteRate = false;
     }
 
     /** Sends a text, or queues it while the client reads slowly; closes the connection when too much is queued. */
     public void send(String text) {
+        send(text, 0);
+    }
+
+    /** @param heartbeat the text's number as a heartbeat, or 0 */
+    public void send(String text, long heartbeat) {
         if (shouldSend(1, text.length())) {
-            if (replies.isEmpty()) {
-                transport.write(text);
-            } else {
-                replies.add(text);
-            }
+            queue.add(text, heartbeat);
         }
     }
 
     /** Sends texts that other sockets get as well. */
     public void send(TextFrame frame) {
-        sendFirstHeartbeatBefore(frame.length());
+        queue.sendFirstHeartbeatBefore(frame.length());
         if (!frame.texts().isEmpty() && shouldSend(frame.texts().size(), frame.length())) {
-            if (replies.isEmpty()) {
-                transport.write(frame);
-            } else {
-                replies.add(frame);
-            }
-            readLag.onSent(frame.length());
-            scheduleExtraHeartbeat();
+            queue.add(frame);
         }
     }
 
-    /** Sends a long reply, which other requests may get as well. See {@link ReplyQueue#add(SharedReply, long, BooleanSupplier)}. */
+    /** Sends a long reply, which other requests may get as well. See {@link SendQueue#add(SharedReply, long, BooleanSupplier)}. */
     public void send(SharedReply reply, long id, BooleanSupplier hasLocks) {
-        sendFirstHeartbeatBefore(reply.length());
+        queue.sendFirstHeartbeatBefore(reply.length());
         if (shouldSend(1, 0)) {
             meters.framesOut(0, reply.length());
-            replies.add(reply, id, hasLocks);
-            readLag.onSent(reply.length());
-            scheduleExtraHeartbeat();
+            queue.add(reply, id, hasLocks);
         }
     }
 
-    private void sendFirstHeartbeatBefore(int bytes) {
-        if (!isClosed && readLag.needsFirstHeartbeat(bytes)) {
-            listener.onExtraHeartbeatDue();
+    void sendExtraHeartbeat() {
+        if (!isClosed) {
+            runOrClose(listener::onExtraHeartbeatDue);
         }
     }
 
-    /**
-     * Schedules a heartbeat to measure how far the client lags, if one is needed. Once that heartbeat is sent, the client can count as
-     * behind, which stops its events. The heartbeat is therefore deferred, so that a client that has just caught up first gets the
-     * outstanding events of all its channels.
-     */
-    private void scheduleExtraHeartbeat() {
-        if (!isExtraHeartbeatScheduled && readLag.needsHeartbeat()) {
-            timers.after(0, () -> {
-                isExtraHeartbeatScheduled = false;
-                if (!isClosed && readLag.needsHeartbeat()) {
-                    listener.onExtraHeartbeatDue();
-                }
-            });
-            isExtraHeartbeatScheduled = true;
-        }
+    void onRepliesRefused() {
+        meters.limits().requestRefused(Limit.QUEUED_BYTES, userId());
     }
 
     private boolean shouldSend(int frames, int bytes) {
@@ -387,14 +355,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Counts the bytes that wait for a slow client, pongs included; closes the connection when they are too many. */
     private boolean canQueue(int bytes) {
-        if (isSlowConsumer() || !replies.isEmpty()) {
-            queuedBytes += replies.isEmpty() ? bytes + FRAME_OVERHEAD_BYTES : 0;
-            if (queuedBytes + replies.weight() > config.limits().queuedBytesPerConnection() - WRITE_QUEUE_BYTES_MAX) {
-                closeAsSlow();
-                return false;
-            }
+        int limit = config.limits().queuedBytesPerConnection();
+        if (queue.overflowsWith(bytes + FRAME_OVERHEAD_BYTES, Math.max(limit / 8, limit - WRITE_QUEUE_BYTES_MAX))) {
+            closeAsSlow();
         }
-        return true;
+        return !isClosed;
     }
 
     private void closeAsSlow() {
@@ -405,7 +370,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Whether the client may be sent more events. If not, {@link Listener#onWritable} says when. */
     public boolean keepsUp() {
-        return !isSlowConsumer() && !readLag.isBehind();
+        return queue.keepsUp();
     }
 
     /** Whether the buffers of the network are full, so that frames wait in the node's memory. */
@@ -415,10 +380,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     @Override
     public void onWritable() {
-        queuedBytes = 0;
         if (!isClosed) {
-            replies.proceed();
-            listener.onWritable();
+            queue.onWritable();
+            runOrClose(listener::onWritable);
         }
     }
 
@@ -443,7 +407,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
             closeAsSlow();
         } else if (!isSlowConsumer()) {
             transport.ping();
-            listener.onHeartbeatDue();
+            runOrClose(listener::onHeartbeatDue);
         }
     }
 
@@ -484,7 +448,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private void close(short code, String reason, Closure closure) {
         if (!isClosed) {
             meters.connectionClosed(code);
-            replies.close();
+            queue.close();
             transport.close(code, reason);
             timers.after(CLOSE_TIMEOUT_MILLIS, transport::disconnect);
             onClosed(closure);
@@ -501,9 +465,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     private void onClosed(Closure closure) {
         isClosed = true;
-        replies.close();
+        queue.close();
         heartbeatTimer.cancel();
         idleTimeout.cancel();
-        listener.onClosed(closure);
+        runOrClose(() -> listener.onClosed(closure));
     }
 }

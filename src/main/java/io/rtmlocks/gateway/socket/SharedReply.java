@@ -12,6 +12,7 @@ import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.net.impl.MessageWrite;
 import io.vertx.core.net.impl.VertxConnection;
 import java.nio.charset.StandardCharsets;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,15 +31,16 @@ public final class SharedReply implements AutoCloseable {
     private final String body;
 
     private final Operation operation;
-    private final WritePacer pacer;
+    private final ObjIntConsumer<Runnable> scheduler;
     private int users = 1;
     private boolean isCounted;
     private @Nullable ByteBuf encoded;
 
-    public SharedReply(Operation operation, StampedReply reply, WritePacer pacer) {
+    /** @param scheduler runs a write of so many bytes when the gateway has time for it */
+    public SharedReply(Operation operation, StampedReply reply, ObjIntConsumer<Runnable> scheduler) {
         this.body = FrameWriter.reply(0, reply).substring(1);
         this.operation = operation;
-        this.pacer = pacer;
+        this.scheduler = scheduler;
     }
 
     public int length() {
@@ -64,8 +66,8 @@ public final class SharedReply implements AutoCloseable {
         return "{\"id\":" + id + ',';
     }
 
-    WritePacer pacer() {
-        return pacer;
+    void inTurn(Runnable write) {
+        scheduler.accept(write, length());
     }
 
     /** The memory of the text and its encoding, divided by the current number of references. */

@@ -44,6 +44,8 @@ class SlowReaderSimulationTest {
         final TestClient client;
         final Map<String, Long> revisions = new HashMap<>();
         int snapshots;
+        int lists;
+        boolean isGranted;
         long lagMillisMax;
         long revisionAtGrant;
 
@@ -74,8 +76,10 @@ class SlowReaderSimulationTest {
 
         private void onFrame(JsonObject frame) {
             if (frame.containsKey("id") && frame.containsKey("fencingToken")) {
-                revisionAtGrant = revisions.get("c");
+                isGranted = true;
+                revisionAtGrant = revisions.getOrDefault("c", 0L);
             }
+            lists += frame.containsKey("locks") ? 1 : 0;
             if (!"storage".equals(frame.getString("event"))) {
                 return;
             }
@@ -93,6 +97,39 @@ class SlowReaderSimulationTest {
     @Test
     void busyStorages_doNotDelayTheGrantOfASlowWaiter() {
         SEEDS.forEach(this::run);
+    }
+
+    @Test
+    void longReplies_doNotDelayTheGrantOfASlowWaiter_andAllReachOtherClients() {
+        new Seeds(4, 8, 100).forEach(seed -> {
+            random = new SplittableRandom(seed);
+            cluster = SimulatedCluster.started(seed, Map.of(), 3);
+            channels = List.of();
+            TestClient owner = cluster.login(0, "owner");
+            owner.callLock("acquireLock", "pen", "create", true);
+            int seats = random.nextInt(150, 500);
+            IntStream.range(0, seats).forEach(i -> owner.callLock("setLock", i + "x".repeat(230)));
+            Reader waiter = new Reader("waiter", random.nextInt(110, 150), random.nextBoolean(), true);
+            Reader slow = new Reader("slow", random.nextInt(110, 150), random.nextBoolean(), true);
+            Reader fast = new Reader("fast", 10_000, false, random.nextBoolean());
+            waiter.client.sendLock("acquireLock", "pen", "retry", true);
+            // A new connection has not answered a heartbeat yet.
+            cluster.runFor(random.nextBoolean() ? 0 : 6_000);
+
+            int lists = 8_000 / seats;
+            for (int i = 0; i < lists; i++) {
+                List.of(waiter, slow, fast).forEach(each -> each.client.send("getLock", "channel", "c"));
+                cluster.runFor(random.nextInt(5));
+            }
+            cluster.runFor(random.nextInt(2_000));
+            owner.sendLock("releaseLock", "pen");
+
+            cluster.runFor(LAG_MILLIS_MAX);
+            assertThat(waiter.isGranted).isTrue();
+            assertThat(fast.lists).isEqualTo(lists);
+            cluster.runFor(BUSY_MILLIS);
+            assertThat(slow.lists).isEqualTo(lists);
+        });
     }
 
     @Test

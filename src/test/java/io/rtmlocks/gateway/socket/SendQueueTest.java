@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.gateway.budget.BufferBudget;
+import io.rtmlocks.gateway.fanout.FanOutLimits;
+import io.rtmlocks.gateway.fanout.FanOutScheduler;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.telemetry.Meters;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.util.ArrayDeque;
@@ -27,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A thousand connections wait for the same list, and for the same snapshot behind it. */
 @ExtendWith(VertxExtension.class)
-class ReplyQueueTest {
+class SendQueueTest {
 
     private static final int CONNECTIONS = 1_000;
     private static final String LONG = "x".repeat(50_000);
@@ -35,12 +40,19 @@ class ReplyQueueTest {
     private final BufferBudget budget = new BufferBudget(8 << 20, () -> 0);
     private final Queue<Runnable> turns = new ArrayDeque<>();
     private long pauseMillis;
-    private final WritePacer pacer = new WritePacer(
-            (millis, turn) -> {
-                pauseMillis = millis;
-                turns.add(turn);
-            },
-            budget);
+    private final Vertx turnTimers = new Stub()
+            .answer("setTimer", given -> {
+                pauseMillis = (long) given[0];
+                turns.add(() -> ((Handler<?>) given[1]).handle(null));
+                return 0L;
+            })
+            .as(Vertx.class);
+    private final Context context = new Stub()
+            .answer("owner", given -> turnTimers)
+            .run("runOnContext", given -> turns.add(() -> ((Handler<?>) given[0]).handle(null)))
+            .as(Context.class);
+    private final FanOutScheduler scheduler =
+            new FanOutScheduler(context, FanOutLimits.STANDARD.writesPerTurn(), NodeClocks.SYSTEM, budget);
 
     @Test
     void waitingFramesCountOnce_andWritesSlowDownAsTheirCopiesFillTheBuffers(Vertx vertx) {
@@ -57,7 +69,7 @@ class ReplyQueueTest {
         SharedReply list = new SharedReply(
                 Operation.GET_LOCK,
                 new StampedReply(1, new Reply.Removed(new ChannelKey(ChannelType.MESSAGE, "c"), LONG)),
-                pacer);
+                scheduler::addReply);
         TextFrame snapshot = new TextFrame(List.of(LONG));
         Config config = Config.of(Map.of());
         SocketMeters meters = new SocketMeters(Meters.unexported(), () -> 0);
@@ -72,14 +84,13 @@ class ReplyQueueTest {
                         throw new AssertionError("evicted");
                     }),
                     () -> {});
-            transport.open(new ClientSocket(transport, config, timers, meters, accounts), 1 << 20);
-            ReplyQueue queue = new ReplyQueue(transport, timers, Runnable::run, () -> {});
-            queue.add(list, 1, () -> false);
-            queue.add(list, 2, () -> false);
-            if (!queue.isEmpty()) {
-                queue.add(snapshot);
-            }
+            ClientSocket socket = new ClientSocket(transport, config, timers, meters, accounts);
+            socket.open(new Stub().run("onExtraHeartbeatDue", given -> {}).as(ClientSocket.Listener.class));
+            socket.send(list, 1, () -> false);
+            socket.send(list, 2, () -> false);
+            socket.send(snapshot);
         }
+        turns.remove().run();
 
         assertThat(budget.usedBytes()).isBetween(1L << 19, 2L << 20);
         assertThat(pauseMillis).isOne();

@@ -4,7 +4,7 @@ package io.rtmlocks.gateway.socket;
 import java.util.function.LongSupplier;
 
 /**
- * Tells from a client's answers to heartbeats whether it has fallen behind its events. The socket cannot tell, because the buffers of the
+ * Tells from a client's answers to heartbeats how much more its queue may send to it. The socket cannot tell, because the buffers of the
  * kernel and of proxies hold as much data as a slow network delivers in half a minute, and a grant would wait behind all of it.
  *
  * <p>An answer proves that the client has read everything before that heartbeat. One heartbeat is timed at a time, and the client is behind
@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * can read in a second. Other clients have no window, so that they get a burst of events whole. A client that has never answered a
  * heartbeat is never behind.
  */
-final class ReadLag {
+final class SendWindow {
 
     /** A client with at most this many unread bytes never counts as behind. With more, it is sent a heartbeat to measure its lag. */
     private static final int WINDOW_BYTES_MIN = 32 * 1024;
@@ -31,7 +31,7 @@ final class ReadLag {
     /** Each heartbeat causes work for the client, so one that keeps up gets the next only after this time, or this many bytes. */
     private static final int HEARTBEAT_GAP_MILLIS = 200;
 
-    private static final int HEARTBEAT_GAP_BYTES = 128 * 1024;
+    static final int HEARTBEAT_GAP_BYTES = 128 * 1024;
 
     private static final int WINDOW_MILLIS = 1_000;
     private static final int LIMITED_MILLIS = 30_000;
@@ -53,7 +53,7 @@ final class ReadLag {
     private long windowBytes;
     private long limitedUntilMillis = Long.MIN_VALUE;
 
-    ReadLag(LongSupplier clockMillis) {
+    SendWindow(LongSupplier clockMillis) {
         this.clockMillis = clockMillis;
     }
 
@@ -102,6 +102,16 @@ final class ReadLag {
                     / Math.max(1, waitedMillis - roundTripMillis);
         }
         return wasBehind;
+    }
+
+    /**
+     * Whether a long reply may be written, however far it goes beyond the window. Unlike events, replies cannot come as one burst, because
+     * megabytes would be under way before any answer is overdue. A new client has one long round trip to show that it answers heartbeats.
+     */
+    boolean hasRoomForReply() {
+        boolean expectsAnswer = timedHeartbeat != NONE
+                && (hasAnswered || clockMillis.getAsLong() - heartbeatSentMillis < ROUND_TRIP_MILLIS_MAX);
+        return !isBehind() && !(expectsAnswer && unreadBytes > OVERDUE_BYTE_MILLIS / WINDOW_MILLIS);
     }
 
     /** Whether the client has fallen behind its events. Once true, this stays true until the client answers the timed heartbeat. */

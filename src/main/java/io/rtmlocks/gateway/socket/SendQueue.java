@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.gateway.socket;
+
+import io.rtmlocks.support.time.TimerWheel;
+import io.rtmlocks.support.time.TimerWheel.Timer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends all frames of one connection, in order, and decides whether its client is slow. Events stay with their channel until the client
+ * {@linkplain #keepsUp keeps up}. A long reply waits here, without being copied, until the {@link SendWindow} has room and the gateway has
+ * time to write it. The queue counts towards the buffer budget.
+ *
+ * <p>Later frames wait behind a long reply, even heartbeats: one that overtook a {@code LOCK_LOST} would extend the lost grant. That delay
+ * must not make a client lose a lock, so the long replies to an owner or a waiter are replaced by short refusals once they have waited for
+ * {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the gateway's context.
+ */
+final class SendQueue {
+
+    /** An entry that other connections share counts only in part towards this connection's queue limit: its length is divided by this. */
+    private static final int SHARED_DIVISOR = 64;
+
+    private static final int ENTRY_BYTES = 64;
+    private static final int OWNER_WAIT_MILLIS_MAX = 2_000;
+
+    /** How often the queue's memory is recounted. Its share of a reply grows as other connections finish with that reply. */
+    private static final int RECOUNT_MILLIS = 250;
+
+    /**
+     * One of three things: a reply with the id of its request, frames that other connections get as well, or a text. The id of a text is
+     * its number as a heartbeat, or 0.
+     *
+     * @param addedBytes what the buffer budget has counted for it before any recount
+     */
+    private record Entry(
+            @Nullable SharedReply reply,
+            long id,
+            @Nullable TextFrame frames,
+            String text,
+            int addedBytes,
+            long sinceMillis) {
+
+        int weight() {
+            return reply != null
+                    ? reply.length() / SHARED_DIVISOR
+                    : frames != null ? frames.length() / SHARED_DIVISOR : text.length();
+        }
+
+        int bytes() {
+            return reply != null ? reply.bytesPerUser() : frames != null ? frames.bytesPerUser() : text.length();
+        }
+    }
+
+    private final ClientSocket socket;
+    private final FrameTransport transport;
+    private final TimerWheel timers;
+    private final SendWindow window;
+    private final Queue<Entry> entries = new ArrayDeque<>(1);
+    private Timer recountTimer = Timer.NONE;
+    private boolean awaitsTurn;
+    private boolean isHeartbeatScheduled;
+    private long replyBytesSinceHeartbeat;
+    private long transportBytes;
+    private long weight;
+    private long countedBytes;
+
+    SendQueue(ClientSocket socket, FrameTransport transport, TimerWheel timers) {
+        this.socket = socket;
+        this.transport = transport;
+        this.timers = timers;
+        this.window = new SendWindow(timers::millis);
+    }
+
+    boolean keepsUp() {
+        return !socket.isSlowConsumer() && !window.isBehind();
+    }
+
+    /** Counts a frame that is about to be sent, and returns whether too much waits for the client, here and in a full transport. */
+    boolean overflowsWith(int bytes, int bytesMax) {
+        transportBytes += entries.isEmpty() && socket.isSlowConsumer() ? bytes : 0;
+        return transportBytes + weight > bytesMax;
+    }
+
+    /** @param heartbeat the text's number as a heartbeat, or 0 */
+    void add(String text, long heartbeat) {
+        replyBytesSinceHeartbeat = heartbeat > 0 ? 0 : replyBytesSinceHeartbeat;
+        if (entries.isEmpty()) {
+            write(text, heartbeat);
+        } else {
+            add(new Entry(null, heartbeat, null, text, text.length(), timers.millis()));
+        }
+    }
+
+    void add(TextFrame frames) {
+        if (entries.isEmpty()) {
+            write(frames);
+        } else {
+            add(new Entry(null, 0, frames.retain(), "", frames.bytesPerUser(), timers.millis()));
+        }
+    }
+
+    /** @param hasLocks whether the session owns a lock, waits for one, or has just lost one */
+    void add(SharedReply reply, long id, BooleanSupplier hasLocks) {
+        if (entries.isEmpty()) {
+            recountTimer = timers.every(RECOUNT_MILLIS, () -> socket.runOrClose(() -> onTick(hasLocks)));
+        }
+        // The first queue that gets a reply counts all of it, until the next recount.
+        add(new Entry(reply.retain(), id, null, "", reply.takeUncountedBytes(), timers.millis()));
+        // The heartbeat whose answer makes room for later replies must be queued ahead of them.
+        replyBytesSinceHeartbeat += reply.length();
+        if (replyBytesSinceHeartbeat > SendWindow.HEARTBEAT_GAP_BYTES) {
+            socket.sendExtraHeartbeat();
+        }
+        proceed();
+    }
+
+    private void add(Entry entry) {
+        entries.add(entry);
+        weight += entry.weight();
+        count(countedBytes + ENTRY_BYTES + entry.addedBytes);
+    }
+
+    /** Call this before adding events or a long reply. */
+    void sendFirstHeartbeatBefore(int bytes) {
+        if (entries.isEmpty() && window.needsFirstHeartbeat(bytes)) {
+            socket.sendExtraHeartbeat();
+        }
+    }
+
+    /** @return whether events may have been held back, and can be sent now */
+    boolean onHeartbeatReply(long number) {
+        boolean wasBehind = window.onAnswer(number);
+        proceed();
+        return wasBehind;
+    }
+
+    void onWritable() {
+        transportBytes = 0;
+        proceed();
+    }
+
+    private void onTick(BooleanSupplier hasLocks) {
+        if (!entries.isEmpty()
+                && timers.millis() - entries.element().sinceMillis >= OWNER_WAIT_MILLIS_MAX
+                && hasLocks.getAsBoolean()) {
+            socket.onRepliesRefused();
+            while (!entries.isEmpty()) {
+                sendNext(false);
+            }
+        }
+        count(entries.stream().mapToLong(each -> ENTRY_BYTES + each.bytes()).sum());
+        proceed();
+    }
+
+    private void count(long bytes) {
+        long change = bytes - countedBytes;
+        countedBytes = bytes;
+        transport.addRequestBytes(change);
+    }
+
+    private void proceed() {
+        SharedReply next = entries.isEmpty() ? null : entries.element().reply;
+        if (next != null && !awaitsTurn && !socket.isSlowConsumer() && window.hasRoomForReply()) {
+            awaitsTurn = true;
+            next.inTurn(() -> socket.runOrClose(this::onTurn));
+        }
+    }
+
+    private void onTurn() {
+        for (boolean isFirst = true;
+                !entries.isEmpty() && (isFirst || entries.element().reply == null);
+                isFirst = false) {
+            sendNext(true);
+        }
+        awaitsTurn = false;
+        proceed();
+    }
+
+    /** The connection is closing. Replies that would have to wait are refused. */
+    void close() {
+        while (!entries.isEmpty()) {
+            sendNext(transport.isOpen() && !transport.isWriteQueueFull());
+        }
+    }
+
+    private void sendNext(boolean withReply) {
+        Entry next = entries.remove();
+        weight -= next.weight();
+        if (entries.isEmpty()) {
+            recountTimer.cancel();
+        }
+        count(entries.isEmpty() ? 0 : Math.max(0, countedBytes - ENTRY_BYTES - next.addedBytes));
+        try (SharedReply reply = next.reply;
+                TextFrame frames = next.frames) {
+            if (!transport.isOpen()) {
+                return;
+            }
+            if (frames != null) {
+                write(frames);
+            } else if (reply == null) {
+                write(next.text, next.id);
+            } else if (withReply) {
+                transport.write(reply, next.id);
+                onWritten(reply.length());
+            } else {
+                transport.write(reply.refusalFor(next.id, timers.utcMillis()));
+            }
+        }
+    }
+
+    private void write(String text, long heartbeat) {
+        if (heartbeat > 0) {
+            window.onHeartbeatSent(heartbeat);
+        }
+        transport.write(text);
+    }
+
+    private void write(TextFrame frames) {
+        transport.write(frames);
+        onWritten(frames.length());
+    }
+
+    /**
+     * Schedules a heartbeat to measure the client's lag, if one is needed. Once it is sent, the client can count as behind. It is therefore
+     * deferred, so that a client that has just caught up first gets the outstanding events of all its channels.
+     */
+    private void onWritten(int bytes) {
+        window.onSent(bytes);
+        if (!isHeartbeatScheduled && window.needsHeartbeat()) {
+            timers.after(0, () -> {
+                isHeartbeatScheduled = false;
+                if (entries.isEmpty() && window.needsHeartbeat()) {
+                    socket.sendExtraHeartbeat();
+                }
+            });
+            isHeartbeatScheduled = true;
+        }
+    }
+}
