@@ -1563,6 +1563,8 @@ components:
           lockName: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The lock."}
           fencingToken: {type: integer, minimum: 1, maximum: 9007199254740991,
             description: "The request succeeds only if this is the fencing token of the current grant. It requires `lockName`."}
+          afterAcquire: {type: boolean, default: false,
+            description: "If true, the request waits until the session's pending `acquireLock` for this lock has been answered."}
         # end of generated part
       examples:
         - name: getTicket

@@ -379,6 +379,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     required("channel", name(-10008)),
     required("lockName", name(-14005)),
     optional("fencingToken", fencingToken),
+    optional("afterAcquire", flag, false),
   ],
   askForLock: [
     optional("channelType", channelType, "MESSAGE"),

@@ -233,6 +233,12 @@ export class Service {
     if (!this.connections.has(connection)) return;
     connection.receivedAt = connection.frameAt = this.now;
     this.onActive(connection);
+    this.handle(connection, text);
+  }
+
+  /** Handles a frame that has just arrived, or was held back. */
+  handle(/** @type {Connection} */ connection, /** @type {string} */ text) {
+    if (!this.connections.has(connection)) return;
     /** @type {any} */
     let frame = {};
     try {

@@ -75,6 +75,7 @@ export class Session {
       known.withPosition ||= request.withPosition;
       return waiter.locks.forEach((lock) => lock.notifier.sendPosition(waiter));
     }
+    if (request.op === "getTicket" && request.afterAcquire && this.holdsBack(request)) return;
     if (this.waiters().length >= service.settings["limits.inFlightPerSession"] && !this.keepsOrFrees(request)) {
       const reason = "too many requests in flight (limits.inFlightPerSession): wait for some replies first";
       throw new Refusal(-10021, reason, { cause: "TOO_MANY_IN_FLIGHT" });
@@ -87,6 +88,17 @@ export class Session {
       this.refuse(request, refusal);
     }
     service.settlement.run();
+  }
+
+  /** Holds a `getTicket` back if the session waits for its lock, in place of any earlier one. @param {any} request */
+  holdsBack(request) {
+    const acquire = this.service.channel(request).locks.get(request.lockName)?.waiterOf(this)?.request;
+    if (!acquire) return false;
+    const { connection, service } = this;
+    const text = JSON.stringify({ ...request, afterAcquire: false });
+    acquire.runFollower?.();
+    acquire.runFollower = () => Promise.resolve().then(() => service.handle(connection, text));
+    return true;
   }
 
   /** Whether the request renews, confirms or ends a grant or a wait of the session (`lock/model/Demand.java`). @param {any} request */
@@ -114,6 +126,7 @@ export class Session {
   complete(/** @type {any} */ request, /** @type {object} */ reply) {
     Object.assign(request, { reply, repliedAt: this.service.now });
     this.send(reply);
+    request.runFollower?.();
     if (IS_REPEATED.test(request.op)) this.requests.delete(request.id);
   }
 

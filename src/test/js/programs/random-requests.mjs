@@ -122,6 +122,7 @@ const VALUES = {
   withPosition: flag,
   withQueue: flag,
   withStorage: flag,
+  afterAcquire: flag,
   compact: flag,
   withWaiters: flag,
 };
@@ -152,7 +153,7 @@ const OPERATIONS = {
   revokeLock: ofLock("owner", "reason"),
   removeLock: ofLock("onlyIfFree"),
   getLock: ofChannel([], ["withQueue", "only"]),
-  getTicket: ofLock("fencingToken"),
+  getTicket: ofLock("fencingToken", "afterAcquire"),
   setChannelMetadata: ofChannel(["data"], WRITE_OPTIONS),
   updateChannelMetadata: ofChannel(["data"], WRITE_OPTIONS),
   removeChannelMetadata: ofChannel([], ["data", ...WRITE_OPTIONS]),

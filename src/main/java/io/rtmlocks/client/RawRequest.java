@@ -42,7 +42,7 @@ final class RawRequest {
             Map.entry("commitLock", inChannel("lockName lockNames fencingToken storage majorRevision then")),
             Map.entry("revokeLock", inChannel("lockName owner reason")),
             Map.entry("getLock", inChannel("withQueue only")),
-            Map.entry("getTicket", inChannel("lockName fencingToken")),
+            Map.entry("getTicket", inChannel("lockName fencingToken afterAcquire")),
             Map.entry("removeLock", inChannel("lockName onlyIfFree")),
             Map.entry("getChannelMetadata", inChannel("")),
             Map.entry("setChannelMetadata", OF_WRITE),

@@ -72,6 +72,7 @@ final class RequestCheck {
             flag("renewable"),
             flag("temporary"),
             flag("withQueue"),
+            flag("afterAcquire"),
             flag("onlyIfFree"));
 
     private RequestCheck() {}

@@ -46,7 +46,7 @@ record RequestHandler(
 
     /**
      * @param cost the units of work to charge for the frame
-     * @return whether the request is under way, and has been charged for; otherwise it has been refused
+     * @return whether the request is under way, and has been charged for; otherwise it has been refused, or waits for an acquire
      */
     boolean onRequest(ClientConnection connection, ClientSession session, RequestFrame frame, int frameLength, int cost)
             throws BadFrameException {
@@ -56,16 +56,37 @@ record RequestHandler(
                 || !isStorable(connection, session, frame, request)) {
             return false;
         }
-        PendingRequest pending =
-                session.requests().add(frame.id(), request, shardSender::nextReadNumber, meters.nowNanos());
+        long id = frame.id();
+        PendingRequest acquire = frame.isAfterAcquire()
+                ? session.requests().pendingAcquireOf(request.channel(), request.lockName())
+                : null;
+        if (acquire == null) {
+            PendingRequest pending = begin(connection, session, id, request, cost);
+            countUntilReply(session, pending, frameLength);
+            send(session, pending, frame.isCompact());
+            return true;
+        }
+        acquire.setFollower(() -> {
+            boolean isServed = session.isConnectedBy(connection.socket()) && !session.isEnding();
+            if (isServed && session.requests().get(id) == null) {
+                send(session, begin(connection, session, id, request, cost), false);
+            }
+        });
+        return false;
+    }
+
+    private PendingRequest begin(ClientConnection connection, ClientSession session, long id, Request request, int cost) {
+        PendingRequest pending = session.requests().add(id, request, shardSender::nextReadNumber, meters.nowNanos());
         pending.onAdmitted(admission.begin(session.account(), request, cost));
-        countUntilReply(session, pending, frameLength);
         long waitMillis = request.mayWait() ? RequestTimeouts.UNLIMITED_WAIT : 0;
         timeouts.track(pending, timers.millis(), waitMillis, senderOf(connection, session, pending));
-        if (!subscriptions.takesRequest(session, pending, frame.isCompact())) {
+        return pending;
+    }
+
+    private void send(ClientSession session, PendingRequest pending, boolean isCompact) {
+        if (!subscriptions.takesRequest(session, pending, isCompact)) {
             shardSender.send(session, pending);
         }
-        return true;
     }
 
     /** A large request counts towards the buffer budget until its reply. */
@@ -158,6 +179,7 @@ record RequestHandler(
                             && session.requests().fail(pending)) {
                         connection.fail(pending.id(), pending.request().operation(), code, reason, cause);
                         afterReply.run();
+                        pending.runFollower();
                     }
                 });
             }

@@ -238,6 +238,7 @@ final class SessionReplies {
             session.delivery().sendIfConnected(frame);
         }
         subscriptions.onReply(session, pending, error != null);
+        pending.runFollower();
     }
 
     private void beforeSending(ClientSession session, PendingRequest pending, @Nullable ErrorCode error, int length) {

@@ -235,8 +235,16 @@ final class MemoryGateway implements Transport {
             fail(socket, frame.id(), frame.operation(), ErrorCode.STORAGE_LOCK_GUARD, reason);
             return;
         }
-        session.pending.put(frame.id(), request);
-        apply(new Command.ClientRequest(new Caller(session.id, session.epoch, frame.id()), request));
+        Request checked = request;
+        Runnable execute = () -> {
+            if (session.socket == socket) {
+                session.pending.put(frame.id(), checked);
+                apply(new Command.ClientRequest(new Caller(session.id, session.epoch, frame.id()), checked));
+            }
+        };
+        if (!frame.isAfterAcquire() || !session.holdsBack(request, execute)) {
+            execute.run();
+        }
     }
 
     private static void hangUp(MemorySocket socket, CloseCode code) {
@@ -298,6 +306,12 @@ final class MemoryGateway implements Transport {
 
     private void send(List<Effect> effects) {
         effects.forEach(sender::send);
+        for (Effect effect : effects) {
+            MemorySession session = sessions.get(effect.sessionId());
+            if (session != null && effect instanceof Effect.Replied replied) {
+                session.runFollowerOf(replied.requestId());
+            }
+        }
     }
 
     private List<Effect> applyWithoutSending(Command command) {

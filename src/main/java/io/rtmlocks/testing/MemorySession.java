@@ -20,6 +20,10 @@ final class MemorySession {
     /** Requests without a reply, by id. */
     final Map<Long, Request> pending = new HashMap<>();
 
+    /** The requests for tickets that wait for an acquire, by its id. */
+    private final Map<Long, Runnable> followers = new HashMap<>();
+
+
     final Map<ChannelKey, Request.Subscribe> subscriptions = new HashMap<>();
 
     /** The locks that this session owns, as the lock table reports them while the session is online. */
@@ -84,5 +88,26 @@ final class MemorySession {
                     case STORAGE -> request.withStorage();
                     case QUEUE -> request.withQueue();
                 };
+    }
+
+    /** Postpones a request for a ticket if an acquire of its lock is pending, in place of any earlier such request. */
+    boolean holdsBack(Request ticket, Runnable execute) {
+        for (Map.Entry<Long, Request> each : pending.entrySet()) {
+            if (each.getValue() instanceof Request.AcquireLock acquire
+                    && acquire.channel().equals(ticket.channel())
+                    && acquire.names(ticket.lockName())) {
+                runFollowerOf(each.getKey());
+                followers.put(each.getKey(), execute);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void runFollowerOf(long id) {
+        Runnable follower = followers.remove(id);
+        if (follower != null) {
+            follower.run();
+        }
     }
 }

@@ -198,6 +198,9 @@ public final class RequestFields {
     static final Field ACQUIRE_ID = integer("acquireId", 1, SAFE_INTEGER_MAX)
             .means("The `id` of an `acquireLock`. It protects the grants and waits of later acquires from a"
                     + " [late request](protocol/locks.md#late-requests).");
+    static final Field AFTER_ACQUIRE = flag("afterAcquire", false)
+            .means("If true, the request [waits](protocol/tokens.md#a-ticket-with-the-grant) until the session's"
+                    + " pending `acquireLock` for this lock has been answered.");
     static final Field TO = name("to", MALFORMED)
             .means("[Hands the lock over](protocol/locks.md#asking-for-a-lock-and-handing-it-over) to this user,"
                     + " who must be waiting for it.");
@@ -366,7 +369,7 @@ public final class RequestFields {
             case REVOKE_LOCK -> inChannel(LOCK_NAME, OWNER, REASON);
             case GET_LOCK -> inChannel(WITH_QUEUE, ONLY);
             case REMOVE_LOCK -> inChannel(LOCK_NAME, ONLY_IF_FREE);
-            case GET_TICKET -> inChannel(LOCK_NAME, FENCING_TOKEN);
+            case GET_TICKET -> inChannel(LOCK_NAME, FENCING_TOKEN, AFTER_ACQUIRE);
             case SET_METADATA, UPDATE_METADATA -> write(DATA);
             case REMOVE_METADATA -> write(REMOVED_DATA);
         };

@@ -199,6 +199,11 @@ public final class RequestFrame {
         return fields.flag(COMPACT);
     }
 
+    /** Whether this is a request for a ticket that waits for an acquire. Call {@link #toRequest} first, which checks the field. */
+    public boolean isAfterAcquire() {
+        return operation == Operation.GET_TICKET && fields.flag(RequestFields.AFTER_ACQUIRE);
+    }
+
     /**
      * The request for the shard of the channel.
      *

@@ -52,6 +52,29 @@ class TicketTest {
     }
 
     @Test
+    void requestAfterAnAcquire_waitsForItsOutcome() {
+        try (RunningNode node = RunningNode.with()) {
+            TestClient alice = node.login("alice");
+            TestClient bob = node.login("bob");
+            alice.sendLock("acquireLock", "l", "create", true);
+            alice.callLock("getTicket", "l", "afterAcquire", true);
+
+            bob.sendLock("acquireLock", "l", "retry", true);
+            long cancelled = bob.sendLock("getTicket", "l", "afterAcquire", true);
+            bob.callLock("cancelAcquire", "l");
+            assertThat(bob.reply(cancelled).getInteger("errorCode")).isEqualTo(NOT_OWNER);
+
+            long acquire = bob.sendLock("acquireLock", "l", "retry", true);
+            long replaced = bob.sendLock("getTicket", "l", "afterAcquire", true);
+            long ticket = bob.sendLock("getTicket", "l", "afterAcquire", true);
+            assertThat(bob.reply(replaced).getInteger("errorCode")).isEqualTo(NOT_OWNER);
+            alice.callLock("releaseLock", "l");
+            assertThat(part(bob.reply(ticket), 1).getLong("fencingToken"))
+                    .isEqualTo(bob.reply(acquire).getLong("fencingToken"));
+        }
+    }
+
+    @Test
     void sessionThatMayLoseTheLock_getsNoTicket() {
         try (RunningNode node = RunningNode.with()) {
             TestClient alice = node.login("alice");

@@ -51,6 +51,18 @@ class MemoryGatewayTest {
     }
 
     @Test
+    void ticketAfterAnAcquire_followsTheGrant() {
+        RawConnection alice = logIn("alice", "");
+        RawConnection bob = logIn("bob", "");
+        acquire(alice, "a");
+        acquire(bob, "a");
+        bob.ask("getTicket", lock("a") + ", 'afterAcquire': true");
+        alice.ask("releaseLock", lock("a"));
+
+        assertThat(bob.last().getString("ticket")).isNotEmpty();
+    }
+
+    @Test
     void grantAndTicket_stateTheLatestEnd() {
         RawConnection alice = logIn("alice", "");
         assertThat(alice.ask("acquireLock", lock("a") + ", 'create': true, 'maxHoldSeconds': 60")

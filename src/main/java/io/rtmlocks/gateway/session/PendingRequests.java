@@ -103,6 +103,7 @@ public final class PendingRequests {
         byId.put(id, pending);
         if (earlier != null) {
             readsByNumber.remove(earlier.number);
+            pending.follower = earlier.follower;
             earlier.end();
         }
         if (request.isRead()) {
@@ -213,6 +214,7 @@ public final class PendingRequests {
         private @Nullable Request forShard;
         private Runnable finishWork = () -> {};
         private Runnable freeBuffer = () -> {};
+        private Runnable follower = () -> {};
         private @Nullable LongSupplier outputLimit;
         private long outputBytesMax;
         private boolean isQueued;
@@ -289,6 +291,16 @@ public final class PendingRequests {
         /** @param free gives the request's bytes back to the buffer budget */
         public void onBuffered(Runnable free) {
             freeBuffer = free;
+        }
+
+        /** @param next begins a request that waits for this one's reply. Only one can wait, so an earlier one begins now */
+        public void setFollower(Runnable next) {
+            runFollower();
+            follower = next;
+        }
+
+        public void runFollower() {
+            follower.run();
         }
 
         public void onReply() {
