@@ -105,6 +105,8 @@ export interface ResponseError<Body = any> extends Error {
 
 /** The options of a handle that load and save a document. You can also call them yourself, with the grant of a `withLock`. */
 export interface DocumentAccess<Value> {
+  /** Makes each grant bring the ticket that `load` needs. */
+  withTicket?: boolean;
   /** Reads the document while holding its lock. */
   load: (grant: Grant) => Promise<Versioned<Value>>;
   /** Reads the document without the lock. */

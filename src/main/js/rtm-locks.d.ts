@@ -172,7 +172,8 @@ export interface GrantSignal {
    * `/.well-known/jwks.json`. An owner in shared mode cannot get a ticket.
    *
    * A ticket expires within a minute, and before the lock can expire, so get a new one for each request to your backend. Releasing or
-   * revoking the lock does not invalidate the ticket, so the backend must also check the fencing token.
+   * revoking the lock does not invalidate the ticket, so the backend must also check the fencing token. The grant of a handle may return a
+   * recent ticket again; see its option `withTicket`.
    * @example await fetch("/documents/7", { method: "PUT", body: "text", headers: { "Lock-Ticket": await grant.ticket() } });
    */
   ticket(): Promise<string>;
@@ -1275,6 +1276,11 @@ export interface Draft<Value = any> {
  */
 export interface HandleOptions<Value = any>
   extends LockRef, Omit<KeepOptions, "onWaiting" | "onWanted" | "withWaiters" | "takeOver" | "renew"> {
+  /**
+   * Asks for a ticket together with the lock, which saves a round trip if `load` calls `grant.ticket()`. `documentAt` sets it. A handle
+   * with this option or with `save` reuses a ticket while enough of its time is left, and renews it in the background while the user edits.
+   */
+  withTicket?: boolean;
   /**
    * Loads the protected data, and resolves to `{ value, version }`; either may be left out. It runs before the user may edit, and again
    * whenever anything else may have written: another owner, another handle, `withLock`, or another page of the tab. If `load` fails or

@@ -413,9 +413,9 @@ test("tokenRefused_theFreshOneToo_isReplacedLater", inWorld(async (world) => {
     await world.last.accept();
     await world.last.refuse(world.last.expect("login", { token: answer }), -10005, { reason: "malformed" });
     assert.equal(rtm.linkState, "DISCONNECTED");
+    if (attempt === 2) answer = "good";
     await world.time.advance(1000);
   }
-  answer = "good";
   assert.equal((await world.last.welcome()).token, "good");
   await login;
 }));

@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { LockService } from "../../main/js/testing/index.js";
+import { ROUND_TRIP_MS, afterRoundTrip, distantSocket, roundTripsUntil } from "./support/distance.js";
 import { TabStorage } from "./support/page.js";
 import { sdkModules } from "./support/sdk-modules.js";
 
 const LOCK = { channel: "documents", lockName: "7" };
+const TOKEN = `e30.${Buffer.from('{"sub":"bob"}').toString("base64url")}.`;
 
 // A page cannot have its own version of these, because a module of the SDK declares the same names.
 Object.assign(globalThis, { addEventListener() {}, removeEventListener() {} });
@@ -57,14 +59,15 @@ class HTMLFormElement extends Element {
   }
 }
 
-/** Opens a page with an element around an empty form. Without `rtm`, the user is signed out. */
-function openPage({ rtm, attributes, navigationType = "navigate" }) {
+/** Opens a page with an element around an empty form. With `WebSocket`, the user is far away. Without it or `rtm`, she is signed out. */
+function openPage({ rtm, attributes, navigationType = "navigate", WebSocket }) {
   const loads = [];
   let onMutations;
   const createElement = (localName) => Object.assign(new Element(), { localName });
   const document = Object.assign(new Element(), { readyState: "interactive", baseURI: "https://app.example/edit", createElement });
   const globals = {
-    globalThis: { document, HTMLElement: Element },
+    globalThis: { document, HTMLElement: Element, WebSocket },
+    WebSocket,
     document,
     Element,
     HTMLElement: Element,
@@ -76,7 +79,7 @@ function openPage({ rtm, attributes, navigationType = "navigate" }) {
     location: { href: document.baseURI, pathname: "/edit", replace: (url) => loads.push(url) },
     performance: { now: () => performance.now(), getEntriesByType: () => [{ type: navigationType }] },
     console: { warn() {}, error: console.error },
-    fetch: async () => ({ ok: false, status: 403 }),
+    fetch: async () => (WebSocket ? afterRoundTrip(() => ({ ok: true, text: () => TOKEN })) : { ok: false, status: 403 }),
     MutationObserver: class {
       constructor(listener) {
         onMutations = listener;
@@ -90,7 +93,7 @@ function openPage({ rtm, attributes, navigationType = "navigate" }) {
       response = document;
       open() {}
       setRequestHeader() {}
-      send = () => this.onloadend();
+      send = () => (WebSocket ? setTimeout(() => this.onloadend(), ROUND_TRIP_MS) : this.onloadend());
     },
   };
   const load = sdkModules(Object.keys(globals))(globals);
@@ -196,4 +199,24 @@ test("editorThatIsIgnoredLater_isUnlocked", async (context) => {
   page.notify(element, "data-rtm-ignore");
 
   assert.equal(isReadOnly(), false);
+});
+
+const openDistantPage = (service) => openPage({ WebSocket: distantSocket(service), attributes: { url: "ws://one/rtm" } });
+
+test("distantUser_editsThreeRoundTripsAfterTheScript_andHasATicketForSaving", async (context) => {
+  const service = serviceIn(context);
+  const { host } = openDistantPage(service);
+  assert.deepEqual(await roundTripsUntil(service, () => host.state === "editing"), [3]);
+
+  let ticket;
+  host.ticket().then((given) => (ticket = given));
+  await service.advance(0);
+  assert.ok(ticket);
+});
+
+test("distantUser_seesATakenFormTwoRoundTripsAfterTheScript", async (context) => {
+  const service = serviceIn(context);
+  await service.client("alice").lock.acquireLock({ ...LOCK, create: true });
+  const { host } = openDistantPage(service);
+  assert.deepEqual(await roundTripsUntil(service, () => host.state === "waiting"), [2]);
 });

@@ -11,7 +11,7 @@ const WAIT = { id: 5, ...LOCK };
 /** The next page asks for the lock, before or after its login, and the page before waits for it. */
 async function inheriting(world, wait, options, isEarly) {
   const page = await world.page();
-  await page.loggedIn();
+  (await page.loggedIn()).lock.acquireLock({ ...LOCK, retry: true });
   const rtm = (await page.reload()).client();
   const acquire = () => rtm.lock.acquireLock({ ...LOCK, retry: true, ...options }).catch((error) => error);
   const early = isEarly ? acquire() : void rtm.login();

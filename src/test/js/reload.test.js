@@ -109,7 +109,7 @@ test("reload_acquiringAgain_takesTheOldPlaceInTheQueue", inWorld(async (world) =
 
 test("reload_appAsksBeforeTheLoginIsAnswered_hasItsLockAndItsPlaceAsWell", inWorld(async (world) => {
   const page = await world.page();
-  await page.loggedIn();
+  (await page.loggedIn()).lock.acquireLock({ ...LOCK, lockName: "m", retry: true });
   const rtm = (await page.reload()).client();
   rtm.login();
   const held = rtm.lock.acquireLock({ ...LOCK, retry: true });

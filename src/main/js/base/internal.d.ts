@@ -86,6 +86,9 @@ export interface WireLoginReply extends LoginReply {
 export interface Fields extends Partial<Ref>, Pick<AcquireOptions, "retry" | "mode" | "maxHoldSeconds" | "takeOver">, ReleaseOptions {
   timeoutMs?: number;
   acquireId?: number;
+  keepSeconds?: number;
+  minHoldSeconds?: number;
+  afterAcquire?: boolean;
   only?: string;
   token?: string;
   withQueue?: boolean;
@@ -95,6 +98,13 @@ export interface Fields extends Partial<Ref>, Pick<AcquireOptions, "retry" | "mo
 /** The options of any call that acquires a lock. `message` is sent to the owner once the call is in the service's queue. */
 export interface ClaimOptions extends Ref, AcquireOptions {
   message?: string;
+  withTicket?: boolean;
+}
+
+/** A ticket that has been requested. The service issues it at `askedAt` or later. */
+export interface AskedTicket {
+  askedAt: number;
+  promise: Promise<string>;
 }
 
 /**

@@ -4,7 +4,9 @@
  * soon after the last element is removed, because with Turbo another user can sign in without a page load.
  */
 import { TOKEN_REFUSED } from "../base/errors.js";
+import { defaultUrl, toWebSocketUrl } from "../base/urls.js";
 import RTM from "../rtm-locks.js";
+import { preconnect } from "../transport/sockets.js";
 import { serviceMemory } from "./memory.js";
 /** @import { LinkStateEvent } from "../rtm-locks.js" */
 /** @import { Line } from "./view.js" */
@@ -95,7 +97,7 @@ function use(rtm) {
 
 /**
  * Notices when a signed-out user signs in again while the lock service is down, by trying the token URL after each failed attempt to
- * connect. The client would not notice, because it asks for a login token only once it has reached the service. A form with `fail-open`,
+ * connect. The client would not tell, because it reports on its login token only once it has reached the service. A form with `fail-open`,
  * which only a signed-in user may save during an outage, would then stay blocked.
  * @param {RTM} rtm @param {() => Promise<{ userId: string }>} fetchLogin
  */
@@ -118,7 +120,9 @@ async function start(element, ended) {
   if (!tokenUrl) return use(new RTM({ url, userId: named ?? "" }));
   const fetchLogin = () => fetchToken(tokenUrl, named, ended);
   for (let failures = 0; !ended.aborted; failures++) {
+    const closeUnused = failures ? undefined : preconnect(toWebSocketUrl(url ?? defaultUrl()));
     const login = await fetchLogin().catch(() => undefined);
+    if (closeUnused) setTimeout(closeUnused);
     if (login && !ended.aborted) {
       const rtm = new RTM({ url, ...login, getToken: async () => (await fetchLogin()).token });
       use(rtm);

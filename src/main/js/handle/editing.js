@@ -214,7 +214,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /** LOADING → HOLDING: the data is up to date, so the user may edit. @param {Loading} from */
   const hold = ({ claim, grant }) => {
     saver.trust(grant);
-    if (isUnsaved()) grantTickets?.renewSpare();
+    if (isUnsaved()) grantTickets?.renew();
     state = { name: "HOLDING", claim, grant, timetable: createTimetable(now) };
   };
 
@@ -308,7 +308,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   /** @type {Member} */
   const member = {
-    options: () => ({ ...settings.claimOptions(), retry: waits() || isTakingOver }),
+    options: () => ({ ...settings.claimOptions(), retry: waits() || isTakingOver, withTicket: options().withTicket }),
     isLeaving: () => state.name === "HOLDING" && isReleasing(),
     isTakingOver: () => isTakingOver,
     onChange: advance,
@@ -366,7 +366,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   const onActivity = () => {
     holding()?.timetable.touch();
-    if (state.name === "HOLDING") grantTickets?.renewSpare();
+    if (state.name === "HOLDING") grantTickets?.renew();
     // An error normally lasts until the next save. Without `save`, the next edit clears it.
     if (state.name === "HOLDING" && !options().save && !problems.isTellingConflict()) {
       problems.clearError();
@@ -516,7 +516,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const needsTicket = !!options().save && tickets.areUsed();
     const { isNewEnd, givesWayAt, lastSaveAt, warningsAt } = timetable.update(options(), end ?? {}, { isWanted, needsTicket });
     if (isNewEnd && end?.revokedBy) dispatch({ type: "hurried" });
-    if (end && timetable.shown.endsAt && options().autosave === false) grantTickets?.renewSpare(true);
+    if (end && timetable.shown.endsAt && options().autosave === false) grantTickets?.renew(true);
     // The same user is taking the lock over in another tab, so hand it over without waiting for the notice period.
     if (isNewEnd && end?.revokedBy === grant.owner) queueMicrotask(() => give(grant.owner).catch(ignore));
     if (now() >= givesWayAt && !departure) {

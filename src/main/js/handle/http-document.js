@@ -82,6 +82,7 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
   }
 
   return {
+    withTicket: true,
     load: read,
     preview: Object.assign(read, { onlyReads: true }),
 

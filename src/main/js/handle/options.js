@@ -15,7 +15,7 @@ import { asRef } from "../base/values.js";
 
 const CALLBACKS = ["isCurrent", "load", "preview", "save", "onLost", "onConflict", "onDraft", NEXT_RENDER];
 const DURATIONS = ["idleMs", "idleWarningMs", "saveAfterMs"];
-const FLAGS = ["autosave", "manual", "wait"];
+const FLAGS = ["autosave", "manual", "wait", "withTicket"];
 const OWN = [...CALLBACKS, ...DURATIONS, ...FLAGS, "value"];
 
 /** @param {import("../api/handle-port.js").HandlePort} port @param {import("../base/internal.js").Json} given @returns {HandleSettings} */

@@ -1,22 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. Each call of `ticket()` normally asks the
- * service. That is impossible while the page is being left, and in the last seconds of a grant. A handle that saves therefore keeps its
- * latest ticket as a *spare* for those moments.
+ * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. A handle that saves, or has `withTicket`,
+ * reuses its latest ticket while enough of its time is left, and renews it in the background while the user edits. The service cannot be
+ * asked while the page is being left, or in the last seconds of a grant, so the latest ticket is then used whatever its age.
  *
  * An app that passes no `save` may make its last save by itself while the handle closes. If it asks for a ticket, the handle delays the
  * release by a short grace period, so that the app can still use the ticket.
+ * @format
  */
 import { ignore } from "../base/promises.js";
+import { claimsOfTicket } from "../base/ticket-claims.js";
 import { NO_TICKET_MS } from "./timetable.js";
+/** @import { AskedTicket } from "../base/internal.js" */
 /** @import { Grant } from "../rtm-locks.js" */
 
 const GRACE_MS = 1000;
-/**
- * While the user edits, the spare ticket (kept for a last save, when the service cannot be asked) is renewed once it is this old. With the
- * default ttl, the ticket is still valid at that age.
- */
-const SPARE_AGE_MS_MAX = 5000;
+/** A ticket is reused during this part of its lifetime. The rest is for its way to the backend. */
+const REUSED_PART = 0.7;
+/** An edit renews the ticket this long before its reuse ends. It is also the shortest time between two renewals. */
+const RENEWAL_MS = 2000;
+
+/** @param {string} ticket */
+function lifetimeMsOf(ticket) {
+  const { iat = 0, exp = 0 } = claimsOfTicket(ticket);
+  return 1000 * (exp - iat);
+}
 
 /**
  * @param {import("../api/handle-port.js").HandlePort} port
@@ -28,31 +36,54 @@ export function createTickets({ now, grants }, { saves, onChange }) {
 
   /** @param {Grant} grant */
   const of = (grant) => {
-    let [spare, askedAt, isLeaving] = ["", -Infinity, false];
+    const first = grants.get(grant)?.firstTicket;
+    const reuses = () => saves() || !!first;
+    let [latest, reusedUntil, renewsAt, isLeaving] = ["", -Infinity, -Infinity, false];
+    /** Resolves when the request in the background has ended. @type {Promise<unknown> | undefined} */
+    let renewal;
     /** The `resolve` functions of the `ticket()` calls that are waiting for the service. @type {Set<(ticket: string) => void>} */
     const waiting = new Set();
 
-    const ask = async () => {
-      askedAt = now();
-      const ticket = await grant.ticket();
-      if (saves()) spare = ticket;
+    /** @param {AskedTicket} asked */
+    const receive = async ({ askedAt, promise }) => {
+      renewsAt = askedAt + RENEWAL_MS;
+      const ticket = await promise;
+      if (reuses()) [latest, reusedUntil] = [ticket, askedAt + REUSED_PART * lifetimeMsOf(ticket)];
+      renewsAt = Math.max(renewsAt, reusedUntil - RENEWAL_MS);
       return ticket;
     };
 
+    const ask = () => ({ askedAt: now(), promise: grant.ticket() });
+
+    /** @param {AskedTicket} asked */
+    const receiveInBackground = (asked) => {
+      renewal = receive(asked)
+        .catch(ignore)
+        .then(() => (renewal = undefined));
+    };
+
+    const isReusable = () => !!latest && (isLeaving || (now() < reusedUntil && !grant.signal.aborted));
     const isEnding = () => !grant.signal.aborted && (grants.endOf(grant)?.at ?? Infinity) - now() < NO_TICKET_MS;
 
-    /** @returns {Promise<string>} */
-    const askOrUseSpare = () => new Promise((resolve, reject) => {
-      if (spare && isLeaving) return resolve(spare);
-      waiting.add(resolve);
-      ask().then(resolve, (error) => (spare && isEnding() ? resolve(spare) : reject(error))).then(() => waiting.delete(resolve));
-    });
+    const reuseOrAsk = async () => {
+      if (renewal && !isReusable()) await renewal;
+      if (isReusable()) return latest;
+      return receive(ask()).catch((error) => (latest && isEnding() ? latest : Promise.reject(error)));
+    };
+
+    if (first) receiveInBackground(first);
 
     return {
+      /** @returns {Promise<string>} */
       async get() {
         asking++;
         try {
-          return await askOrUseSpare();
+          return await new Promise((resolve, reject) => {
+            waiting.add(resolve);
+            reuseOrAsk()
+              .then(resolve, reject)
+              .then(() => waiting.delete(resolve));
+          });
         } finally {
           asking--;
           graceEndsAt = now() + GRACE_MS;
@@ -61,17 +92,17 @@ export function createTickets({ now, grants }, { saves, onChange }) {
       },
 
       /**
-       * Fetches a ticket in advance for a last save, unless one was requested recently.
-       * @param {boolean} [isNeeded] by default, only an app that has asked for a ticket gets a spare
+       * Renews the ticket in the background, unless it can be reused for a while yet.
+       * @param {boolean} [isNeeded] by default, only if the app uses tickets
        */
-      renewSpare(isNeeded = areUsed()) {
+      renew(isNeeded = areUsed() || !!first) {
         const canAsk = grant.mode !== "shared" && !grant.signal.reason;
-        if (saves() && isNeeded && canAsk && now() - askedAt > SPARE_AGE_MS_MAX) ask().catch(ignore);
+        if (reuses() && isNeeded && canAsk && !renewal && now() > renewsAt) receiveInBackground(ask());
       },
 
       onLeaving() {
         isLeaving = true;
-        if (spare) for (const resolve of waiting) resolve(spare);
+        if (latest) for (const resolve of waiting) resolve(latest);
       },
     };
   };

@@ -20,7 +20,7 @@ export const changeablePartOf = (options) =>
 /** The fields of an acquire. @param {ClaimOptions} options @param {Claim} claim @returns {Fields} */
 export const fieldsOf = (options, claim) => {
   const { refs } = claim;
-  const { signal, onWaiting, onWanted, message, lockName, lockNames, ...fields } = options;
+  const { signal, onWaiting, onWanted, message, withTicket, lockName, lockNames, ...fields } = options;
   return {
     ...fields,
     ...(refs.length > 1 ? { lockNames: refs.map((ref) => ref.lockName) } : { lockName: refs[0].lockName }),

@@ -14,7 +14,7 @@ import { claimOf, createLockMachine } from "./lock-machine.js";
 import { isHolding, isQueued } from "./lock-turns.js";
 import { mayChangeLater } from "./refusals.js";
 import { createReleases } from "./releases.js";
-/** @import { Acquired, AcquireReply, ClaimListener, ClaimOptions, Ref, StatedGrant, Timer } from "../base/internal.js" */
+/** @import { Acquired, AcquireReply, ClaimListener, ClaimOptions, Ref, Timer } from "../base/internal.js" */
 /** @import { CommitOptions, Grant, LockRef, ReleaseOptions, Reply, RtmError, TakeOver } from "../rtm-locks.js" */
 /** @import { Request, Requests, Start } from "../transport/requests.js" */
 /** @import { Step } from "./lock-machine.js" */
@@ -62,9 +62,9 @@ const jointGrant = (reply, locks) => {
  * @param {import("./grants.js").Grants} parts.grants
  * @param {import("./inherited-locks.js").InheritedLocks} parts.inherited
  * @param {import("./own-tokens.js").OwnTokens} parts.ownTokens
- * @param {(lock: StatedGrant) => Promise<string>} parts.getTicket
+ * @param {ReturnType<typeof import("./proofs.js").createProofs>} parts.proofs
  */
-export function createClaims({ requests, start, grants, inherited, ownTokens, getTicket }) {
+export function createClaims({ requests, start, grants, inherited, ownTokens, proofs }) {
   const machine = createLockMachine();
   const releases = createReleases({ requests, grants, start, onReleased: inherited.forget });
   /** @type {WeakMap<Claim, Claimant>} */
@@ -182,6 +182,8 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
         (grant) => ifAsking(() => onGrant(claim, grant)),
         (error) => ifAsking(() => machine.onRefusal(claim, error)),
       );
+      const wantsTicket = options.withTicket && !claim.isShared && !options.lockNames;
+      if (wantsTicket) claimant.request.firstTicket = proofs.askBehind(claimant.request);
       if (message) start("askForLock", { ...lockRefOf(fields), message }).promise.catch(ignore);
     } catch (error) {
       ifAsking(() => machine.onRefusal(claim, /** @type {RtmError} */ (error)));
@@ -233,16 +235,17 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, ge
    * @param {Acquired} lock @param {Request} request
    */
   const accept = (lock, request, keep = false) => {
-    const { isAbandoned, sentAt = 0, onWanted, fields } = request;
+    const { isAbandoned, sentAt = 0, onWanted, firstTicket, fields } = request;
     const isOtherMode = lock.mode && lock.mode !== modeOf(fields);
     if (isAbandoned || isOtherMode || releases.crosses(lock, request)) {
       machine.onUnclaimedGrant(lock, keep);
       if (!isOtherMode) throw new LockLostError({ cause: "LOST" });
       throw refusal("acquireLock", BUSY, `the previous page was waiting in "${lock.mode}" mode: try again`, "OTHER_MODE");
     }
-    const ticket = () => getTicket(lockRefOf(lock));
+    const ticket = () => proofs.getTicket(lockRefOf(lock));
     const handOver = async (/** @type {unknown} */ to) => void (await release(readReleases({ ...lockRefOf(lock), to: to ?? "" })));
-    return grants.add({ ...lock, changedHands: true, ticket, handOver }, sentAt, { onWanted, onAdded: () => machine.onAnswer(lock) });
+    const onAdded = () => machine.onAnswer(lock);
+    return grants.add({ ...lock, changedHands: true, ticket, handOver }, sentAt, { onWanted, onAdded, firstTicket });
   };
 
   /** @param {Claim} claim @param {Grant & { locks?: Grant[] }} grant */

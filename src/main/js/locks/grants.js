@@ -11,7 +11,7 @@
  * | --- | --- | --- |
  * | (none) | an acquire is answered, and its base leaves enough validity | VALID |
  * | (none) | an acquire is answered, but little validity is left, or its latest end is imprecise | UNPROVEN: the shard is asked first |
- * | UNPROVEN | the shard has answered | VALID |
+ * | UNPROVEN | the shard has answered, or has issued the grant's first ticket | VALID |
  * | VALID | the session is resumed, and the lock's shard has not confirmed the grant | DOUBTED: heartbeats do not extend it |
  * | DOUBTED | the shard confirms the grant | VALID |
  * | VALID | the validity runs out during a jump of the wall clock or a blocking dialog | SUSPECT for `ANSWER_MS`: the shard is asked |
@@ -29,14 +29,15 @@
  *
  * Reading `aborted` of a signal checks the clocks, so the code of a page that was frozen finds it aborted before any timer has run.
  */
-import { VALID_PART, latestJump, now, since, startTimer } from "../base/clock.js";
+import { VALID_PART, latestJump, now, startTimer } from "../base/clock.js";
 import { LockLostError } from "../base/errors.js";
 import { forEachListener } from "../base/events.js";
 import { channelKeyIn, channelKeyOf, keyOf, keysOf, lockRefOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
 import { boundOf, createGrantEnds } from "./grant-ends.js";
-/** @import { Acquired, GrantRef, Ref, StatedGrant, Timer } from "../base/internal.js" */
+/** @import { Acquired, AskedTicket, GrantRef, Ref, StatedGrant, Timer } from "../base/internal.js" */
 /** @import * as Api from "../rtm-locks.js" */
+/** @import { FirstTicket } from "./proofs.js" */
 
 const VALID_MS_PER_SECOND = 1000 * VALID_PART;
 /**
@@ -73,6 +74,7 @@ export const askingSignal = (/** @type {AbortController} */ { signal }, /** @typ
  * @property {boolean} isStated whether the service reports the grant's latest end; earlier releases do not
  * @property {boolean} isUnproven the shard is being asked to confirm the grant before the app gets it
  * @property {boolean} isDoubted the shard has not confirmed the grant since the session was resumed
+ * @property {AskedTicket} [firstTicket] if the acquire has asked for one
  * @property {AbortController} controller
  * @property {Set<(event: Api.LockWantedEvent) => void>} listeners are told who is waiting for the lock
  * @property {() => void} [onEndChange] called when the service has reported on the grant's latest end
@@ -261,6 +263,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
    */
   const baseOf = (/** @type {number} */ sentAt) => (isLoginPartial() ? sentAt : Math.max(sentAt, latestProof));
 
+  /** The earliest base that leaves a new grant enough validity. */
+  const earliestBase = (/** @type {number} */ validMs) =>
+    now() - validMs + Math.min(ENOUGH_HEARTBEATS * heartbeatMs(), ENOUGH_OF_TTL * validMs);
+
   /**
    * The grant that a reply describes: either a new one, or the one that the client already has.
    * @param {Acquired} reply @param {number} sentAt @returns {Grant}
@@ -272,9 +278,8 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
     if (known) end(known, { cause: "REPLACED" });
     const base = unsubscribed.has(channelKeyOf(lock)) ? -Infinity : baseOf(sentAt);
     const validMs = reply.ttl * VALID_MS_PER_SECOND;
-    const enoughMs = Math.min(ENOUGH_HEARTBEATS * heartbeatMs(), ENOUGH_OF_TTL * validMs);
     const isStated = !!reply.mode;
-    const isUnproven = validMs - since(base) < enoughMs || (isStated && ends.isVague(reply));
+    const isUnproven = base < earliestBase(validMs) || (isStated && ends.isVague(reply));
     const controller = new AbortController();
     const times = { validMs, base, receivedAt: now(), awayUntil: 0, onlineAt: 0 };
     const hasDeadline = reply.renewable === false;
@@ -372,10 +377,10 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
      * if the grant is already known to have ended.
      * @param {Acquired & Pick<Api.Grant, "changedHands" | "ticket" | "handOver">} reply
      * @param {number} sentAt
-     * @param {{ onWanted?: Api.AcquireOptions["onWanted"], onAdded?: () => void }} [listeners]
+     * @param {{ onWanted?: Api.AcquireOptions["onWanted"], onAdded?: () => void, firstTicket?: FirstTicket }} [options]
      * @returns {Api.Grant | Promise<Api.Grant>}
      */
-    add(reply, sentAt, { onWanted, onAdded } = {}) {
+    add(reply, sentAt, { onWanted, onAdded, firstTicket } = {}) {
       const lock = lockRefOf(reply);
       if (lock.fencingToken <= (endedTokens.get(keyOf(lock)) ?? 0)) throw new LockLostError({ cause: "LOST" });
       const grant = grantOf(reply, sentAt);
@@ -389,13 +394,18 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       extend([lock], baseOf(sentAt));
       watch([lock]);
       const forApp = { ...reply, signal: askingSignal(grant.controller, () => !validForMs(grant)), validForMs: () => validForMs(grant) };
+      const proofFrom = ends.isVague(reply) ? now() : earliestBase(grant.validMs);
+      grant.firstTicket = firstTicket?.(reply, grant.isUnproven ? proofFrom : -Infinity);
+      grant.firstTicket?.promise.catch(ignore);
       if (!grant.isUnproven) return forApp;
       const onProof = () => {
         grant.isUnproven = false;
         watch([lock]);
         return forApp;
       };
-      return askShard(lock, Math.max(sentAt, ends.learnedAt(lock))).then(onProof, onProof);
+      const ask = () => askShard(lock, Math.max(sentAt, ends.learnedAt(lock)));
+      const proof = grant.firstTicket?.promise.catch(() => get(lock) === grant && ask()) ?? ask();
+      return proof.then(onProof, onProof);
     },
 
     onWanted(/** @type {Api.LockWantedEvent} */ event) {

@@ -4,13 +4,19 @@
  * cover a grant, or come too late, the client asks the lock's shard.
  */
 import { VALID_PART, isVisible, now } from "../base/clock.js";
-import { channelRefOf } from "../base/lock-ref.js";
+import { channelRefOf, lockRefOf } from "../base/lock-ref.js";
 import { ignore } from "../base/promises.js";
-/** @import { GrantRef, StatedGrant } from "../base/internal.js" */
+import { claimsOfTicket } from "../base/ticket-claims.js";
+/** @import { Acquired, AskedTicket, GrantRef, StatedGrant } from "../base/internal.js" */
 /** @import { ChannelRef, LockListReply } from "../rtm-locks.js" */
 /** @import { Request } from "../transport/requests.js" */
 
 /** @typedef {{ n?: number, acked?: number, quorum?: boolean, returnMs?: number, held?: GrantRef[] }} Heartbeat */
+
+/**
+ * Gets the first ticket of a grant, which also proves that the grant was valid at `earliest` or later.
+ * @typedef {(granted: Acquired, earliest: number) => AskedTicket} FirstTicket
+ */
 
 /** How many answered heartbeats to remember. The service acknowledges only recent ones. */
 const HEARTBEATS_MAX = 64;
@@ -38,6 +44,35 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
       return ticket;
     };
     return start("getTicket", lock, { onReply }).promise;
+  };
+
+  /**
+   * Asks for a ticket right behind an acquire. The node holds the request back until it has answered the acquire. A node up to 1.2.0
+   * refuses it at once if the acquire has to wait.
+   * @param {Request} acquire
+   * @returns {FirstTicket}
+   */
+  const askBehind = (acquire) => {
+    const request = requests.start("getTicket", { ...lockRefOf(acquire.fields), afterAcquire: true }, { waitMs: Infinity });
+    request.promise.catch(ignore);
+    acquire.promise.catch((error) => requests.abandon(request, error));
+    return (granted, earliest) => {
+      const lock = lockRefOf(granted);
+      // A ticket is issued after its grant, so not before the end of the wait.
+      const grantedAt = acquire.sentAt && granted.waitedMs ? acquire.sentAt + VALID_PART * granted.waitedMs : 0;
+      const askedAt = Math.max(request.sentAt ?? 0, grantedAt);
+      if (requests.get(request.id) !== request || askedAt < earliest) {
+        requests.abandon(request, "outdated");
+        return { askedAt: now(), promise: getTicket(lock) };
+      }
+      requests.endWait(request);
+      request.onReply = ({ ticket, endsInMs }) => {
+        if (claimsOfTicket(ticket).fencingToken !== lock.fencingToken) return getTicket(lock);
+        grants.confirm([{ ...lock, endsInMs, ownerOnline: true }], askedAt);
+        return ticket;
+      };
+      return { askedAt, promise: request.promise };
+    };
   };
 
   /** Asks the shard whether this client owns a lock. Reuses a pending query that was sent at `earliest` or later. @param {GrantRef} lock */
@@ -68,6 +103,7 @@ export function createProofs({ connection, requests, start, grants, countIn, rep
   return {
     askForProofs,
     getTicket,
+    askBehind,
     askShard,
 
     /** @param {number} sentAt */

@@ -22,6 +22,7 @@ import { createWriters } from "../locks/writers.js";
 import { PAGE_LEFT, TAKEN_OVER, TOO_LARGE } from "../transport/close-codes.js";
 import { createConnection } from "../transport/connection.js";
 import { createRequests } from "../transport/requests.js";
+import { createEarlyRequests } from "./early-requests.js";
 import { createLifecycle, reloadMs } from "./lifecycle.js";
 import { createLoginToken } from "./login-token.js";
 import { createStoredSession } from "./stored-session.js";
@@ -98,18 +99,20 @@ export function createSession(options, emit) {
     askForProofs: () => proofs.askForProofs(),
     roundTripMs: () => requests.roundTripMs(),
   };
-  const hooks = { prepareLogin, loginFrame, onLogin, token, isUrgent, stakes, isLoginPartial, onMessage, onState };
-  const connection = createConnection(options, hooks);
+  const loginHooks = { prepareLogin, loginFrame, onLoginSent, onLogin, mayOrphanLocks: () => early.mayOrphanLocks() };
+  const connection = createConnection(options, { ...loginHooks, token, isUrgent, stakes, isLoginPartial, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
   const name = options.isStandIn ? undefined : `rtm-locks:${[...urls].sort()}:${userId}`;
-  const storedSession = createStoredSession({ name, ownTokens, hasLocks, onReplaced, onOtherPage: writers.noteOtherPage });
+  const storedSession = createStoredSession({ name, ownTokens, hasLocks, mayWait, onReplaced, onOtherPage: writers.noteOtherPage });
   const requests = createRequests({
     timeoutMs: requestTimeoutMs,
     nextId: storedSession.nextId,
     send: connection.send,
     onForbidden: token.onForbidden,
   });
+  /** @type {ReturnType<typeof createEarlyRequests>} */
+  const early = createEarlyRequests(requests);
   /** @type {import("../locks/grants.js").Grants} */
   const grants = createGrants({
     heartbeatMs: () => loginReply?.heartbeatMs ?? 0,
@@ -123,7 +126,7 @@ export function createSession(options, emit) {
   const proofs = createProofs({ connection, requests, start, grants, reportLost, countIn: (channel) => claims.machine.countIn(channel) });
   const inherited = createInheritedLocks({ requests, releaseUnclaimed: (lock, keep) => claims.releaseUnclaimed(lock, keep) });
   /** @type {import("../locks/claims.js").Claims} */
-  const claims = createClaims({ requests, start, grants, inherited, ownTokens, getTicket: proofs.getTicket });
+  const claims = createClaims({ requests, start, grants, inherited, ownTokens, proofs });
   const subscriptions = createSubscriptions({
     start,
     grants,
@@ -159,6 +162,12 @@ export function createSession(options, emit) {
     return !claims.machine.isEmpty() || !inherited.isEmpty();
   }
 
+  /** @returns {boolean} */
+  function mayWait() {
+    const isUnknown = !loginReply || isBack || isLoginPartial();
+    return isUnknown || inherited.keys().length > 0 || requests.all().some(({ op }) => op === "acquireLock");
+  }
+
   /**
    * Whether the session may own or wait for a lock in a channel. A shard that was down at the login may have locks that the client does not
    * know.
@@ -191,9 +200,17 @@ export function createSession(options, emit) {
     return !!(loginWait || isReturning || grants.isHolding() || requests.all().length);
   }
 
+  /**
+   * Requests must wait for the login's reply if it decides what becomes of them: after a reconnect, or if they may inherit a wait.
+   * @param {(text: string) => boolean} send
+   */
+  function onLoginSent(send) {
+    if (!loginReply && !isBack && !storedSession.mayInheritWaits()) early.send(send, !storedSession.resumeToken());
+  }
+
   /** @param {WireLoginReply} reply @param {number} sentAt */
   function onLogin(reply, sentAt) {
-    const unanswered = requests.all();
+    const unanswered = early.onLogin();
     token.onLogin();
     proofs.onLogin(sentAt);
     storedSession.keep(reply.resumeToken);
@@ -262,6 +279,7 @@ export function createSession(options, emit) {
   function onState(currentState, previousState, reason, cause) {
     const isTakenOver = cause === TAKEN_OVER;
     const error = cause instanceof RtmError ? cause : undefined;
+    if (previousState === "CONNECTING") early.onDisconnect();
     if (currentState === "DISCONNECTED") lastFailure = error ?? reason;
     if (isTakenOver) {
       endings++;

@@ -24,6 +24,7 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
  * @property {number} nextId
  * @property {string} [address]
  * @property {boolean} [hasLocks]
+ * @property {boolean} [hasNoWaits] the session waited for no lock when it was passed on
  * @property {import("../locks/own-tokens.js").StoredTokens} [tokens]
  */
 
@@ -117,10 +118,11 @@ function prefixInFrame(storage, name) {
  * @param {string} [options.name] the prefix of the storage key; if it is omitted, the session is not stored
  * @param {import("../locks/own-tokens.js").OwnTokens} options.ownTokens
  * @param {() => boolean} options.hasLocks
+ * @param {() => boolean} options.mayWait whether the session may be waiting for a lock
  * @param {() => void} options.onReplaced a hot reload has replaced this client, which must now pass its session on
  * @param {() => void} options.onOtherPage another page has had the session
  */
-export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onOtherPage }) {
+export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onReplaced, onOtherPage }) {
   const client = { modules: runningModules(), onReplaced };
   const storage = tryTo(() => sessionStorage);
   /** @type {string | undefined} */
@@ -133,9 +135,10 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
   let attempts = 0;
   let isSamePage = true;
   let hadLocks = false;
+  let hadNoWaits = false;
 
   const save = () => {
-    const locks = { hasLocks: hadLocks || hasLocks(), tokens: ownTokens.save() };
+    const locks = { hasLocks: hadLocks || hasLocks(), hasNoWaits: !!ticket && !mayWait(), tokens: ownTokens.save() };
     /** @type {Stored} */
     const stored = { resumeToken, attempts, ticket, savedAt: Date.now(), nextId, address: pageAddress(), ...locks };
     tryTo(() => slot && storage?.setItem(slot, JSON.stringify(stored)));
@@ -158,7 +161,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
 
   const adopt = (/** @type {ReturnType<typeof read>} */ stored) => {
     if (!stored || !isLeft(stored) || (stored.ticket && !redeem(stored.ticket))) return;
-    ({ resumeToken, attempts = 0, hasLocks: hadLocks = false } = stored);
+    ({ resumeToken, attempts = 0, hasLocks: hadLocks = false, hasNoWaits: hadNoWaits = false } = stored);
     ownTokens.restore(stored.tokens ?? []);
     isSamePage = stored.address === pageAddress();
     nextId = Math.max(Date.now() * IDS_PER_MS, stored.nextId);
@@ -176,6 +179,8 @@ export function createStoredSession({ name, ownTokens, hasLocks, onReplaced, onO
     isSamePage: () => isSamePage,
     /** Whether the previous page had or wanted locks. It is reset when a login is answered. */
     hadLocks: () => hadLocks,
+    /** Whether this page may inherit a place in a queue. */
+    mayInheritWaits: () => !!resumeToken && !hadNoWaits,
 
     /** Adopts the session that the previous page has passed on, if there is one. */
     open() {

@@ -29,17 +29,15 @@ import {
 } from "./close-codes.js";
 import { FAILED, RtmError, TOKEN_REFUSED, UNAVAILABLE, refusal } from "../base/errors.js";
 import { safely } from "../base/events.js";
+import { ignore } from "../base/promises.js";
 import { toHttp } from "../base/urls.js";
 import { warnOnce } from "../base/warnings.js";
 import { createFailover } from "./failover.js";
 import { toForm } from "./http-form.js";
 import { unpack } from "./packed.js";
+import { OPEN, openSocket } from "./sockets.js";
 /** @import { Json, Settings, Socket, SocketClass, Timer, WireLoginReply } from "../base/internal.js" */
 
-/** The `readyState` of a socket. */
-const OPEN = 1;
-
-const PROTOCOL = "rtm-locks.v1";
 const MOVING = "moving to another node";
 
 const FINAL = [BAD_FRAMES, ORIGIN_REFUSED, TAKEN_OVER];
@@ -62,7 +60,7 @@ const YIELD_MS = 1000;
 /** After this long without a connection, no pause is shorter than `OUTAGE_RETRY_MS_MIN`. */
 const OUTAGE_MS = 5000;
 const OUTAGE_RETRY_MS_MIN = 1000;
-/** If the first login has no reply after this time, the client checks whether WebSockets get through at all. */
+/** If the first socket takes this long to open, or its login to be answered, the client checks whether WebSockets get through at all. */
 const SILENT_MS = 1500;
 /**
  * Added to the page's estimated reload time while it uses HTTP, because after a reload it may spend this long trying a WebSocket first.
@@ -85,11 +83,13 @@ let SubstituteSocket;
  * @typedef {object} Hooks
  * @property {() => Promise<void>} prepareLogin
  * @property {() => { reloadMs?: number }} loginFrame the first frame of each socket
+ * @property {(send: (text: string) => boolean) => void} onLoginSent may send frames right behind the login
  * @property {(reply: WireLoginReply, sentAt: number) => void} onLogin
  * @property {{ discard: () => boolean, isFresh: () => boolean }} token the login token; it is *fresh* if it has just come from `getToken`,
  *   so that fetching another at once would not help
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
  * @property {import("./failover.js").Stakes} stakes
+ * @property {() => boolean} mayOrphanLocks whether an acquire was sent behind the unanswered login of a new session
  * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
  * @property {(message: Json) => void} onMessage called for each frame after the login reply
  * @property {(current: State, previous: State, reason: string, cause?: Cause) => void} onState
@@ -119,6 +119,7 @@ export function createConnection(options, hooks) {
   let disconnectedAt = now();
   /** The time limit of one attempt. The first login fails after `connectTimeoutMs`, so that time is divided among the URLs. */
   let attemptMs = connectTimeoutMs / urls.length;
+  let attemptEndsAt = 0;
   let attempts = 0;
   let urlIndex = 0;
   let failures = 0;
@@ -191,7 +192,8 @@ export function createConnection(options, hooks) {
     socket = undefined;
     timer = undefined;
     isLoggedIn = isYielding = false;
-    previousSocket?.close(code);
+    // Nobody can resume a session whose first login is unanswered, so it must not keep the locks that it may have been granted.
+    previousSocket?.close(hooks.mayOrphanLocks() ? PAGE_LEFT : code);
     closeSpare(code);
     failover.stop();
     setState(next, reason, cause);
@@ -243,18 +245,24 @@ export function createConnection(options, hooks) {
 
   const socketClass = () => /** @type {SocketClass} */ (isChosen ? options.WebSocket : (SubstituteSocket ?? globalThis.WebSocket));
 
+  const limitAttempt = () => setTimer(attemptEndsAt - now(), () => lose(COMES_BACK, "no answer"));
+
+  /** Waits for the socket to open, or for the reply to its login. @param {string} url */
+  const awaitAnswer = (url) =>
+    setTimer(Math.min(offlineAfterMs === Infinity ? SILENT_MS : Infinity, attemptEndsAt - now()), () => {
+      explore(url);
+      limitAttempt();
+    });
+
   /** @param {number} [refusedUrls] how many URLs the browser has just refused to open, as it does with `ws:` in a secure page */
   const connect = (refusedUrls = 0) => {
     const url = urls[urlIndex];
     const WebSocket = socketClass();
     isYielding = false;
-    const silentMs = offlineAfterMs === Infinity ? Math.min(SILENT_MS, attemptMs) : attemptMs;
-    setTimer(silentMs, () => {
-      explore(url);
-      setTimer(attemptMs - silentMs, () => lose(COMES_BACK, "no answer"));
-    });
+    attemptEndsAt = now() + attemptMs;
+    awaitAnswer(url);
     try {
-      socket = new WebSocket(url, PROTOCOL);
+      socket = openSocket(WebSocket, url);
     } catch (error) {
       if (refusedUrls + 1 < urls.length) {
         urlIndex = (urlIndex + 1) % urls.length;
@@ -277,7 +285,7 @@ export function createConnection(options, hooks) {
     urlIndex = urls[urlIndex] === latestUrl ? otherUrlIndex() : (urlIndex + 1) % urls.length;
     failover.onAttempt();
     try {
-      spare = { socket: new (socketClass())(urls[urlIndex], PROTOCOL) };
+      spare = { socket: openSocket(socketClass(), urls[urlIndex]) };
     } catch {
       return failover.onSpareFailed();
     }
@@ -301,7 +309,8 @@ export function createConnection(options, hooks) {
     if (isLoggedIn) disconnectedAt = now();
     [socket, spare, isLoggedIn] = [next, undefined, false];
     previous?.close(COMES_BACK);
-    setTimer(attemptMs, () => lose(COMES_BACK, "no answer"));
+    attemptEndsAt = now() + attemptMs;
+    limitAttempt();
     setState("DISCONNECTED", reason, cause);
     // A listener may have closed the connection meanwhile.
     if (socket === next) setState("CONNECTING", "connecting");
@@ -329,10 +338,13 @@ export function createConnection(options, hooks) {
     return JSON.stringify(frame);
   };
 
-  const sendLogin = () => {
+  const sendLogin = (/** @type {string} */ url) => {
+    const mine = socket;
     closeSpare();
     failover.onLoginSent();
+    awaitAnswer(url);
     transmit(loginText());
+    hooks.onLoginSent((text) => mine === socket && transmit(text));
   };
 
   const sendSpareLogin = () => {
@@ -353,7 +365,7 @@ export function createConnection(options, hooks) {
     };
     const onToken = ifCurrent(() => {
       tokenError = undefined;
-      if (mine === socket) sendLogin();
+      if (mine === socket) sendLogin(url);
       else failover.onSpareReady(sendSpareLogin);
     });
     const onTokenError = ifCurrent((error) => {
@@ -363,11 +375,17 @@ export function createConnection(options, hooks) {
       if (tokenError?.reason !== reason) tokenError = Object.assign(refusal("login", UNAVAILABLE, reason, "NO_TOKEN"), { cause: error });
       lose(COMES_BACK, reason);
     });
+    // The token is fetched while the socket opens. A failure counts only once it is open, so that it does not hide an outage.
+    const prepared = hooks.prepareLogin();
+    prepared.catch(ignore);
     mine.onopen = ifCurrent(() => {
       isOpen = true;
-      if (mine === socket) closeSpare();
+      if (mine === socket) {
+        closeSpare();
+        limitAttempt();
+      }
       failover.onOpen();
-      hooks.prepareLogin().then(onToken, onTokenError);
+      prepared.then(onToken, onTokenError);
     });
     const onClose = ifCurrent((/** @type {{ code?: number, reason?: string }} */ { code = BROKEN, reason = "" }) => {
       if (mine !== socket) return loseSpare();

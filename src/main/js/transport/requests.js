@@ -5,7 +5,7 @@
  *
  * | state | what happens | next state |
  * | --- | --- | --- |
- * | PENDING | the client is connected | SENT |
+ * | PENDING | the client is connected, or has sent its first login (early-requests.js) | SENT |
  * | SENT | the connection is lost, and the session resumed | SENT again |
  * | SENT | an error that is not final (`UNDECIDED`) | BACKOFF, or settled if it must not be retried |
  * | SENT | the login token lacks a right, and the app can give another one | BACKOFF, once |
@@ -68,6 +68,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {(error: unknown) => void} reject
  * @property {AcquireOptions["onWaiting"]} [onWaiting]
  * @property {AcquireOptions["onWanted"]} [onWanted]
+ * @property {import("../locks/proofs.js").FirstTicket} [firstTicket]
  * @property {(reply: Json, request: Request) => unknown} [onReply] runs before any later frame; the promise resolves to its value
  * @property {(request: Request) => void} [onRefusal] runs before any later frame
  *
@@ -120,14 +121,23 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     return request;
   };
 
-  const transmit = (/** @type {Request} */ request) => {
+  /**
+   * @param {(text: string) => boolean} sendText
+   * @param {Request} request
+   * @returns {boolean} whether it was sent
+   */
+  const transmitWith = (sendText, request) => {
     const { sentAt, sends } = request;
     request.backoff = undefined;
-    if (!pending.has(request.id)) return;
+    if (!pending.has(request.id)) return false;
     // Count the attempt before sending, because the app may abandon the request in `onFrame`.
     Object.assign(request, { sentAt: sentAt ?? now(), sends: sends + 1 });
-    if (!send(request.text)) Object.assign(request, { sentAt, sends });
+    const isSent = sendText(request.text);
+    if (!isSent) Object.assign(request, { sentAt, sends });
+    return isSent;
   };
+
+  const transmit = (/** @type {Request} */ request) => void transmitWith(send, request);
 
   /** Whether to retry a request after an error that is not final, instead of reporting the error to its caller. */
   const repeats = (/** @type {Request} */ request, /** @type {number} */ errorCode) => {
@@ -177,7 +187,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     // Warn in the console, because the requests of handles and watchers have no caller that would see the error.
     if (LACKS_RIGHT.includes(reply.errorCode))
       warnOnce(`${request.op} in the channel "${request.fields.channel}": ${error.message}`, `${request.op} ${error.message}`);
-    if (!error && request.sends === 1 && request.sentAt)
+    if (!error && request.sends === 1 && request.sentAt && !request.fields.afterAcquire)
       roundTripMs = Math.max(0, Math.min(ROUND_TRIP_MS_MAX, since(request.sentAt) - (reply.waitedMs ?? 0)));
     if (error) request.onRefusal?.(request);
     try {
@@ -230,9 +240,20 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     matching,
     start,
     transmit,
+    transmitWith,
     onReply,
     abandon,
     cancel,
+    /** The request was sent only to a session that the client will never use. @param {Request} request */
+    markUnsent(request) {
+      Object.assign(request, { sends: 0, sentAt: undefined });
+      if (request.isAbandoned) forget(request);
+    },
+    /** Starts the usual deadline of a request that has been waiting without one. @param {Request} request */
+    endWait(request) {
+      clearTimeout(request.deadline);
+      request.deadline = startTimer(() => abandon(request, "no answer"), timeoutMs);
+    },
     /** The round-trip time of a recent request. */
     roundTripMs: () => roundTripMs,
 

@@ -171,7 +171,11 @@ export class ModelServer extends Service {
   login(connection, request) {
     const isTroubled = () => !this.isCalm && this.world.chance(0.05);
     if (isTroubled()) return this.close(connection, 1013);
-    if (!connection.node.hasQuorum || isTroubled()) throw new GatewayRefusal(-14009, "no shard answers");
+    if (!connection.node.hasQuorum || isTroubled()) {
+      // A node reads nothing that follows a login which it refuses.
+      this.refuseFrame(connection, request, new GatewayRefusal(-14009, "no shard answers"));
+      return this.close(connection, 1013);
+    }
     super.login(connection, request);
     if (!connection.session) return;
     connection.session.activeAt = this.now;

@@ -49,6 +49,7 @@ export class Options {
   handle() {
     return {
       manual: this.maybe(0.4, true),
+      withTicket: this.maybe(0.5, true),
       wait: this.maybe(0.4, false, false, true),
       idleMs: this.maybe(0.5, 0, 1000, 8000),
       idleWarningMs: this.maybe(0.3, 0, 3000),

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Opens sockets. A page that learns its user from the login token cannot create a client yet, but it can open the client's socket.
+ * @format
+ */
+/** @import { Socket, SocketClass } from "../base/internal.js" */
+
+/** The `readyState` of a socket. */
+export const OPEN = 1;
+const PROTOCOL = "rtm-locks.v1";
+
+/** The sockets of `preconnect` that no client has taken yet, by URL. @type {Map<string, Socket>} */
+const unused = new Map();
+
+/**
+ * Opens a WebSocket for the next client that connects to this URL.
+ * @param {string} url
+ * @returns {() => void} closes the socket, unless a client has taken it
+ */
+export function preconnect(url) {
+  try {
+    if (!unused.has(url)) unused.set(url, /** @type {Socket} */ (new WebSocket(url, PROTOCOL)));
+  } catch {
+    // The client fails in the same way, and reports it.
+  }
+  return () => {
+    unused.get(url)?.close();
+    unused.delete(url);
+  };
+}
+
+/**
+ * Returns a socket whose `onopen` has yet to be called.
+ * @param {SocketClass} Class
+ * @param {string} url
+ * @returns {Socket}
+ */
+export function openSocket(Class, url) {
+  const socket = unused.get(url);
+  if (!socket || !(socket instanceof Class) || socket.readyState > OPEN) return new Class(url, PROTOCOL);
+  unused.delete(url);
+  if (socket.readyState === OPEN) queueMicrotask(() => socket.onopen?.({}));
+  return socket;
+}
