@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.EffectBatch;
+import io.rtmlocks.gateway.fanout.FanOutScheduler;
 import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.SessionRegistry;
@@ -34,6 +35,7 @@ record EffectHandler(
         SessionReplies replies,
         PresenceReports reports,
         Subscriptions subscriptions,
+        FanOutScheduler scheduler,
         SessionLocator locator,
         Admission admission) {
 
@@ -56,7 +58,7 @@ record EffectHandler(
         if (hasLockLost) {
             stream.acknowledge(batch);
         }
-        subscriptions.feeds().onEffectsHandled();
+        scheduler.serveUrgent();
     }
 
     private void handle(Effect effect, EffectBatch batch) {

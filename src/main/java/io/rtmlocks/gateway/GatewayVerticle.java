@@ -13,7 +13,7 @@ import io.rtmlocks.gateway.api.SignOutService;
 import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.gateway.budget.BufferBudget;
 import io.rtmlocks.gateway.budget.GatewayLoad;
-import io.rtmlocks.gateway.fanout.ChannelFeeds;
+import io.rtmlocks.gateway.fanout.ChannelFeed;
 import io.rtmlocks.gateway.fanout.FanOutScheduler;
 import io.rtmlocks.gateway.fanout.NodeFeeds;
 import io.rtmlocks.gateway.fanout.SubscriptionLimits;
@@ -50,6 +50,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -254,14 +255,18 @@ public final class GatewayVerticle extends VerticleBase {
         Exemptions exemptions = new Exemptions(shardSender, shared.exemptions);
         admission = new Admission(
                 settings, shared.limits.accounts(), load, exemptions, meters.limits(), shared.clients::get);
-        ChannelFeeds feeds = new ChannelFeeds(
-                shardSender, meters, timers, scheduler, settings.fanOut(), load, shared.limits.memory(), shared.feeds);
-        subscriptions = new Subscriptions(
-                feeds,
-                new SubscriptionLimits(config.limits(), shared.limits.memory(), meters),
+        ChannelFeed.Services feeds = new ChannelFeed.Services(
                 shardSender,
                 meters,
-                timers);
+                timers,
+                scheduler,
+                settings.fanOut(),
+                new AtomicLong()::incrementAndGet,
+                load,
+                shared.limits.memory(),
+                shared.feeds);
+        subscriptions =
+                new Subscriptions(feeds, new SubscriptionLimits(config.limits(), shared.limits.memory(), meters));
         calls = new ShardCalls(shardSender, bus.address(), timeouts, admission, scheduler, timers, meters);
         presence = new Presence(sessions, subscriptions, shardSender, timers, settings);
         locator = new SessionLocator(bus, sessions, shardSender, presence, timers);
@@ -277,7 +282,8 @@ public final class GatewayVerticle extends VerticleBase {
         SessionReplies replies =
                 new SessionReplies(subscriptions, admission, scheduler, meters, timers, vertx, tickets);
         PresenceReports reports = new PresenceReports(bus.address(), shardSender, presence, subscriptions, heartbeats);
-        return new EffectHandler(shardSender, sessions, calls, replies, reports, subscriptions, locator, admission);
+        return new EffectHandler(
+                shardSender, sessions, calls, replies, reports, subscriptions, scheduler, locator, admission);
     }
 
     private ClientServer createServer() {

@@ -75,7 +75,8 @@ record RequestHandler(
         return false;
     }
 
-    private PendingRequest begin(ClientConnection connection, ClientSession session, long id, Request request, int cost) {
+    private PendingRequest begin(
+            ClientConnection connection, ClientSession session, long id, Request request, int cost) {
         PendingRequest pending = session.requests().add(id, request, shardSender::nextReadNumber, meters.nowNanos());
         pending.onAdmitted(admission.begin(session.account(), request, cost));
         long waitMillis = request.mayWait() ? RequestTimeouts.UNLIMITED_WAIT : 0;

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * them, so that the shard sends only those that have changed. If the node has no memory left for copies, the shard sends all locks each
  * time. The copy cannot replace the read, because a lock's waiters, its note and its owner's presence change without a numbered event.
  */
-final class ChannelFeed {
+public final class ChannelFeed {
 
     private static final int READ_INTERVAL_MILLIS = 100;
 
@@ -53,7 +53,7 @@ final class ChannelFeed {
      *
      * @param readNumbers gives a new number above 0 each time
      */
-    record Services(
+    public record Services(
             ShardSender shardSender,
             GatewayMeters meters,
             TimerWheel timers,

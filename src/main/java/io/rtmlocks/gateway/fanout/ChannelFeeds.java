@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.bus.ConnectionMemory;
-import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
-import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.support.time.TimerWheel;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,23 +16,11 @@ public final class ChannelFeeds {
 
     private final Map<Integer, Map<ChannelKey, ChannelFeed>> feedsByShard = new HashMap<>();
     private final ShardSender shardSender;
-    private final FanOutScheduler scheduler;
     private final ChannelFeed.Services services;
-    private long lastReadNumber;
 
-    public ChannelFeeds(
-            ShardSender shardSender,
-            GatewayMeters meters,
-            TimerWheel timers,
-            FanOutScheduler scheduler,
-            FanOutLimits limits,
-            GatewayLoad load,
-            ConnectionMemory memory,
-            NodeFeeds nodeFeeds) {
-        this.shardSender = shardSender;
-        this.scheduler = scheduler;
-        this.services = new ChannelFeed.Services(
-                shardSender, meters, timers, scheduler, limits, () -> ++lastReadNumber, load, memory, nodeFeeds);
+    ChannelFeeds(ChannelFeed.Services services) {
+        this.shardSender = services.shardSender();
+        this.services = services;
     }
 
     private Map<ChannelKey, ChannelFeed> feedsOf(int shard) {
@@ -89,20 +73,6 @@ public final class ChannelFeeds {
         if (feed != null && subscriber != null) {
             feed.onOwnSnapshot(subscriber, snapshot);
         }
-    }
-
-    /**
-     * Call this before sending the subscriber a reply. It sends the earlier events now, and schedules those that the request has caused to
-     * follow right after the reply.
-     */
-    void catchUpAround(Subscriber subscriber) {
-        subscriber.catchUp();
-        scheduler.catchUp(List.of(subscriber));
-    }
-
-    /** Call this after each batch of effects, to send the frames that must not wait for the next round of their channel. */
-    public void onEffectsHandled() {
-        scheduler.serveUrgent();
     }
 
     public void onStreamStarted(int shard) {

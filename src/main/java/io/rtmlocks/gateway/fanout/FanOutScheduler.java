@@ -97,8 +97,10 @@ public final class FanOutScheduler {
             left -= 1 + next.bytes / REPLY_BYTES_PER_WRITE;
             FailureScope.TASK.run(next.write);
         }
+        hasReplyJob = false;
         if (left < budget && buffers.isHalfFull()) {
             context.owner().setTimer(SCARCE_PAUSE_MILLIS, id -> add(this::writeReplies));
+            hasReplyJob = true;
             return Math.max(1, left);
         }
         hasReplyJob = left <= 0;
@@ -136,7 +138,7 @@ public final class FanOutScheduler {
     }
 
     /** Serves the subscribers that {@link #catchUp} has queued as urgent. Called after each batch of effects. */
-    void serveUrgent() {
+    public void serveUrgent() {
         for (Subscriber next = urgent.poll(); next != null; next = urgent.poll()) {
             next.catchUp();
         }

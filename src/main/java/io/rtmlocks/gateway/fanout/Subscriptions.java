@@ -42,6 +42,7 @@ public final class Subscriptions {
 
     private final Map<ClientSession, Map<ChannelKey, Subscription>> bySession = new HashMap<>();
     private final ChannelFeeds feeds;
+    private final FanOutScheduler scheduler;
     private final SubscriptionLimits limits;
     private final ShardSender shardSender;
     private final GatewayMeters meters;
@@ -80,17 +81,13 @@ public final class Subscriptions {
         }
     }
 
-    public Subscriptions(
-            ChannelFeeds feeds,
-            SubscriptionLimits limits,
-            ShardSender shardSender,
-            GatewayMeters meters,
-            TimerWheel timers) {
-        this.feeds = feeds;
+    public Subscriptions(ChannelFeed.Services services, SubscriptionLimits limits) {
+        this.feeds = new ChannelFeeds(services);
+        this.scheduler = services.scheduler();
         this.limits = limits;
-        this.shardSender = shardSender;
-        this.meters = meters;
-        this.timers = timers;
+        this.shardSender = services.shardSender();
+        this.meters = services.meters();
+        this.timers = services.timers();
     }
 
     public ChannelFeeds feeds() {
@@ -301,7 +298,9 @@ public final class Subscriptions {
     public void beforeReply(ClientSession session, ChannelKey channel) {
         Subscription subscription = channelsOf(session).get(channel);
         if (subscription != null) {
-            feeds.catchUpAround(subscription.subscriber);
+            subscription.subscriber.catchUp();
+            // The events that the request has caused follow right after its reply.
+            scheduler.catchUp(List.of(subscription.subscriber));
         }
     }
 

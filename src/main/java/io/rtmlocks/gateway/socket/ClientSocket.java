@@ -122,7 +122,8 @@ public final class ClientSocket implements FrameTransport.Receiver {
         this.queue = new SendQueue(this, transport, timers);
         this.violations = new ViolationLimits(
                 config.limits().badFramesPerMinute(), config.limits().refusalsInARow());
-        this.idleTimeout = new IdleTimeout(timers, config.session(), () -> runOrClose(listener::onIdle), this::disconnect);
+        this.idleTimeout =
+                new IdleTimeout(timers, config.session(), () -> runOrClose(listener::onIdle), this::disconnect);
         this.inboundByteLimit = new RateLimit(config.limits().bytesPerSecond(), idleTimeout.lastReceivedMillis());
     }
 
@@ -323,7 +324,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Sends a long reply, which other requests may get as well. See {@link SendQueue#add(SharedReply, long, BooleanSupplier)}. */
     public void send(SharedReply reply, long id, BooleanSupplier hasLocks) {
-        queue.sendFirstHeartbeatBefore(reply.length());
+        queue.sendFirstHeartbeatBefore(Integer.MAX_VALUE);
         if (shouldSend(1, 0)) {
             meters.framesOut(0, reply.length());
             queue.add(reply, id, hasLocks);

@@ -122,7 +122,7 @@ final class SendQueue {
         count(countedBytes + ENTRY_BYTES + entry.addedBytes);
     }
 
-    /** Call this before adding events or a long reply. */
+    /** @param bytes how much may follow. Any amount may follow a long reply, because no heartbeat can overtake the queue */
     void sendFirstHeartbeatBefore(int bytes) {
         if (entries.isEmpty() && window.needsFirstHeartbeat(bytes)) {
             socket.sendExtraHeartbeat();
@@ -181,7 +181,7 @@ final class SendQueue {
     /** The connection is closing. Replies that would have to wait are refused. */
     void close() {
         while (!entries.isEmpty()) {
-            sendNext(transport.isOpen() && !transport.isWriteQueueFull());
+            sendNext(keepsUp());
         }
     }
 
