@@ -177,3 +177,12 @@ scripted("unansweredFirstLogin_itsSessionIsLeft_andWantedAcquiresAreRepeated", a
   assert.equal((await acquired).fencingToken, 7);
   assert.ok(!opsOf(world.last).includes("acquireLock"));
 });
+
+scenario("longTtl_ticketIsReusedOnlyForSomeSeconds", async ({ time, user, expect }) => {
+  const handle = editor(await user("alice"), { ...DOC, ttl: 60 });
+  await expect([3], isEditable(handle));
+  await time.advance(6000);
+  let ticket;
+  handle.state.grant.ticket().then((given) => (ticket = given));
+  await expect([1], () => ticket);
+});

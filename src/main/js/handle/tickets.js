@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. A handle that saves, or has `withTicket`,
- * reuses its latest ticket while enough of its time is left, and renews it in the background while the user edits. The service cannot be
- * asked while the page is being left, or in the last seconds of a grant, so the latest ticket is then used whatever its age.
+ * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. A handle that saves reuses its latest
+ * ticket while enough of its time is left, and renews it in the background while the user edits. The service cannot be asked while the page
+ * is being left, or in the last seconds of a grant, so the latest ticket is then used whatever its age. With `withTicket` but without
+ * `save`, a handle fetches its tickets in advance too, but hands out each only once.
  *
  * An app that passes no `save` may make its last save by itself while the handle closes. If it asks for a ticket, the handle delays the
  * release by a short grace period, so that the app can still use the ticket.
@@ -17,6 +18,8 @@ import { NO_TICKET_MS } from "./timetable.js";
 const GRACE_MS = 1000;
 /** A ticket is reused during this part of its lifetime. The rest is for its way to the backend. */
 const REUSED_PART = 0.7;
+/** Even with a long ttl, only a recent ticket shows that the service can still be reached, and that the lock has not been revoked. */
+const REUSED_MS_MAX = 6000;
 /** An edit renews the ticket this long before its reuse ends. It is also the shortest time between two renewals. */
 const RENEWAL_MS = 2000;
 
@@ -37,7 +40,6 @@ export function createTickets({ now, grants }, { saves, onChange }) {
   /** @param {Grant} grant */
   const of = (grant) => {
     const first = grants.get(grant)?.firstTicket;
-    const reuses = () => saves() || !!first;
     let [latest, reusedUntil, renewsAt, isLeaving] = ["", -Infinity, -Infinity, false];
     /** Resolves when the request in the background has ended. @type {Promise<unknown> | undefined} */
     let renewal;
@@ -48,7 +50,7 @@ export function createTickets({ now, grants }, { saves, onChange }) {
     const receive = async ({ askedAt, promise }) => {
       renewsAt = askedAt + RENEWAL_MS;
       const ticket = await promise;
-      if (reuses()) [latest, reusedUntil] = [ticket, askedAt + REUSED_PART * lifetimeMsOf(ticket)];
+      [latest, reusedUntil] = [ticket, askedAt + Math.min(REUSED_MS_MAX, REUSED_PART * lifetimeMsOf(ticket))];
       renewsAt = Math.max(renewsAt, reusedUntil - RENEWAL_MS);
       return ticket;
     };
@@ -67,8 +69,9 @@ export function createTickets({ now, grants }, { saves, onChange }) {
 
     const reuseOrAsk = async () => {
       if (renewal && !isReusable()) await renewal;
-      if (isReusable()) return latest;
-      return receive(ask()).catch((error) => (latest && isEnding() ? latest : Promise.reject(error)));
+      const ticket = isReusable() ? latest : await receive(ask()).catch((error) => (latest && isEnding() ? latest : Promise.reject(error)));
+      if (!saves()) [latest, renewsAt] = ["", -Infinity];
+      return ticket;
     };
 
     if (first) receiveInBackground(first);
@@ -97,7 +100,7 @@ export function createTickets({ now, grants }, { saves, onChange }) {
        */
       renew(isNeeded = areUsed() || !!first) {
         const canAsk = grant.mode !== "shared" && !grant.signal.reason;
-        if (reuses() && isNeeded && canAsk && !renewal && now() > renewsAt) receiveInBackground(ask());
+        if ((saves() || first) && isNeeded && canAsk && !renewal && now() > renewsAt) receiveInBackground(ask());
       },
 
       onLeaving() {

@@ -23,7 +23,6 @@ final class MemorySession {
     /** The requests for tickets that wait for an acquire, by its id. */
     private final Map<Long, Runnable> followers = new HashMap<>();
 
-
     final Map<ChannelKey, Request.Subscribe> subscriptions = new HashMap<>();
 
     /** The locks that this session owns, as the lock table reports them while the session is online. */

@@ -80,7 +80,9 @@ final class RandomRequests {
                     .maybe(30, "only", () -> lockOf(ownLocks()).name())
                     .frame;
         } else if (perMille < 925) {
-            return withToken(new Draft("getTicket", lockOf(random.nextBoolean() ? ownLocks() : awaitedLocks()))).maybe(50, "afterAcquire", () -> true).frame;
+            return withToken(new Draft("getTicket", lockOf(random.nextBoolean() ? ownLocks() : awaitedLocks())))
+                    .maybe(50, "afterAcquire", () -> true)
+                    .frame;
         } else if (perMille < 930) {
             return Frames.of("getChannelMetadata", anyChannel());
         } else if (perMille < 960) {
