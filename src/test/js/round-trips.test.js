@@ -186,3 +186,13 @@ scenario("longTtl_ticketIsReusedOnlyForSomeSeconds", async ({ time, user, expect
   handle.state.grant.ticket().then((given) => (ticket = given));
   await expect([1], () => ticket);
 });
+
+scripted("refusedLoginAfterAReload_failsTheRequestsBehindItWithItsError", async (world) => {
+  const page = await world.page();
+  await page.loggedIn();
+  const refused = assert.rejects((await page.reload()).client({ token: "expired" }).lock.acquireLock(LOCK), { errorCode: -10009 });
+  await world.last.accept();
+  assert.deepEqual(opsOf(world.last), ["login", "acquireLock"]);
+  await world.last.refuse(world.last.expect("login"), -10009);
+  await refused;
+});

@@ -13,13 +13,14 @@
 const endsWithSession = ({ op, fields }) =>
   op === "acquireLock" ? !(fields.takeOver || fields.keepSeconds || fields.minHoldSeconds) : /^(get|subscribe)/.test(op);
 
-/** @param {Requests} requests */
+/** @param {() => Requests} requests */
 export function createEarlyRequests(requests) {
   /** @type {Request[]} */
   const sent = [];
   let isNewSession = false;
 
   return {
+    /** Whether a session that the client cannot resume may have been granted a lock. */
     mayOrphanLocks: () => isNewSession && sent.some(({ op }) => op === "acquireLock"),
 
     /**
@@ -28,21 +29,24 @@ export function createEarlyRequests(requests) {
      */
     send(send, isNew) {
       isNewSession = isNew;
-      for (const request of requests.all()) {
+      for (const request of requests().all()) {
         if (request.sends || !endsWithSession(request)) return;
         sent.push(request);
-        if (!requests.transmitWith(send, request)) return void sent.pop();
+        if (!requests().transmitWith(send, request)) return void sent.pop();
       }
     },
 
     /** @returns {Request[]} the pending requests that have yet to be sent on this connection */
     onLogin() {
       const early = new Set(sent.splice(0));
-      return requests.all().filter((request) => !early.has(request));
+      return requests().all().filter((request) => !early.has(request));
     },
 
+    /** A node reads nothing that follows a login which it refuses. */
+    onRefused: () => sent.splice(0).forEach(requests().markUnsent),
+
     onDisconnect() {
-      if (isNewSession) sent.forEach(requests.markUnsent);
+      if (isNewSession) sent.forEach(requests().markUnsent);
       sent.length = 0;
     },
   };

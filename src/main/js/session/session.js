@@ -99,7 +99,9 @@ export function createSession(options, emit) {
     askForProofs: () => proofs.askForProofs(),
     roundTripMs: () => requests.roundTripMs(),
   };
-  const loginHooks = { prepareLogin, loginFrame, onLoginSent, onLogin, mayOrphanLocks: () => early.mayOrphanLocks() };
+  /** @type {ReturnType<typeof createEarlyRequests>} */
+  const early = createEarlyRequests(() => requests);
+  const loginHooks = { prepareLogin, loginFrame, onLoginSent, onLogin, early };
   const connection = createConnection(options, { ...loginHooks, token, isUrgent, stakes, isLoginPartial, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
@@ -111,8 +113,6 @@ export function createSession(options, emit) {
     send: connection.send,
     onForbidden: token.onForbidden,
   });
-  /** @type {ReturnType<typeof createEarlyRequests>} */
-  const early = createEarlyRequests(requests);
   /** @type {import("../locks/grants.js").Grants} */
   const grants = createGrants({
     heartbeatMs: () => loginReply?.heartbeatMs ?? 0,

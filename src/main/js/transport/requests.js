@@ -244,7 +244,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     onReply,
     abandon,
     cancel,
-    /** The request was sent only to a session that the client will never use. @param {Request} request */
+    /** The request has reached no session that the client will use. @param {Request} request */
     markUnsent(request) {
       Object.assign(request, { sends: 0, sentAt: undefined });
       if (request.isAbandoned) forget(request);
