@@ -22,6 +22,10 @@ export function createDraftList(drafts, onDraft) {
     value: JSON.parse(json),
     base: parse(drafts.baseOf(json)),
     stored: drafts.isStored(),
+    update(value) {
+      drafts.update(json, JSON.stringify(value ?? null));
+      notifyOfClearing();
+    },
     discard() {
       drafts.remove(json);
       notifyOfClearing();
