@@ -1423,9 +1423,10 @@ export interface HandleState<Value = any> {
   lost?: LockLostError;
   /**
    * A refusal of the lock, of a take-over or of the login, or what `load` or `save` threw. While `getToken` fails, as it does after the
-   * user's sign-in has expired, the cause is `NO_TOKEN`. The handle's `status` says whether it keeps trying.
+   * user's sign-in has expired, the cause is `NO_TOKEN`. The handle's `status` says whether it keeps trying. If your backend has
+   * refused a request, the error has the `status` and the `body` of the response.
    */
-  error?: RtmError | Error;
+  error?: (RtmError | Error) & { status?: any; body?: any };
 }
 
 /**

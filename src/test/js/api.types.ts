@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Not run: it shows the type checker the calls people write.
-import RTM, { RtmError, type Grant, type LinkState } from "../../main/js/rtm-locks.js";
+import RTM, { RtmError, type Grant, type HandleState, type LinkState } from "../../main/js/rtm-locks.js";
 
 const rtm = new RTM({ url: "wss://one.example/rtm", userId: "alice", getToken: async () => "token" });
 new RTM("app", "alice", { url: ["wss://one.example/rtm", "wss://two.example/rtm"], token: "token" });
@@ -50,3 +50,9 @@ try {
 } catch (error) {
   if (error instanceof RtmError && error.retryable) console.log(error.errorCode, error.detail?.cause);
 }
+
+declare const state: HandleState;
+state.error?.body?.errors?.name satisfies string | undefined;
+state.error satisfies RtmError | Error | undefined;
+({ ...state, error: new TypeError() }) satisfies HandleState;
+if (state.error && "errorCode" in state.error) state.error.errorCode satisfies number;
