@@ -3,8 +3,62 @@ import type RTM from "./rtm-locks.js";
 import type { LockHandle } from "./rtm-locks.js";
 
 /**
- * The name of a text of the status bar. Most defaults are those of `<rtm-lock>`: to see them, import `texts` from `rtm-locks/elements` and
- * call `console.table(texts)`. The bar rewords a few, and adds its own, mainly about loading and saving.
+ * The name of a text of the status bar. To translate the bar, copy these defaults into the option `texts`:
+ *
+ * ```js
+ * connecting: "Connecting…",
+ * loading: "Loading…",
+ * editing: "You are editing. Others have to wait.",
+ * ending: "Your turn is ending.",
+ * notEditing: "You are not editing.",
+ * paused: "Editing is paused so that others can work. What you typed is still here.",
+ * readingWhileTaken: "{name} is editing.",
+ * waiting: "{name} is editing. You are number {position} in line.",
+ * waitingForYourself: "You are editing this in another tab or on another device.",
+ * saved: "All changes are saved.",
+ * unsaved: "Changes are not saved yet.",
+ * unsavedKept: "Your changes are not saved. They are kept until you can edit again.",
+ * saveNow: "Save your changes now.",
+ * retrying: "Saving will be tried again automatically.",
+ * closedSaving: "Your changes to “{label}” are not saved yet. Keep this page open.",
+ * closedUnsaved: "Your changes to “{label}” were not saved. Open it again to get them back.",
+ * closedLost: "Your changes to “{label}” were not saved.",
+ * saveFailed: "Your changes could not be saved. {message}",
+ * loadFailed: "The latest version could not be loaded. {message}",
+ * conflict: "Your changes were not saved, because the data has changed in the meantime.",
+ * tokenFailed: "You cannot save at the moment, because you may have been signed out. Sign in again in another tab, and then come back.",
+ * refused: "The lock service has refused the request. If this keeps happening, tell your administrator.",
+ * unreachable: "You are offline.",
+ * offline: "You are offline. You can save when the connection is back.",
+ * waitingForThisPage: "Another part of this page is using the lock.",
+ * wanted: "{name} is waiting.",
+ * wantedWithMessage: "{name} asks: {message}",
+ * asked: "Your request has been sent.",
+ * takingOver: "Taking over. The current editor has a moment to save.",
+ * idleWarning: "You have been inactive, so the next person is about to get their turn.",
+ * takeOverWarning: "Somebody is taking over.",
+ * limitWarning: "Your time is almost up.",
+ * countdown: "{seconds} s left",
+ * somebody: "Somebody else",
+ * ask: "Ask to edit",
+ * askMessage: "May I edit this?",
+ * takeOver: "Take over",
+ * cancelTakeOver: "Cancel",
+ * moveHere: "Edit here",
+ * handOver: "Hand over",
+ * keepEditing: "Keep editing",
+ * resume: "Edit",
+ * retry: "Try again",
+ * drafts: "Your unsaved changes",
+ * unlabelledDraft: "What you entered",
+ * emptyDraft: "(empty)",
+ * changedSince: "The content has changed since. Copy what you still need.",
+ * useDraft: "Restore",
+ * discardDraft: "Discard",
+ * useAllDrafts: "Restore all",
+ * checkedDraft: "Selected",
+ * uncheckedDraft: "Not selected",
+ * ```
  */
 export type BarTextName =
   | "connecting" | "loading" | "editing" | "ending" | "notEditing" | "paused" | "readingWhileTaken" | "waiting" | "waitingForYourself"
@@ -12,7 +66,22 @@ export type BarTextName =
   | "saveFailed" | "loadFailed" | "conflict" | "tokenFailed" | "refused" | "unreachable" | "offline" | "waitingForThisPage"
   | "wanted" | "wantedWithMessage" | "asked" | "takingOver" | "idleWarning" | "takeOverWarning" | "limitWarning" | "countdown" | "somebody"
   | "ask" | "askMessage" | "takeOver" | "cancelTakeOver" | "moveHere" | "handOver" | "keepEditing" | "resume" | "retry"
-  | "drafts" | "unlabelledDraft" | "emptyDraft" | "changedSince" | "useDraft" | "discardDraft";
+  | "drafts" | "unlabelledDraft" | "emptyDraft" | "changedSince" | "useDraft" | "discardDraft"
+  | "useAllDrafts" | "checkedDraft" | "uncheckedDraft";
+
+/**
+ * How to show a value in the list of drafts. `"html"` shows the words of rich text without its tags. A function returns the text, or a list
+ * of lines. The result is always shown as plain text.
+ */
+export type DraftFormat = "html" | ((value: any) => string | string[]);
+
+/** How the list of drafts shows a field of a record. */
+export interface FieldOptions {
+  /** Defaults to the field's name. */
+  label?: string;
+  /** By default, a string is shown as it is, and a list or an object gets one line for each entry. */
+  format?: DraftFormat;
+}
 
 /** The options of a status bar. In React and Vue, they are props of `LockBar`. */
 export interface BarOptions {
@@ -24,7 +93,15 @@ export interface BarOptions {
   /** What to call the document in a notice about unsaved changes. Defaults to the lock's name. */
   label?: string;
   /**
+   * The labels, formats and order of a record's fields in the list of drafts. Labels and formats also apply within nested objects and rows.
+   * @example const fields = { name: "Name", description: { label: "Description", format: "html" } };
+   */
+  fields?: Record<string, string | FieldOptions>;
+  /** The format of a value that is not a record, such as rich text. With this option, a draft is never split into fields. */
+  format?: DraftFormat;
+  /**
    * Replaces messages and labels, as in `{ takeOver: "Übernehmen" }`. They are always shown as plain text.
+   * {@link BarTextName} lists the defaults.
    *
    * Some have placeholders:
    *
@@ -45,15 +122,15 @@ export interface BarOptions {
  * changes are saved, and what has gone wrong. It has the buttons for asking, handing over and taking over. Naming the owner needs the right
  * `subscribe`.
  *
- * **Drafts.** The bar lists the handle's drafts. The user can restore one unless that would undo a later change, and can always copy from
- * it. If the value is an object, only the fields that the user has changed are listed and restored.
+ * **Drafts.** The bar lists the handle's drafts, with one entry for each field of a record that the user has changed. The user can restore
+ * an entry unless that would undo a later change, and can always copy from it.
  *
  * **Unsaved changes.** Once a page has shown a bar, the browser asks before the page is left while it has any `unsavedEdits`. If a bar
  * is removed and its changes cannot be saved, an element `<rtm-lock-notice>` in a corner of the window says so.
  *
  * **Styles.** The bar is an element `<rtm-lock-bar>` with the same `state`, parts and `--rtm-lock-accent` as `<rtm-lock>`. It has no shadow
- * tree, so select a part with `rtm-lock-bar [part~="button"]`. A bar with a warning floats at the top of the window while the container is
- * out of sight but its parent is visible.
+ * tree, so select a part with `rtm-lock-bar [part~="button"]`. After a warning or the loss of the lock, the bar floats at the top of the
+ * window while the container is out of sight but its parent is visible.
  * @example const removeBar = showLockBar(document.querySelector("#status"), rtm, handle, { takeOver: true });
  */
 export function showLockBar(container: Element, rtm: RTM, handle: LockHandle, options?: BarOptions): () => void;

@@ -6,7 +6,14 @@ import { createLockBar } from "./bar/lock-bar.js";
 /** @type {typeof import("./vue-bar.js").LockBar} */
 export const LockBar = defineComponent({
   name: "LockBar",
-  props: { lock: { type: Object, required: true }, takeOver: [Boolean, Number], label: String, texts: Object },
+  props: {
+    lock: { type: Object, required: true },
+    takeOver: [Boolean, Number],
+    label: String,
+    texts: Object,
+    fields: Object,
+    format: [String, Function],
+  },
 
   /** @param {import("./vue-bar.js").LockBarProps} props */
   setup(props) {
@@ -26,7 +33,7 @@ export const LockBar = defineComponent({
     onActivated(add);
     onDeactivated(remove);
     onBeforeUnmount(remove);
-    watch(() => [unref(props.lock), { ...props }, { ...props.texts }], show);
+    watch(() => [unref(props.lock), { ...props }, { ...props.texts }, { ...props.fields }], show);
     return () => h("div", { ref: container });
   },
 });

@@ -25,6 +25,8 @@ class Element {
   attributes = {};
   children = [];
   style = {};
+  classList = { toggle() {} };
+  ownerDocument = {};
   isConnected = true;
 
   getAttribute = (name) => this.attributes[name] ?? null;

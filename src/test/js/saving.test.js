@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
-import { draftView, handleView } from "../../main/js/bar/view.js";
+import { fieldsOf, withFields } from "../../main/js/bar/draft-fields.js";
+import { handleView } from "../../main/js/bar/view.js";
 import { lockStore } from "../../main/js/hooks/lock-stores.js";
 import { DOC, inMemory } from "./support/in-memory.js";
 import { FIRST, answer, newModules, withBackend } from "./support/with-backend.js";
@@ -195,9 +196,11 @@ test("drafts_loseTheirBases_ifSpaceIsShort", withBackend(async ({ backend, open,
 
 test("draft_isRestoredOnlyIfThatUndoesNoLaterChange", () => {
   const record = { base: { a: 1, b: 1 }, value: { a: 2, b: 1 } };
-  assert.deepEqual(draftView(record, { a: 1, b: 3 }), { text: "a: 2", restored: { a: 2, b: 3 } });
-  assert.deepEqual(draftView(record, { a: 3, b: 1 }), { text: "a: 2" });
-  assert.deepEqual(["old", "newer"].map((now) => draftView({ base: "old", value: "mine" }, now).restored), ["mine", undefined]);
+  const [field, current] = [{ name: "a", value: 2, before: 1 }, { a: 1, b: 3 }];
+  assert.deepEqual(fieldsOf(record, current), [{ ...field, canRestore: true }]);
+  assert.deepEqual(withFields(current, [field]), { a: 2, b: 3 });
+  assert.deepEqual(fieldsOf(record, { a: 3, b: 1 }), [{ ...field, canRestore: false }]);
+  assert.deepEqual(["old", "newer"].map((now) => fieldsOf({ base: "old", value: "mine" }, now)[0].canRestore), [true, false]);
 });
 
 for (const [field, drafts] of [["body", 0], ["title", 1]]) {

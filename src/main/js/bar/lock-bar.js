@@ -5,12 +5,13 @@ import { identityOf } from "../base/values.js";
 import { createBar } from "../elements/bar.js";
 import { fillIn } from "../elements/texts.js";
 import { nextWaiter } from "../elements/view.js";
+import { offerDrafts } from "./draft-offers.js";
 import { guardPage } from "./page-guard.js";
 import { TEXTS } from "./texts.js";
-import { draftView, handleView } from "./view.js";
+import { handleView } from "./view.js";
 /** @import { BarOptions } from "../bar.js" */
 /** @import { Action, Line } from "../elements/view.js" */
-/** @import { Draft, LockHandle } from "../rtm-locks.js" */
+/** @import { LockHandle } from "../rtm-locks.js" */
 
 /** @typedef {import("./view.js").State & Omit<LockHandle, "state" | "status" | "subscribe" | "update">} Lock */
 
@@ -24,9 +25,12 @@ export function createLockBar(container) {
   let lock;
   /** @type {BarOptions} */
   let options = {};
-  /** What the user has done in the bar since the handle's status last changed. @type {import("./view.js").Context} */
+  /** What has happened since the handle's status last changed. @type {import("./view.js").Context} */
   let context = {};
   let [key, endGuard] = ["", ignore];
+  let wasInterrupted = false;
+  /** @type {ReturnType<typeof offerDrafts>} */
+  let drafts;
 
   const say = (/** @type {Line} */ line) => fillIn((name) => Reflect.get(options.texts ?? {}, name) ?? TEXTS[name], line).trim();
 
@@ -61,33 +65,25 @@ export function createLockBar(container) {
     render();
   };
 
-  /** @param {Draft} draft @returns {import("../elements/bar.js").Offer} */
-  const offerOf = (draft) => {
-    const { text, restored } = draftView(draft, lock.value);
-    const use = () => {
-      lock.edit(restored);
-      draft.discard();
-    };
-    return {
-      // A handle has one value instead of separate fields, so all its drafts get the same key.
-      draft: { key: "", kind: "", label: "", text },
-      use: lock.editable && restored !== undefined ? use : undefined,
-      discard: draft.discard,
-      hasChanged: lock.editable && restored === undefined,
-      mayBeSaved: false,
-      isUnsaved: true,
-    };
+  const onNetworkChange = (/** @type {Event} */ { type }) => {
+    context.isNetworkDown = type === "offline";
+    render();
   };
 
-  const bar = createBar(host, { say, onAction, onDraftSettled: ignore, region: () => container.parentElement ?? container });
+  const region = () => container.parentElement ?? container;
+  const bar = createBar(host, { say, onAction, region, useAll: (chosen) => drafts.useAll(chosen) });
   bar.follow(removal.signal);
+  for (const type of ["offline", "online"]) addEventListener(type, onNetworkChange, { signal: removal.signal });
+  // A React portal often moves its container into a pop-out window right after its children have mounted. The bar needs its styles there.
+  queueMicrotask(render);
 
   function render() {
-    if (removal.signal.aborted) return;
-    const shown = handleView(lock, { ...context, offersTakeOver: !!options.takeOver || options.takeOver === 0 });
+    if (removal.signal.aborted || !lock) return;
+    const shown = handleView(lock, { ...context, wasInterrupted, offersTakeOver: !!options.takeOver || options.takeOver === 0 });
     host.hidden = !lock.lock;
     host.setAttribute("state", shown.state);
-    bar.show(shown, lock.drafts.map(offerOf));
+    drafts = offerDrafts(lock, options, say);
+    bar.show(shown, drafts.offers);
   }
 
   return {
@@ -96,6 +92,8 @@ export function createLockBar(container) {
       const nextKey = next.lock ? identityOf(next.lock) : "";
       if (nextKey !== key || next.status !== lock?.status) context = { settledError: context.settledError };
       if (next.drafts.length) context.settledError = next.error;
+      // `lost` ends with the next grant, but the editor stays read-only while the handle loads.
+      wasInterrupted = next.lost ? next.lost.detail.cause !== "RELEASED" : wasInterrupted && next.phase === "loading";
       if (nextKey !== key) {
         endGuard();
         [key, endGuard] = [nextKey, nextKey ? guardPage(nextKey, () => ({ say, label: options.label })) : ignore];

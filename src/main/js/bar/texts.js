@@ -24,6 +24,8 @@ export const TEXTS = {
   unlabelledDraft: "What you entered",
   changedSince: "The content has changed since. Copy what you still need.",
   useDraft: "Restore",
+  useAllDrafts: "Restore all",
+  checkedDraft: "Selected",
   closedLost: "Your changes to “{label}” were not saved.",
   closedSaving: "Your changes to “{label}” are not saved yet. Keep this page open.",
   closedUnsaved: "Your changes to “{label}” were not saved. Open it again to get them back.",

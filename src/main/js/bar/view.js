@@ -2,10 +2,9 @@
 /** What the status bar of a handle says and offers in each state. It only names texts and buttons, and does not use the DOM. */
 import { TOKEN_REFUSED } from "../base/errors.js";
 import { addOwnersNews, nameOf, view, whileWaiting } from "../elements/view.js";
-import { changedFields, isRecord, isSameValue } from "../handle/comparison.js";
 /** @import { Line, View } from "../elements/view.js" */
 /** @import { LockState } from "../react.js" */
-/** @import { Draft, HandleState } from "../rtm-locks.js" */
+/** @import { HandleState } from "../rtm-locks.js" */
 
 /**
  * @typedef {HandleState & Pick<LockState, "owner" | "profile" | "otherTab">} State
@@ -17,6 +16,8 @@ import { changedFields, isRecord, isSameValue } from "../handle/comparison.js";
  * @property {unknown} [settledError] the handle's `error` when the handle last had drafts. If that is a conflict, it is no longer shown
  *   once the user has restored or discarded the drafts.
  * @property {Error} [failure] why the latest click on one of the bar's buttons failed
+ * @property {boolean} [isNetworkDown] the browser has reported an outage, which the client may not have noticed yet
+ * @property {boolean} [wasInterrupted] the user has lost the lock, and has not been able to edit since
  */
 
 const UNAUTHORIZED = 401;
@@ -66,12 +67,15 @@ function mainView(state, context) {
 }
 
 /** The warning about an error or an outage, if there is one. @param {State} state @param {Context} context @returns {Line | undefined} */
-function problemOf(state, { failure, settledError }) {
+function problemOf(state, { failure, settledError, isNetworkDown }) {
   const error = state.error ?? failure;
   const { detail, retryable, operation } = Object(error);
   const line = error && detail?.cause !== "BUSY" ? explain(error, state) : undefined;
   const isOnlyOutage = !line || (line.text !== "tokenFailed" && retryable && operation);
-  if (state.phase === "offline" && isOnlyOutage) return { text: state.grant ? "offline" : "unreachable" };
+  // On a silent connection, the grant runs out before the client gives the connection up.
+  const isStalled = state.phase === "connecting" && state.lost?.detail.cause === "UNCERTAIN";
+  const isOffline = state.phase === "offline" || isStalled || (isNetworkDown && !!state.grant);
+  if (isOffline && isOnlyOutage) return { text: state.grant ? "offline" : "unreachable" };
   // The error of a conflict lasts until the next save, but there is nothing to say once the user has dealt with the draft.
   if (line?.text === "conflict" && error === settledError && !state.drafts.length) return undefined;
   // If an idle handle has drafts, the error came from its last save. It only looks like a failed load because drafts do not count as
@@ -92,27 +96,13 @@ export function handleView(state, context) {
     shown.actions.push("retry");
   }
 
+  const isQuiet = state.autosave;
   const isStuck = !grant && phase !== "connecting" && phase !== "loading";
   if (unsaved && isStuck) shown.warnings.unshift({ text: "unsavedKept" });
-  else if (unsaved && problem?.text !== "saveFailed") shown.notes.unshift({ text: "unsaved" });
+  else if (unsaved && problem?.text !== "saveFailed") shown.notes.unshift({ text: "unsaved", isQuiet });
   // Say "saved" only if the handle has the value. Otherwise the app may have edits that the handle does not know about.
-  else if (!unsaved && grant && value !== undefined && !drafts.length && !problem) shown.notes.unshift({ text: "saved" });
+  else if (!unsaved && grant && value !== undefined && !drafts.length && !problem) shown.notes.unshift({ text: "saved", isQuiet });
   // A bar that is scrolled out of sight floats at the top of the window if it has a warning, or if `acceptsInput` is false. A page can have
-  // many read-only editors, whose bars should not all float, so `acceptsInput` is true even for those.
-  return { ...shown, acceptsInput: true };
-}
-
-const textOf = (/** @type {unknown} */ value) => (typeof value === "string" ? value : (JSON.stringify(value) ?? ""));
-
-/**
- * Returns the text to show for a draft, and the value to pass to `edit` to restore it. `restored` is undefined if restoring would undo a
- * later change. For an object, only the fields that the user has changed are shown and restored.
- * @param {Pick<Draft, "value" | "base">} draft @param {unknown} current @returns {{ text: string, restored?: unknown }}
- */
-export function draftView({ value, base }, current) {
-  if (!isRecord(value) || !isRecord(base)) return { text: textOf(value), restored: isSameValue(base, current) ? value : undefined };
-  const fields = changedFields(base, value);
-  const text = fields.map((name) => `${name}: ${textOf(value[name])}`).join("\n");
-  if (!isRecord(current) || fields.some((name) => ![base, value].some((each) => isSameValue(each[name], current[name])))) return { text };
-  return { text, restored: { ...current, ...Object.fromEntries(fields.map((name) => [name, value[name]])) } };
+  // many read-only editors, whose bars should not all float, so `acceptsInput` is false only where the user was interrupted.
+  return { ...shown, acceptsInput: !context.wasInterrupted };
 }

@@ -1,20 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The DOM of a status bar and of the list of drafts, for `<rtm-lock>` and for handles. It takes its font and colours from the page. A bar
- * that explains a read-only form, an error or a warning floats at the top of the window while its normal position is out of sight.
+ * The DOM of a status bar, for `<rtm-lock>` and for handles. It takes its font and colours from the page. A bar that explains a read-only
+ * form, an error or a warning floats at the top of the window while its normal position is out of sight. The bar always has room for a
+ * waiter's name and a button, so that their arrival does not move the form.
+ * @format
  */
 import { adoptStyles } from "./base-element.js";
-import { idOf } from "./ledger.js";
-import { kebabCase } from "./texts.js";
+import { create, createButton } from "./dom.js";
+import { createDraftList } from "./draft-list.js";
 import { ACTIONS } from "./view.js";
-/** @import { Edit } from "./ledger.js" */
+/** @import { DraftListOptions, Offer } from "./draft-list.js" */
 /** @import { Action, Line, View } from "./view.js" */
-
-/**
- * A draft as the bar shows it.
- * @typedef {Omit<import("./form-edits.js").Offer, "draft" | "canUse" | "isOfThisData">
- *   & { draft: Pick<Edit, "key" | "kind" | "label" | "row" | "text"> }} Offer
- */
 
 const CSS = `
   :host { display: block; --rtm-state: #6b7a90 }
@@ -39,7 +35,13 @@ const CSS = `
   [part~=bar], [part=draft], .rtm-heading { display: flex; flex-wrap: wrap; align-items: center; gap: 0.5em 1em }
   [part=drafts] { --rtm-state: #6b7a90; max-height: 50vh; overflow-y: auto }
   [part=draft] { margin-block-start: 0.6em }
-  .rtm-text { flex: 1 1 16em; min-width: 0 }
+  .rtm-text { flex: 100 1 16em; min-width: 0 }
+  .rtm-side { display: flex; flex: auto; flex-wrap: wrap; gap: 0.5em 0; align-items: center; min-width: min(100%, 18em); min-height: 2.4em }
+  [part~=floating] .rtm-side:not(:has([part=note], button:not([hidden]))) { display: none }
+  .rtm-waiter { flex: 1; contain: inline-size; line-height: 1.2 }
+  .rtm-waiter:not(:empty) { margin-inline-end: 0.5em }
+  .rtm-waiter:not(.rtm-brief, :empty) { min-width: 8em }
+  .rtm-brief > * { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2; overflow: hidden }
   [part=actions] { display: flex; flex-wrap: wrap; gap: 0.5em }
   [part=warning], [part=drafts-title], [part=draft-label] { font-weight: 600 }
   [part=draft-text] { white-space: pre-wrap; max-height: 7.5em; overflow-y: auto }
@@ -47,23 +49,13 @@ const CSS = `
   [part=countdown] { font-variant-numeric: tabular-nums }
   button {
     min-height: 2.25em; padding: 0.25em 0.9em; border: 1px solid; border-radius: 0.4em;
-    font: inherit; color: inherit; background: none; cursor: pointer;
+    font: inherit; line-height: 1.25; color: inherit; background: none; cursor: pointer;
   }
   button:hover { background: color-mix(in srgb, currentColor 10%, transparent) }
   :focus-visible { outline: 2px solid; outline-offset: 2px }`;
 
 /** Rewrites the style sheet for a host element that has no shadow tree. @param {string} tag */
 const cssWithin = (tag) => `:where(${tag}) { ${CSS.replace(/:host(?:\((.*?)\))?/g, "&$1")} }`;
-
-let bars = 0;
-
-/** @param {string} tag @param {Record<string, string>} attributes @param {(Node | string)[]} children */
-function create(tag, attributes, ...children) {
-  const element = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
-  element.append(...children);
-  return element;
-}
 
 /**
  * Shows the lines in `parent`. Unchanged lines are not touched, so that a screen reader does not repeat them.
@@ -82,47 +74,53 @@ const rootOf = (/** @type {Element} */ element) => /** @type {Document | ShadowR
 
 /** Whether the form is visible while the bar's normal position is scrolled away, covered by a fixed header or clipped by a box. */
 function isOutOfSight(/** @type {Element} */ region, /** @type {Element} */ place) {
+  const { innerWidth = 0, innerHeight = 0 } = place.ownerDocument.defaultView ?? {};
   const [form, { left, top, width, height }] = [region.getBoundingClientRect(), place.getBoundingClientRect()];
-  if (!form.height || form.bottom <= 0 || top + height / 2 >= innerHeight) return false;
+  if (!form.height || form.bottom <= 0 || form.top + height / 2 >= innerHeight) return false;
   const x = (Math.max(0, left) + Math.min(innerWidth, left + width)) / 2;
-  return rootOf(place).elementsFromPoint(x, top + 2).find((each) => each === place || !place.contains(each)) !== place;
+  return (
+    rootOf(place)
+      .elementsFromPoint(x, top + 2)
+      .find((each) => each === place || !place.contains(each)) !== place
+  );
 }
 
+const isAboutWaiter = (/** @type {Line} */ { text }) => text === "wanted" || text === "wantedWithMessage";
+
 /**
- * @param {HTMLElement} host
- * @param {object} options
- * @param {(line: Line) => string} options.say
- * @param {(action: Action) => void} options.onAction
- * @param {() => void} options.onDraftSettled
- * @param {() => Element} [options.region] returns the element that contains both the host and the app's editor. Pass it if the host is next
- *   to the editor; the bar is then added as an ordinary child of the host. Omit it if the host contains a form; the bar then goes into the
+ * @typedef {object} Options
+ * @property {(action: Action) => void} onAction
+ * @property {() => Element} [region] returns the element that contains both the host and the app's editor. Pass it if the host is next to
+ *   the editor; the bar is then added as an ordinary child of the host. Omit it if the host contains a form; the bar then goes into the
  *   host's shadow tree.
  */
-export function createBar(host, { say, onAction, onDraftSettled, region }) {
-  const id = `rtm-bar-${++bars}`;
-  const button = (/** @type {string} */ name, /** @type {() => void} */ onclick) =>
-    Object.assign(create("button", { type: "button", part: `button ${kebabCase(name)}` }), { onclick });
 
+/** @param {HTMLElement} host @param {Options & DraftListOptions} options */
+export function createBar(host, options) {
+  const { say, onAction, region } = options;
   const status = create("div", { role: "status", "aria-atomic": "false" });
+  const unannounced = create("div", {});
+  const waiter = create("div", { class: "rtm-waiter", "aria-live": "polite" });
   const alert = create("div", { role: "alert" });
   const countdown = create("div", { role: "timer", part: "countdown" });
-  const buttons = ACTIONS.map((action) => button(action, () => onAction(action)));
+  const buttons = ACTIONS.map((action) => createButton(action, () => onAction(action)));
   const actions = create("div", { part: "actions" }, ...buttons);
-  const bar = create("div", { part: "bar", tabindex: "-1" }, create("div", { class: "rtm-text" }, status, alert, countdown), actions);
+  const messages = create("div", { class: "rtm-text" }, status, unannounced, alert, countdown);
+  const bar = create("div", { part: "bar", tabindex: "-1" }, messages, create("div", { class: "rtm-side" }, waiter, actions));
   const place = create("div", { class: "rtm-place" }, bar);
-  const drafts = create("div", { part: "drafts", role: "group", "aria-labelledby": id, hidden: "" });
-  if (region) host.append(place, drafts);
+  const drafts = createDraftList(options);
+  if (region) host.append(place, drafts.element);
   else {
     const shadow = host.attachShadow({ mode: "open" });
     adoptStyles(shadow, CSS);
-    shadow.append(place, drafts, create("slot", {}));
+    shadow.append(place, drafts.element, create("slot", {}));
   }
 
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
-  let [shownDrafts, loggedReasons] = ["", ""];
-  /** @type {Offer[]} */
-  let offers = [];
+  let loggedReasons = "";
+  /** @type {AbortSignal | undefined} */
+  let following;
   let [isUrgent, mustBeSeen] = [false, false];
 
   /**
@@ -152,75 +150,59 @@ export function createBar(host, { say, onAction, onDraftSettled, region }) {
     if (seconds) timer = setTimeout(showCountdown, 1000, endsAt);
   };
 
-  /** @param {Offer} offer @param {number} i */
-  const createDraft = ({ draft, use, mayBeSaved, hasChanged }, i) => {
-    const choices = /** @type {const} */ (["useDraft", "discardDraft"]).slice(use ? 0 : 1);
-    const choose = (/** @type {typeof choices[number]} */ text) => Object.assign(button(text, () => {
-      if (text === "useDraft") offers[i].use?.({ takesFocus: true });
-      else offers[i].discard();
-      onDraftSettled();
-    }), { textContent: say({ text }) });
-    const { label: field, row, kind } = draft;
-    const label = field || say({ text: "unlabelledDraft" });
-    const name = row ? [say({ text: "rowDraft", label, position: row.position }), row.title].filter(Boolean).join(" – ") : label;
-    const title = create("div", { part: "draft-label", id: `${id}-${i}` }, mayBeSaved ? say({ text: "sentDraft", label: name }) : name);
-    const notes = hasChanged ? [create("div", { part: "draft-note" }, say({ text: "changedSince" }))] : [];
-    const content = draft.text || say({ text: kind === "checkbox" ? "uncheckedDraft" : "emptyDraft" });
-    // `tabindex` lets keyboard users scroll a long text.
-    const text = create("div", { part: "draft-text", tabindex: "0" }, content);
-    return create("div", { part: "draft", role: "group", "aria-labelledby": title.id },
-      create("div", { class: "rtm-text" }, title, ...notes, text), create("div", { part: "actions" }, ...choices.map(choose)));
+  const onViewportChange = () => mustBeSeen && position();
+
+  /** Runs for each view, because an app may have moved the bar into a pop-out window. A window adds the same listener only once. */
+  const followViewport = () => {
+    for (const type of following ? ["scroll", "resize"] : []) {
+      host.ownerDocument.defaultView?.addEventListener(type, onViewportChange, { capture: true, signal: following });
+    }
   };
 
-  /** The drafts that can be restored. If a field has several, only the latest is included. */
-  const usable = () => [...new Map(offers.filter(({ use }) => use).map((offer) => [idOf(offer.draft), offer])).values()];
+  /** @param {string} part @param {Line[]} lines @returns {[string, string][]} */
+  const inPart = (part, lines) => lines.map((line) => [part, say(line)]);
 
-  const useAll = () => {
-    for (const { use } of usable()) use?.({ takesFocus: false });
-    onDraftSettled();
-  };
-
-  const showDrafts = () => {
-    const key = JSON.stringify([say({ text: "drafts" }), offers.map((offer) => [offer, !offer.use])]);
-    if (key === shownDrafts) return;
-    shownDrafts = key;
-    drafts.hidden = !offers.length;
-    const title = say({ text: offers.every(({ isUnsaved }) => isUnsaved) ? "drafts" : "earlierDrafts" });
-    const heading = create("div", { class: "rtm-heading" }, create("div", { part: "drafts-title", id, class: "rtm-text" }, title));
-    if (usable().length > 1) heading.append(Object.assign(button("useAllDrafts", useAll), { textContent: say({ text: "useAllDrafts" }) }));
-    drafts.replaceChildren(heading, ...offers.map(createDraft));
+  /** @param {View} view */
+  const showMessages = ({ message, notes, warnings }) => {
+    const announced = notes.filter((line) => !line.isQuiet && !isAboutWaiter(line));
+    const quiet = notes.filter((line) => line.isQuiet);
+    showLines(status, [...inPart("message", [message]), ...inPart("note", announced)]);
+    showLines(unannounced, inPart("note", quiet));
+    showLines(waiter, inPart("note", notes.filter(isAboutWaiter)));
+    // A long name is cut off to fit the reserved room. A waiter's message or a warning makes the bar grow anyway.
+    waiter.classList.toggle("rtm-brief", !warnings.length && !notes.some((line) => line.message));
+    showLines(alert, inPart("warning", warnings));
+    // Remove the alert element while it is empty, because the page's own styles for alerts could make it visible.
+    if (region && !warnings.length) alert.remove();
+    else if (region && !alert.parentNode) countdown.before(alert);
+    logReasons([message, ...warnings]);
   };
 
   return {
     /** Keeps the bar in sight and its countdown running until the signal aborts. @param {AbortSignal} signal */
     follow(signal) {
       signal.addEventListener("abort", () => clearTimeout(timer));
-      for (const type of ["scroll", "resize"]) addEventListener(type, () => mustBeSeen && position(), { capture: true, signal });
+      following = signal;
     },
 
-    /** @param {View} view @param {Offer[]} latestOffers */
-    show(view, latestOffers) {
+    /** @param {View} view @param {Offer[]} offers */
+    show(view, offers) {
       if (region) adoptStyles(rootOf(host), cssWithin(host.localName));
       const { activeElement = null } = rootOf(bar);
-      const focused = (bar.contains(activeElement) || drafts.contains(activeElement)) && activeElement;
-      showLines(status, [view.message, ...view.notes].map((line, i) => [i ? "note" : "message", say(line)]));
-      logReasons([view.message, ...view.warnings]);
-      showLines(alert, view.warnings.map((line) => ["warning", say(line)]));
-      // Remove the alert element while it is empty, because the page's own styles for alerts could make it visible.
-      if (region && !view.warnings.length) alert.remove();
-      else if (region && !alert.parentNode) status.after(alert);
+      const focused = (bar.contains(activeElement) || drafts.element.contains(activeElement)) && activeElement;
+      showMessages(view);
       ACTIONS.forEach((text, i) => {
         buttons[i].hidden = !view.actions.includes(text);
         if (buttons[i].textContent !== say({ text })) buttons[i].textContent = say({ text });
       });
       actions.hidden = !view.actions.length;
       showCountdown(view.endsAt);
-      offers = latestOffers;
-      showDrafts();
+      drafts.show(offers);
       isUrgent = view.warnings.length > 0 || view.state === "stale";
       mustBeSeen = isUrgent || !view.acceptsInput || view.state === "error";
+      followViewport();
       position();
-      if (focused instanceof HTMLElement && (focused.hidden || !focused.isConnected)) bar.focus();
+      if (focused && (focused.hasAttribute("hidden") || !focused.isConnected)) bar.focus();
     },
   };
 }

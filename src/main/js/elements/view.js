@@ -8,7 +8,7 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
 
 /**
  * @typedef {{ text: TextName | BarTextName, name?: string, position?: number, message?: string, reason?: string, seconds?: number,
- *   label?: string }} Line
+ *   label?: string, isQuiet?: boolean }} Line a screen reader does not announce a note that `isQuiet`
  * @typedef {typeof ACTIONS[number]} Action
  *
  * @typedef {{ lockOnEdit?: boolean, warnOnly?: boolean, failOpen?: boolean }} Modes whether the element has the attributes `lock-on-edit`,

@@ -11,7 +11,8 @@ import { LockBar as VueBar } from "rtm-locks/vue-bar";
 import { createApp, h } from "vue";
 import { PAPER, assertEqual } from "./stories.js";
 
-const BAR = { takeOver: true, label: "The paper", texts: { takeOver: "Übernehmen" } };
+const FIELDS = { name: "Name", body: { label: "Body", format: "html" } };
+const BAR = { fields: FIELDS, takeOver: true, label: "The paper", texts: { takeOver: "Übernehmen" } };
 
 /** Each of these shows a bar, and sets `scene.edit` and `scene.unmount`. */
 function mountPlain(scene, options) {
@@ -93,3 +94,96 @@ const followsAnEditor = (mount) => async (scene) => {
 export const plainBar_followsAnEditor = followsAnEditor(mountPlain);
 export const reactBar_followsAnEditor = followsAnEditor(mountReact);
 export const vueBar_followsAnEditor = followsAnEditor(mountVue);
+
+const partsOf = (scene, part) => [...scene.box.querySelectorAll(`[part~=${part}]`)];
+const textsOf = (scene, part) => partsOf(scene, part).map((each) => each.textContent);
+const TEXT = { ...PAPER, load: () => ({ value: "old" }), save() {}, saveAfterMs: 5000 };
+
+const settlesADraftFieldByField = (mount) => async (scene) => {
+  const first = { name: "Chair", body: "", rows: [], price: 1, colour: "red" };
+  let stored = first;
+  const reopen = async (autosave) => {
+    scene.unmount?.();
+    await scene.pass();
+    mount(scene, { ...PAPER, autosave, saveAfterMs: 0, load: () => ({ value: stored }), save: (_, { value }) => void (stored = value) });
+    await scene.pass();
+  };
+  const press = (part, i = 0) => (partsOf(scene, part)[i].click(), scene.pass());
+  const body = `<p>1 &lt; <b>2</b></p><ul><li>Oak</li></ul><img src="data:," alt="Photo" onerror="console.error('a script ran')">`;
+  clearDrafts();
+  await reopen(false);
+  scene.edit({ name: "<i>Stool</i>", body, rows: [{ name: "Blue" }], price: 2, colour: "green" });
+  stored = { ...first, name: "Armchair" };
+  await reopen(true);
+  assertEqual(textsOf(scene, "draft-label"), ["Name", "Body", "rows", "price", "colour"]);
+  assertEqual(textsOf(scene, "draft-text"), ["<i>Stool</i>", "1 < 2\nOak\nPhoto", "Name: Blue", "2", "green"]);
+
+  await press("use-draft");
+  await press("discard-draft", 3);
+  await reopen(true);
+  assertEqual(textsOf(scene, "draft-label"), ["Name", "rows", "price"]);
+  await press("use-all-drafts");
+  assertEqual(stored, { name: "Armchair", body, rows: [{ name: "Blue" }], price: 2, colour: "red" });
+  assertEqual([textsOf(scene, "draft-text"), textsOf(scene, "use-draft")], [["<i>Stool</i>"], []]);
+  await press("discard-draft");
+  assertEqual([textsOf(scene, "draft"), asksBeforeLeaving()], [[], false]);
+};
+
+export const plainBar_settlesADraftFieldByField = settlesADraftFieldByField(mountPlain);
+export const reactBar_settlesADraftFieldByField = settlesADraftFieldByField(mountReact);
+export const vueBar_settlesADraftFieldByField = settlesADraftFieldByField(mountVue);
+
+export async function waiter_doesNotMoveTheForm(scene) {
+  const heights = () => [220, 320, 480, 620, 700, 1200].map((width) => ((scene.box.style.width = `${width}px`), scene.box.offsetHeight));
+  mountPlain(scene, TEXT);
+  await scene.pass();
+  const before = heights();
+  lockHandle(scene.service.client("a-colleague-with-a-very-long-name@accounting.example.com"), PAPER);
+  await scene.pass();
+  assertEqual([partsOf(scene, "hand-over")[0].hidden, heights()], [false, before]);
+}
+
+const announces = (autosave, expected) => async (scene) => {
+  mountPlain(scene, { ...TEXT, autosave });
+  await scene.pass();
+  lockHandle(scene.bob, PAPER);
+  await scene.pass();
+  const live = partsOf(scene, "note").filter((note) => note.closest("[role=status], [role=alert], [aria-live]"));
+  assertEqual(live.map((note) => note.textContent), expected);
+};
+
+export const screenReader_isNotToldOfAutosaves = announces(true, ["Bob Lee is waiting."]);
+export const screenReader_isToldOfTheSavesOfAButton = announces(false, ["All changes are saved.", "Bob Lee is waiting."]);
+
+export async function outageOrLostLock_bringsTheBarIntoSight(scene) {
+  scene.box.style.paddingTop = "300vh";
+  mountPlain(scene, TEXT);
+  await scene.pass();
+  dispatchEvent(new Event("offline"));
+  assertEqual(/You are offline/.test(textsOf(scene, "floating")), true);
+  dispatchEvent(new Event("online"));
+  assertEqual(textsOf(scene, "floating"), []);
+  lockHandle(scene.bob, PAPER).takeOver({ noticeSeconds: 0 });
+  await scene.pass();
+  assertEqual(/Bob Lee is editing/.test(textsOf(scene, "floating")), true);
+}
+
+export async function popOutWindow_hasAStyledBar_thatFollowsItsScrolling(scene) {
+  const popOut = open();
+  try {
+    scene.box.style.height = "500vh";
+    popOut.document.body.append(scene.box);
+    mountReact(scene, TEXT);
+    await scene.pass();
+    await scene.service.disconnect("alice");
+    await scene.pass();
+    const position = () => popOut.getComputedStyle(partsOf(scene, "bar")[0]).position;
+    assertEqual([position(), popOut.document.adoptedStyleSheets.length], ["static", 1]);
+    popOut.scrollTo(0, 500);
+    popOut.dispatchEvent(new Event("scroll"));
+    assertEqual(position(), "fixed");
+  } finally {
+    popOut.close();
+  }
+  await scene.service.reconnect("alice");
+}

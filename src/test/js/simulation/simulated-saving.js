@@ -3,7 +3,8 @@
  * Users type in the README's editor while the backend and the network fail, and they leave or sign out at any moment. Before every event,
  * each word must be stored, about to be saved, or visibly unsaved.
  */
-import { draftView, handleView } from "../../../main/js/bar/view.js";
+import { fieldsOf, withFields } from "../../../main/js/bar/draft-fields.js";
+import { handleView } from "../../../main/js/bar/view.js";
 import { TabStorage } from "../support/page.js";
 import { HttpBackend, wordsOf } from "./simulated-http-backend.js";
 import { SimulatedPage } from "./simulated-tab.js";
@@ -118,11 +119,12 @@ class Tab {
     this.editor?.handle.acquire();
   }
 
-  /** Restores a draft if the bar offers that, and otherwise discards it. */
+  /** Restores a draft if the bar offers all its fields, and otherwise discards it. */
   settleDraft() {
     const { drafts: [draft] = [], value, editable } = this.editor?.handle.state ?? {};
     if (!draft) return;
-    const restored = editable && draftView(draft, value).restored;
+    const fields = fieldsOf(draft, value);
+    const restored = editable && fields.every(({ canRestore }) => canRestore) && withFields(value, fields);
     const words = wordsOf(draft.value);
     const entries = restored ? words.map((word) => ({ word, editor: this.editor, at: this.world.now })) : [];
     this.unsaved = [...this.unsaved.filter(({ word }) => !words.includes(word)), ...entries];

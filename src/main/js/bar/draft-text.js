@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Turns the value of a draft into plain text that a user can read and copy.
+ * @format
+ */
+import { safely } from "../base/events.js";
+/** @import { BarOptions, DraftFormat, FieldOptions } from "../bar.js" */
+/** @import { Line } from "../elements/view.js" */
+
+/** @typedef {{ fields?: BarOptions["fields"], say: (line: Line) => string }} Wording */
+
+const BLOCKS = "p, div, br, hr, li, dt, dd, th, td, h1, h2, h3, h4, h5, h6, pre, blockquote, figcaption, summary";
+
+/** A document from `DOMParser` runs no scripts and loads nothing. @param {string} html */
+function textOfHtml(html) {
+  const { body } = new DOMParser().parseFromString(html, "text/html");
+  for (const image of body.querySelectorAll("img")) image.replaceWith(image.alt);
+  for (const block of body.querySelectorAll(BLOCKS)) {
+    block.before("\n");
+    block.after("\n");
+  }
+  return `${body.textContent}`.replace(/\n\s*\n/g, "\n").trim();
+}
+
+/** @param {string} name @param {BarOptions["fields"]} fields @returns {FieldOptions & { label: string }} */
+export function optionsOfField(name, fields) {
+  const given = fields?.[name];
+  return typeof given === "string" ? { label: given } : { label: given?.label ?? name, format: given?.format };
+}
+
+/**
+ * A list or an object gets one line for each of its entries. If `format` fails, the value is shown without it.
+ * @param {unknown} value @param {DraftFormat | undefined} format @param {Wording} wording @returns {string}
+ */
+export function textOf(value, format, wording, separator = "\n") {
+  if (value === undefined || value === null) return "";
+  if (typeof format === "function") return textOf(safely(() => format(value)) ?? value, undefined, wording, separator);
+  if (format === "html" && typeof value === "string") return textOf(value, textOfHtml, wording);
+  if (typeof value === "boolean") return wording.say({ text: value ? "checkedDraft" : "uncheckedDraft" });
+  if (typeof value !== "object") return `${value}`;
+  if (Array.isArray(value)) return value.map((item) => textOf(item, format, wording, ", ")).join(separator);
+  const entries = Object.entries(value).map(([name, item]) => {
+    const field = optionsOfField(name, wording.fields);
+    return `${field.label}: ${textOf(item, field.format, wording, ", ") || wording.say({ text: "emptyDraft" })}`;
+  });
+  return entries.join(separator);
+}
