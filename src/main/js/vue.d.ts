@@ -6,6 +6,18 @@ import type { ChannelRef, HandleOptions, LockRef, Loose, Name, NotInferred, RTMO
 
 export type { KeptLockRef, LockState, OwnerOptions, OwnerView };
 
+/** The result of `useLock`. */
+export interface VueLockState<Value = any> extends LockState<Value> {
+  /**
+   * A reactive copy of `value` for `v-model`. Assigning it, or changing any of its nested fields and lists, calls `edit` at once. To change
+   * many rows, assign a new list, which counts as one edit.
+   *
+   * Read it from the lock each time: when the handle gets another value, there is a new copy, and changes to the old one are ignored.
+   * @example <input v-if="lock.model" :key="lock.contentKey" v-model="lock.model.name" :readonly="!lock.editable">
+   */
+  model?: Value;
+}
+
 /** A plain value, a ref or a getter. If you pass a ref or a getter, the composable reacts when its value changes. */
 export type Source<T> = T | Readonly<Ref<T>> | (() => T);
 
@@ -31,14 +43,14 @@ export function useClient(options: OptionsSource<Loose<RTMOptions>>): Readonly<R
  */
 export function useLock<Value = any>(
   rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<NotInferred<Value>>>>,
-): Readonly<Ref<LockState<Value>>>;
+): Readonly<Ref<VueLockState<Value>>>;
 /**
  * Works like the signature above. This overload exists only for `ReturnType<typeof useLock>`, which TypeScript takes from the last
  * overload. It gives the handle's `value` the type `any` there, instead of `unknown`.
  */
 export function useLock<Value = any>(
   rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<StatedOrAny<Value>>>>,
-): Readonly<Ref<LockState<StatedOrAny<Value>>>>;
+): Readonly<Ref<VueLockState<StatedOrAny<Value>>>>;
 
 /**
  * Returns who has one lock, without asking for it. The ref changes only when this lock does.

@@ -6,7 +6,8 @@ import {
 } from "vue";
 import { isOptions } from "./base/values.js";
 import { CLIENT } from "./hooks/client-store.js";
-import { LOCK, ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
+import { ONLINE, OWNER, OWNERS, VIEWERS } from "./hooks/lock-stores.js";
+import { LOCK_WITH_MODEL } from "./hooks/vue-model.js";
 
 /**
  * @import { Ref } from "vue"
@@ -93,7 +94,7 @@ function useStore(kind, client, source) {
 export const useClient = (options) => useStore(CLIENT, null, options);
 
 /** @type {typeof Api.useLock} */
-export const useLock = (rtm, options) => useStore(LOCK, rtm, options);
+export const useLock = (rtm, options) => useStore(LOCK_WITH_MODEL, rtm, options);
 
 /** @type {typeof Api.useOwner} */
 export const useOwner = (rtm, lock) => useStore(OWNER, rtm, lock);

@@ -121,3 +121,65 @@ export async function client_followsSignInAndSignOut(scene) {
   }
   assertEqual(seen, ["held carol", "held dave", "idle "]);
 }
+
+/** Shows the template for the record `id`. */
+async function mountForm(scene, template, stored) {
+  const [id, saves] = [ref("chair"), []];
+  const load = ({ lockName }) => ({ value: structuredClone(stored[lockName]) });
+  const save = ({ lockName }, { value }) => void saves.push((stored[lockName] = structuredClone(value)));
+  let lock;
+  const setup = () => ({ lock: (lock = useLock(scene.alice, () => ({ channel, lockName: id.value, load, save, saveAfterMs: 100 }))) });
+  await mount(scene, () => () => h({ template, setup }));
+  const type = (i, value) => Object.assign(scene.box.querySelectorAll("input")[i], { value }).dispatchEvent(new Event("input"));
+  return { id, lock, saves, type };
+}
+
+const savesAText = (binding) => async (scene) => {
+  const { saves, type } = await mountForm(scene, `<input ${binding}>{{ lock.model }}`, { chair: "" });
+  type(0, "oak");
+  await scene.pass();
+  assertEqual([saves, scene.text], [["oak"], "oak"]);
+};
+
+export const model_ofAText_isSaved = savesAText(`v-model="lock.model"`);
+export const value_thatIsAssigned_isSaved = savesAText(`v-model="lock.value"`);
+export const value_thatIsAssignedAndPassedToEdit_isSaved = savesAText(`v-model="lock.value" @input="lock.edit(lock.value)"`);
+
+export async function model_savesNestedFieldsAndLists_toTheirOwnRecord(scene) {
+  const stored = { chair: { size: {}, rows: [{ name: "a" }] }, table: { size: {}, rows: [] } };
+  const inputs = `<input v-model="lock.model.size.height"><input v-for="row in lock.model.rows" v-model="row.name">`;
+  const { id, lock, saves, type } = await mountForm(scene, `<p v-if="lock.model">${inputs}</p>`, stored);
+  assertEqual([saves, structuredClone(lock.value.value)], [[], stored.chair]);
+  const { rows } = lock.value.model;
+  await scene.bob.lock.withLock({ channel, lockName: "chair", create: true, takeOver: { noticeSeconds: 0 } }, () => {});
+  await scene.pass(10_000);
+  rows.push({});
+  assertEqual(lock.value.unsaved, true);
+  await scene.pass();
+  type(0, "90");
+  type(2, "b");
+  id.value = "table";
+  await scene.pass();
+  rows.pop();
+  await scene.pass();
+  assertEqual(stored, { chair: { size: { height: "90" }, rows: [{ name: "a" }, { name: "b" }] }, table: { size: {}, rows: [] } });
+}
+
+export async function model_thatWasDiscarded_isReplacedAndIgnored(scene) {
+  const { lock, saves } = await mountForm(scene, "{{ lock.model?.name }}", { chair: { name: "Chair" } });
+  const { model } = lock.value;
+  model.name = "Stool";
+  lock.value.discard();
+  model.name = "Bench";
+  await scene.pass();
+  assertEqual([scene.text, saves], ["Chair", []]);
+}
+
+export async function value_thatIsChangedInPlace_isReported(scene) {
+  const { type } = await mountForm(scene, `<input v-if="lock.value" v-model="lock.value.name">`, { chair: { name: "Chair" } });
+  const warnings = [];
+  console.warn = (text) => warnings.push(text);
+  type(0, "Stool");
+  await scene.pass();
+  assertEqual(warnings, ["rtm-locks: a change of lock.value is not saved. Bind v-model to lock.model, or call lock.edit."]);
+}
