@@ -25,21 +25,26 @@ export class SharedText {
    * @param {User} user
    * @param {string} lockName
    * @param {object} options
-   * @param {() => string} options.read gives the text to save
+   * @param {() => string} [options.read] gives the text to save, if the page keeps it. Otherwise the handle loads and keeps the text.
+   * @param {string} [options.firstText] what the handle loads until somebody has written a text
    * @param {() => void} options.changed
-   * @param {(text: string | undefined) => void} [options.show] gets the stored text before the user may edit it
-   * @param {Partial<HandleOptions>} options.terms further options of the handle
+   * @param {Partial<HandleOptions>} [options.terms] further options of the handle
    */
-  constructor(user, lockName, { read, changed, show, terms }) {
+  constructor(user, lockName, { read, firstText, changed, terms = {} }) {
     const lock = { channel: CHANNEL, lockName };
     user.onTab((/** @type {Tab | undefined} */ tab) => {
       this.handle = this.lock = undefined;
       if (!tab) return;
       const { rtm, lockHandle, held, waiting } = tab;
-      const save = (/** @type {Grant} */ { fencingToken }) =>
-        rtm.storage.setChannelMetadata({ ...lock, fencingToken, data: [{ key: lockName, value: read() }] });
-      const load = show && (async () => show((await rtm.storage.getChannelMetadata({ channel: CHANNEL })).metadata[lockName]?.value));
-      const handle = (this.handle = lockHandle(rtm, { ...lock, ...terms, manual: true, load, save, saveAfterMs: 0 }));
+      const save = async (/** @type {Grant} */ { fencingToken }, /** @type {{ value: string }} */ edited) => {
+        await rtm.storage.setChannelMetadata({ ...lock, fencingToken, data: [{ key: lockName, value: read ? read() : edited.value }] });
+      };
+      const load = async () => {
+        const { metadata } = await rtm.storage.getChannelMetadata({ channel: CHANNEL });
+        return { value: metadata[lockName]?.value ?? firstText };
+      };
+      const options = { ...lock, ...terms, manual: true, load: read ? undefined : load, save, saveAfterMs: 0 };
+      const handle = (this.handle = lockHandle(rtm, options));
       handle.subscribe(changed);
       // After a reload, the person carries on with a text that people wait for, and lets go of any other.
       if ([...held, ...waiting].some((each) => each.channel === CHANNEL && each.lockName === lockName)) {

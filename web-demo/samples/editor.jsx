@@ -1,4 +1,5 @@
 import { useLock } from "rtm-locks/react";
+import { LockBar } from "rtm-locks/react-bar";
 import { rtm } from "./locks.js";
 import { load, save } from "./texts.js";
 
@@ -7,16 +8,10 @@ export default function Editor({ id }) {
     channel: "documents", lockName: id, load, save, saveAfterMs: 1000,
     preview: load,
   });
-  const takeOver = () => lock.takeOver({ noticeSeconds: 5 });
   return <>
-    <textarea key={id} value={lock.value ?? ""} readOnly={!lock.editable}
+    <textarea key={lock.contentKey} value={lock.value ?? ""}
+      readOnly={!lock.editable}
       onChange={(e) => lock.edit(e.target.value)} />
-    {lock.phase === "waiting" && <p>
-      {lock.owner} is editing. You are number {lock.position}.
-      <button onClick={takeOver}>Take over</button>
-    </p>}
-    {lock.drafts.map(({ value, discard }) => <p key={value}>
-      Not saved: {value} <button onClick={discard}>Discard</button>
-    </p>)}
+    <LockBar lock={lock} takeOver={5} />
   </>;
 }

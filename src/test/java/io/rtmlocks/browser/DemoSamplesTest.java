@@ -39,10 +39,11 @@ class DemoSamplesTest {
                 field: { name: "title" }, text: { name: "title", value: "" }, editor: { id: "minutes" }, seat: { name: "B2" },
               };
               const { createRoot, createElement, createApp } = await import(ending === "js" ? "react" : "vue");
+              const { LockBar } = createApp ? await import("rtm-locks/vue-bar") : {};
               for (const name of names) {
                 const { default: component } = await import(`/app/${name}.${ending}`);
                 const root = document.body.appendChild(Object.assign(document.createElement("div"), { id: name }));
-                if (createApp) createApp(component, props[name]).mount(root);
+                if (createApp) createApp(component, props[name]).component("LockBar", LockBar).mount(root);
                 else createRoot(root).render(createElement(component, props[name]));
               }
             }""";
@@ -61,7 +62,7 @@ class DemoSamplesTest {
             react.locator("textarea").fill("From React");
             Page vue = open(pages, app, "bob");
             vue.evaluate(MOUNT, List.of("vue", "text", "editor", "seat"));
-            assertThat(vue.locator("#editor")).containsText("alice is editing. You are number 1.");
+            assertThat(vue.locator("#editor")).containsText("alice is editing. You are number 1 in line.");
             Page html = open(pages, app, "carol");
             addHtml(pages, html, "text");
             addHtml(pages, html, "seat");

@@ -75,12 +75,13 @@ class FrontPageTest {
             Page page = open(pages, ReducedMotion.REDUCE);
             Locator bob = window(page, "Bob’s document");
             Locator carol = window(page, "Carol’s document");
-            assertThat(bob).containsText("You are 1st in line.");
+            assertThat(bob.locator("rtm-lock-bar")).containsText("Alice is editing. You are number 1 in line.");
             window(page, "Alice’s document").getByLabel("Minutes").fill("Last words.");
 
             carol.getByText("Take over").click();
 
-            assertThat(carol).containsText("You are editing. Bob and Alice are waiting.");
+            assertThat(carol).containsText("Bob is waiting.");
+            assertThat(window(page, "Alice’s document")).containsText("Carol is editing. You are number 2 in line.");
             assertThat(carol.getByLabel("Minutes")).hasValue("Last words.");
             carol.getByText("Done").click();
             assertThat(bob.getByLabel("Minutes")).isEditable();
