@@ -8,6 +8,6 @@ export function Note({ rtm, id }) {
   const lock = useLock(rtm, { channel: "documents", lockName: id, ...documentAt(`/documents/${id}`), saveAfterMs: 1000 });
   return <>
     <LockBar lock={lock} />
-    <textarea key={id} value={lock.value ?? ""} readOnly={!lock.editable} onChange={(event) => lock.edit(event.target.value)} />
+    <textarea key={lock.contentKey} value={lock.value ?? ""} readOnly={!lock.editable} onChange={(e) => lock.edit(e.target.value)} />
   </>;
 }

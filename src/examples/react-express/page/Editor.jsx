@@ -10,7 +10,7 @@ export function Editor({ id, idleMs = 300_000 }) {
   return (
     <section>
       <LockBar lock={lock} takeOver />
-      <textarea key={id} aria-label="Text" value={lock.value ?? ""} readOnly={!lock.editable}
+      <textarea key={lock.contentKey} aria-label="Text" value={lock.value ?? ""} readOnly={!lock.editable}
         onChange={(event) => lock.edit(event.target.value)} />
     </section>
   );

@@ -3,8 +3,8 @@
 import { useOwner } from "rtm-locks/react";
 import { rtm } from "./locks.js";
 
-export function Row({ id }) {
-  const { status, stale, owner, profile } = useOwner(rtm, { channel: "documents", lockName: id });
+export function Row({ id, channel = "documents" }) {
+  const { status, stale, owner, profile } = useOwner(rtm, { channel, lockName: id });
   const known = owner ? `${profile?.name ?? owner} is editing` : "free";
   const text = status === "loading" ? "…" : status === "ready" && !stale ? known : "unknown";
   return <li className={owner ? "taken" : ""}><a href={`#${id}`}>{id}</a>: {text}</li>;

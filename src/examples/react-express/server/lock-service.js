@@ -6,6 +6,6 @@ import { createBackend } from "rtm-locks/server";
 export const locks = createBackend({ url: process.env.LOCKS_URL, secret: process.env.LOCKS_SECRET });
 
 export const tokenRoute = express.Router().get("/lock-token", async (request, response) => {
-  const token = await locks.loginToken({ userId: request.session.userId, channels: ["documents"], extraRights: ["revoke"] });
+  const token = await locks.loginToken({ userId: request.session.userId, channels: ["documents", "products"], extraRights: ["revoke"] });
   response.set("Cache-Control", "no-store").type("text").send(token);
 });

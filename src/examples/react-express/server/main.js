@@ -4,6 +4,7 @@ import express from "express";
 import { db } from "./db.js";
 import { documentRoutes } from "./documents.js";
 import { tokenRoute } from "./lock-service.js";
+import { productRoutes } from "./products.js";
 
 const app = express();
 app.use(cookieSession({ secret: process.env.SESSION_SECRET, sameSite: "lax" }));
@@ -28,7 +29,8 @@ app.use(express.static("public"));
 app.use((request, response, next) => (request.session.userId ? next() : response.sendStatus(401)));
 app.get("/me", (request, response) => response.json({ userId: request.session.userId, locksUrl: process.env.LOCKS_URL }));
 app.get("/documents", async (_request, response) => response.json((await db.query("select id from document order by id")).rows));
-app.use(tokenRoute, documentRoutes);
+app.get("/products", async (_request, response) => response.json((await db.query("select id from product order by id")).rows));
+app.use(tokenRoute, documentRoutes, productRoutes);
 
 app.listen(process.env.PORT, "127.0.0.1", (error) => {
   if (error) throw error;

@@ -19,6 +19,10 @@ final class NpmPackages {
             Path.of("target/npm", System.getProperty("rtm.test.fork", "0")).toAbsolutePath();
 
     static final Path BUNDLED = FOLDER.resolve("bundled");
+    static final Path EDITORS = FOLDER.resolve("editors");
+
+    private static final List<String> INSTALL =
+            List.of("npm", "install", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund");
 
     /** By the first part of a file's path. */
     private static final Map<String, String> PACKAGES = Map.ofEntries(
@@ -85,8 +89,17 @@ final class NpmPackages {
         for (String file : List.of("package.json", "app.js")) {
             Files.writeString(BUNDLED.resolve(file), FormSite.resource("forms/bundled/" + file));
         }
-        run(BUNDLED, List.of("npm", "install", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"));
+        run(BUNDLED, INSTALL);
         run(BUNDLED, List.of("npm", "run", "build"));
+    }
+
+    /** Builds the app in {@code src/test/js/editors} with the listings of a guide and the SDK's sources. */
+    static void bundleEditors(Path guide) throws IOException, InterruptedException {
+        Path sources = Path.of("src").toAbsolutePath();
+        run(EDITORS, List.of("cp", "-R", sources + "/test/js/editors/.", "."));
+        run(EDITORS, INSTALL);
+        run(EDITORS, List.of("cp", "-R", sources + "/main/js/.", "node_modules/rtm-locks"));
+        run(EDITORS, List.of("node", "build.js", guide.toAbsolutePath().toString()));
     }
 
     private static Path folderOf(String name) {

@@ -83,8 +83,9 @@ class ReactExpressExampleTest {
                 type(editor, "By Alice.");
                 awaitStored(alice, "By Alice.");
                 Page bob = signIn(window, "bob");
-                assertThat(bob.locator("li"))
-                        .hasText(new String[] {"budget: free", "minutes: alice is editing", "roadmap: free"});
+                assertThat(bob.locator("li")).hasText(new String[] {
+                    "budget: free", "minutes: alice is editing", "roadmap: free", "chair: free", "table: free"
+                });
                 bob.getByText("minutes").click();
                 assertThat(bob.locator("textarea")).hasValue("By Alice.");
                 assertThat(bob.locator("textarea")).not().isEditable();
@@ -106,7 +107,9 @@ class ReactExpressExampleTest {
                 editor.awaitCondition(
                         "!%s.readOnly && %1$s.value === 'By Bob, after the restart.'".formatted(TEXTAREA));
                 editor.awaitCondition("document.querySelector('[part=draft-text]')?.textContent === 'Too late.'");
-                keepsEachTextInItsDocument(signIn(window, "carol"));
+                Page carol = signIn(window, "carol");
+                keepsEachTextInItsDocument(carol);
+                editsAProduct(carol);
             }
         }
     }
@@ -142,6 +145,32 @@ class ReactExpressExampleTest {
         page.getByText("Sign out").click();
         assertThat(page.getByText("All changes are saved.")).isVisible();
         assertThat(page.locator("textarea")).hasValue("Refused.");
+    }
+
+    /** The backend refuses a product without a name, and the user restores the other fields of the draft. */
+    private static void editsAProduct(Page page) {
+        page.getByText("chair").click();
+        page.getByLabel("Name").fill("");
+        page.getByLabel("Description").fill("Made of <ash>.");
+        page.getByText("Add a variant").click();
+        page.getByLabel("Variant 2").fill("Waxed");
+        assertThat(page.getByText("Enter a name.")).isVisible();
+        page.getByText("Close").click();
+        assertThat(page.locator("rtm-lock-notice")).containsText("were not saved");
+        page.locator("nav").getByText("chair").click();
+        assertThat(page.locator("[part~=use-draft]")).hasCount(3);
+        assertThat(page.locator("[part=draft-text]"))
+                .hasText(new String[] {"(empty)", "Made of <ash>.", "Oiled Waxed"});
+        PageChecks.takeScreenshot(page, "example-product");
+
+        page.locator("[part~=discard-draft]").first().click();
+        page.getByText("Restore all").click();
+
+        assertThat(page.locator(".tiptap")).hasText("Made of <ash>.");
+        assertThat(page.getByText("All changes are saved.")).isVisible();
+        Assertions.assertThat(page.evaluate("fetch('/products/chair').then((response) => response.text())"))
+                .asString()
+                .contains("Chair", "&lt;ash&gt;", "Oiled", "Waxed");
     }
 
     /** Bob has only opened the document when Alice's save arrives, so nothing but the fencing token refuses it. */

@@ -40,8 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Sends the same HTTP requests to each {@link ExampleBackend}, behind its real framework and on PostgreSQL, and uses the app of
- * edit-a-record.md in a browser. {@code .ci/deep editors} runs it.
+ * Sends the same HTTP requests to each {@link ExampleBackend}, behind its real framework and on PostgreSQL, and uses the Next.js
+ * example in a browser. {@code .ci/deep editors} runs it.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
