@@ -193,13 +193,7 @@ final class DeploymentExamples {
             checkSecretFiles(environment, container);
         }
         checkCluster(configs);
-        expect(
-                container
-                                .get("volumeMounts")
-                                .text()
-                                .contains("name=settings, mountPath=" + FILE_IN_IMAGE + ", subPath=production.yaml")
-                        && pod.get("volumes").text().contains("name=settings, configMap={name=rtm-locks-settings}"),
-                "the pod lacks the production settings");
+        checkSettingsMount(pod, container);
         checkProbes(container);
         checkServiceOfNodes(
                 all.getOrDefault("Service " + peers, new YamlNode(null)).get("spec"));
@@ -218,6 +212,16 @@ final class DeploymentExamples {
         container.get("args").list().forEach(each -> arguments.add(String.valueOf(each)));
         checkCommand(arguments, "serve");
         return this;
+    }
+
+    private void checkSettingsMount(YamlNode pod, YamlNode container) {
+        expect(
+                container
+                                .get("volumeMounts")
+                                .text()
+                                .contains("name=settings, mountPath=" + FILE_IN_IMAGE + ", subPath=production.yaml")
+                        && pod.get("volumes").text().contains("name=settings, configMap={name=rtm-locks-settings}"),
+                "the pod lacks the production settings");
     }
 
     private void checkServiceOfNodes(YamlNode service) {
