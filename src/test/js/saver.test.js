@@ -330,6 +330,14 @@ story("redirectedSpace_thatTheBackendTrimsAway_isSaved", async ({ open }) => {
   assert.deepEqual([await handle.save(), handle.state.value.body], [true, " "]);
 });
 
+story("correction_thatIsSavedBehindAnInvalidValue_isStored", async ({ advance, backend, open }) => {
+  const handle = await open({ autosave: false });
+  backend.PUT = (serve, { body }) => (body.includes("wrong") ? answer(422) : serve());
+  const results = ["wrong", "right"].map((text) => (handle.type(text), handle.save()));
+  await advance(2000);
+  assert.deepEqual([await Promise.all(results), backend.value.body], [[false, true], "right"]);
+});
+
 const withIds = (text) => text.replaceAll("#", "179000000000000012");
 
 for (const [name, stored, change, expected] of [

@@ -240,8 +240,11 @@ function fail(state, context, error, wasResent = false) {
   // A failure that comes with the loss of the lock is no news, unless somebody waits for the result.
   const isNews = access && access.token === request?.token && (lock === "holding" || !problem?.isKept) && (edit || !request.sent);
   const pauseMs = Math.min(leaving === "now" || lock === "loading" ? URGENT_PAUSE_MS_MAX : PAUSE_MS_MAX, PAUSE_MS * 2 ** retry.failures);
+  // A correction that was saved while the invalid value was under way still gets its attempt.
+  const later = request?.sent && isInvalid(error) ? callers.filter(({ isSent }) => !isSent) : [];
   return {
-    ...answer(state, context, false),
+    ...answer({ ...state, callers: callers.filter((each) => !later.includes(each)) }, context, false),
+    callers: later,
     request: undefined,
     doubts: doubtsAfter(state, isRefusal(error) && !wasResent ? "refused" : "unknown"),
     due: edit ? { ...state.due, at: 0 } : NEVER,

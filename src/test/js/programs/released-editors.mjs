@@ -33,7 +33,8 @@ function sdkOf(commit) {
 const TODAY = await sdkIn(SDK);
 const RELEASES = { "1.1.0": await sdkOf("8f203dc7"), "1.2.0": await sdkOf("dad90913") };
 
-const stores = (sdk, program) => runProgram(sdk, program).then(({ typed, stored }) => typed === stored);
+/** If the user has undone all her words, even an SDK that saves nothing would seem to be right. */
+const stores = (sdk, program) => runProgram(sdk, program).then(({ typed, stored, hasNewText }) => hasNewText && typed === stored);
 
 for (const [name, program] of Object.entries(REGRESSIONS)) {
   const results = [await stores(RELEASES["1.1.0"], program), await stores(RELEASES["1.2.0"], program), await stores(TODAY, program)];
@@ -67,9 +68,9 @@ for (const [version, release] of Object.entries(RELEASES)) {
 const counts = { programs: 0, today: 0 };
 await forEachSeed({ quick: 500, full: 3000 }, async (seed) => {
   const program = drawProgram(mulberry32(seed));
-  const { typed, stored } = await runProgram(TODAY, program);
+  const { typed, stored, hasNewText } = await runProgram(TODAY, program);
   counts.programs++;
-  counts.today += typed === stored;
+  counts.today += hasNewText && typed === stored;
   for (const [version, sdk] of Object.entries(RELEASES)) {
     if (!(await stores(sdk, program))) continue;
     counts[version] = (counts[version] ?? 0) + 1;

@@ -149,7 +149,7 @@ export async function runProgram({ LockService, newModules }, given) {
       await service.advance(700);
     }
     await service.advance(70_000);
-    return { typed: typed.trim(), stored: textOf(row.value).trim() };
+    return { typed: typed.trim(), stored: textOf(row.value).trim(), hasNewText: /w\d/.test(typed) };
   } finally {
     await service.stop();
   }
