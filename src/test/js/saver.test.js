@@ -338,6 +338,19 @@ story("correction_thatIsSavedBehindAnInvalidValue_isStored", async ({ advance, b
   assert.deepEqual([await Promise.all(results), backend.value.body], [[false, true], "right"]);
 });
 
+story("updatedDraft_isReportedOnce_andItsFirstObjectDiscardsIt", async ({ advance, open }) => {
+  const told = [];
+  const handle = await open({ autosave: false, onDraft: (draft) => told.push(draft) });
+  handle.type("mine");
+  await handle.release();
+  for (const body of ["less", "least"]) handle.state.drafts[0].update({ body });
+  handle.acquire();
+  await advance(500);
+  assert.deepEqual([told.length, handle.state.drafts[0].value], [1, { body: "least" }]);
+  told[0].discard();
+  assert.deepEqual(handle.state.drafts, []);
+});
+
 const withIds = (text) => text.replaceAll("#", "179000000000000012");
 
 for (const [name, stored, change, expected] of [

@@ -14,7 +14,7 @@ export function createDraftList(drafts, onDraft) {
   let known = new Map();
   let list = NO_DRAFTS;
   let isShown = false;
-  /** @type {WeakSet<Draft>} */
+  /** An updated draft keeps its methods, so they identify it. @type {WeakSet<Draft["discard"]>} */
   const reported = new WeakSet();
 
   /** @param {string} json @returns {Draft} */
@@ -23,7 +23,10 @@ export function createDraftList(drafts, onDraft) {
     base: parse(drafts.baseOf(json)),
     stored: drafts.isStored(),
     update(value) {
-      drafts.update(json, JSON.stringify(value ?? null));
+      const [former, next] = [known.get(json), JSON.stringify(value ?? null)];
+      drafts.update(json, next);
+      if (former) known.set(next, { ...former, value: JSON.parse(next) });
+      json = next;
       notifyOfClearing();
     },
     discard() {
@@ -54,8 +57,8 @@ export function createDraftList(drafts, onDraft) {
 
     report() {
       for (const draft of get()) {
-        if (reported.has(draft)) continue;
-        reported.add(draft);
+        if (reported.has(draft.discard)) continue;
+        reported.add(draft.discard);
         onDraft(draft);
       }
     },

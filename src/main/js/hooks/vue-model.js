@@ -19,6 +19,7 @@ import { LOCK } from "./lock-stores.js";
 const jsonOf = (/** @type {unknown} */ value) => tryTo(() => JSON.stringify(value));
 
 const CHANGED_IN_PLACE = "a change of lock.value is not saved. Bind v-model to lock.model, or call lock.edit.";
+const OUTDATED = "a change of an outdated lock.model is not saved. Read lock.model again for each change.";
 
 /**
  * Copies the store's value, and reports the changes to the copy until the store has another value.
@@ -38,9 +39,9 @@ function createModel(store) {
   };
 
   const onChange = () => {
-    if (!isCurrent()) return;
+    if (!isCurrent()) return store.get().contentKey === first.contentKey && warnOnce(OUTDATED);
     known = contentOf(copy.value);
-    first.edit(copy.value);
+    first.edit((known.value = known.copy()));
   };
 
   // The scope is detached, because the first component to read the model may be unmounted before the others. The watcher is synchronous,
@@ -96,7 +97,9 @@ export const LOCK_WITH_MODEL = {
         return model.copy.value;
       },
       set model(value) {
-        state.edit(value);
+        // The new value may share rows with the model, which the app goes on changing.
+        if (model?.isCurrent()) model.copy.value = value;
+        else state.edit(value);
       },
     });
 

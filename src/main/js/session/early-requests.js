@@ -39,7 +39,9 @@ export function createEarlyRequests(requests) {
     /** @returns {Request[]} the pending requests that have yet to be sent on this connection */
     onLogin() {
       const early = new Set(sent.splice(0));
-      return requests().all().filter((request) => !early.has(request));
+      return requests()
+        .all()
+        .filter((request) => !early.has(request));
     },
 
     /** A node reads nothing that follows a login which it refuses. */

@@ -165,6 +165,15 @@ export async function model_savesNestedFieldsAndLists_toTheirOwnRecord(scene) {
   assertEqual(stored, { chair: { size: { height: "90" }, rows: [{ name: "a" }, { name: "b" }] }, table: { size: {}, rows: [] } });
 }
 
+export async function model_thatIsAssigned_keepsItsRows_andTheValuePlain(scene) {
+  const { lock } = await mountForm(scene, "{{ lock.model?.name }}", { chair: { name: "Chair", rows: [{ count: 1 }] } });
+  const [row] = lock.value.model.rows;
+  lock.value.model = { ...lock.value.model, name: "Stool" };
+  row.count = 2;
+  assertEqual(structuredClone(lock.value.value), { name: "Stool", rows: [{ count: 2 }] });
+  lock.value.discard();
+}
+
 export async function model_thatWasDiscarded_isReplacedAndIgnored(scene) {
   const { lock, saves } = await mountForm(scene, "{{ lock.model?.name }}", { chair: { name: "Chair" } });
   const { model } = lock.value;
