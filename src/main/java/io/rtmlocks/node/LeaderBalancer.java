@@ -24,10 +24,14 @@ final class LeaderBalancer {
     /** Nodes notice the slowness of shared storage at different times. The first must not hand its shards to one that is just as slow. */
     private static final int SLOW_DISK_WAIT_MILLIS = 5_000;
 
+    /** A disk that is stalled for this long may never finish, so even a slow majority serves better. */
+    private static final int HUNG_DISK_MILLIS = 10_000;
+
     private final MemberParts node;
     private final Cluster cluster;
     private volatile DiskState disk = DiskState.GOOD;
     private volatile long diskGoodAtMillis;
+    private volatile long diskChangedAtMillis;
 
     LeaderBalancer(MemberParts node, Cluster cluster) {
         this.node = node;
@@ -36,6 +40,9 @@ final class LeaderBalancer {
     }
 
     void onDisk(DiskState state) {
+        if (state != disk) {
+            diskChangedAtMillis = node.clocks().monotonicMillis();
+        }
         disk = state;
         if (state == DiskState.GOOD) {
             diskGoodAtMillis = node.clocks().monotonicMillis();
@@ -88,7 +95,8 @@ final class LeaderBalancer {
 
     /** Without a fit majority, each commit waits for a slow disk whoever leads, and an election would only put locks at risk. */
     private boolean staysDespiteDisk(int shard) {
-        if (disk != DiskState.SLOW && disk != DiskState.STALLED) {
+        long unchangedMillis = node.clocks().monotonicMillis() - diskChangedAtMillis;
+        if (disk != DiskState.SLOW && (disk != DiskState.STALLED || unchangedMillis >= HUNG_DISK_MILLIS)) {
             return false;
         }
         ClusterMap map = cluster.map();

@@ -140,6 +140,19 @@ class SlowDiskSimulationTest {
         assertThat(service.losses).isEmpty();
     }
 
+    @Test
+    void oneDiskHangs_andAnotherIsSlow_theHungNodeHandsOver() {
+        Service service = new Service(new SplittableRandom(0));
+        service.slowDown(400, 1);
+        service.workFor(15_000);
+        assertThat(service.leaders()).contains("n0");
+
+        service.slowDown(3_600_000, 0);
+        service.workFor(30_000);
+
+        assertThat(service.leaders()).hasSize(3).doesNotContain("n0");
+    }
+
     @ParameterizedTest
     @CsvSource({"2, 1000", "3, 1000", "3, 4000"})
     void mostDisksBecomeSlow_leadersStay_andAllNodesStayInTheLoadBalancer(int disks, int syncMillis) {
