@@ -242,7 +242,7 @@ export class RtmLockElement extends HTMLElement {
    * have the lock.
    */
   readonly editable: boolean;
-  /** Resolves to a recent ticket, for a request that your own script sends. Rejects unless the page gets the lock and may save. */
+  /** Resolves to a fresh ticket, for a request that your own script sends. Rejects unless the page gets the lock and may save. */
   ticket(): Promise<string>;
   /** Confirms that the latest submission, or the request with the latest `ticket`, has been saved, so that it leaves no drafts. */
   confirmSave(): void;

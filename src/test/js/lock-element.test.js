@@ -205,15 +205,14 @@ test("editorThatIsIgnoredLater_isUnlocked", async (context) => {
 
 const openDistantPage = (service) => openPage({ WebSocket: distantSocket(service), attributes: { url: "ws://one/rtm" } });
 
-test("distantUser_editsThreeRoundTripsAfterTheScript_andHasATicketForSaving", async (context) => {
+test("distantUser_editsThreeRoundTripsAfterTheScript_andAsksForAFreshTicket", async (context) => {
   const service = serviceIn(context);
   const { host } = openDistantPage(service);
   assert.deepEqual(await roundTripsUntil(service, () => host.state === "editing"), [3]);
 
   let ticket;
   host.ticket().then((given) => (ticket = given));
-  await service.advance(0);
-  assert.ok(ticket);
+  assert.deepEqual(await roundTripsUntil(service, () => ticket), [1]);
 });
 
 test("distantUser_seesATakenFormTwoRoundTripsAfterTheScript", async (context) => {

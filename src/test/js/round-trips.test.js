@@ -145,7 +145,7 @@ scripted("slowButHealthyLogin_doesNotCheckForBlockedWebSockets", async (world) =
   assert.equal(probes, 1);
 });
 
-for (const lasting of [{ keepSeconds: 60 }, { minHoldSeconds: 60 }, { takeOver: {} }]) {
+for (const lasting of [{ keepSeconds: 60 }, { minHoldSeconds: 60 }, { takeOver: {} }, { ttl: 60 }]) {
   scripted(`acquireWith_${Object.keys(lasting)}_andLaterRequests_waitForTheLogin`, async (world) => {
     const rtm = (await world.page()).client();
     rtm.subscribe("c");
@@ -180,7 +180,7 @@ scripted("unansweredFirstLogin_itsSessionIsLeft_andWantedAcquiresAreRepeated", a
 
 scenario("longTtl_ticketIsReusedOnlyForSomeSeconds", async ({ time, user, expect }) => {
   const handle = editor(await user("alice"), { ...DOC, ttl: 60 });
-  await expect([3], isEditable(handle));
+  await expect([4], isEditable(handle));
   await time.advance(6000);
   let ticket;
   handle.state.grant.ticket().then((given) => (ticket = given));
@@ -196,3 +196,27 @@ scripted("refusedLoginAfterAReload_failsTheRequestsBehindItWithItsError", async 
   await world.last.refuse(world.last.expect("login"), -10009);
   await refused;
 });
+
+scenario("afterAReload_heartbeatsExtendALongTtl", async ({ world, time, user }) => {
+  const page = await world.page();
+  const alice = await user("alice", page);
+  alice.lock.setLock({ ...DOC, ttl: 60 });
+  editor(alice);
+  await time.advance(3000);
+  const handle = editor(await user("alice", await page.reload()));
+  await time.advance(48_000);
+  assert.ok(handle.state.grant.validForMs() > 45_000);
+});
+
+for (const [name, withTicket, text] of [
+  ["withoutTheOption", false, "short"],
+  ["longDocument", true, "x".repeat(70_000)],
+]) {
+  scenario(`save_asksForAFreshTicket_${name}`, async ({ time, user, expect }) => {
+    const handle = lockHandle(await user("alice"), { ...DOC, ...documentAt("https://app.example/documents"), withTicket });
+    await time.advance(2000);
+    handle.edit(text);
+    handle.save();
+    await expect([2], () => !handle.state.unsaved);
+  });
+}

@@ -241,7 +241,7 @@ export class RtmLockElement extends BaseElement {
     const idleSeconds = this.#seconds("idle-seconds", IDLE_SECONDS);
     const { lockOnEdit, warnOnly } = this.#modes;
     const idleMs = idleSeconds ? idleSeconds * 1000 : undefined;
-    const handle = lockHandle(rtm, { ...lock, idleMs, manual: lockOnEdit, withTicket: true, ...(warnOnly && { mode: "shared" }) });
+    const handle = lockHandle(rtm, { ...lock, idleMs, manual: lockOnEdit, ...(warnOnly && { mode: "shared" }) });
     const owner = rtm.lock.owner(lock);
     /** @type {(() => void)[]} */
     const ends = [];

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Delays each submission until there is a recent ticket, and then repeats it with the same submitter. The listeners of the app, of Turbo
+ * Delays each submission until there is a fresh ticket, and then repeats it with the same submitter. The listeners of the app, of Turbo
  * and of htmx see only the repetition. Requests that htmx makes without a submission are delayed in the same way.
  *
  * A double click posts a form only once, because the second request would carry an outdated version. A separate, later click does post the

@@ -2,6 +2,7 @@
 /** The `load`, `preview` and `save` of a document that the app's backend keeps. handle.d.ts describes the requests. */
 import { rememberDigits, restoreDigits } from "./long-numbers.js";
 import { LAST_SAVE, VERSION_HEADER, bodyOf, isConflict, runningCalls } from "./results.js";
+import { freshTicket } from "./tickets.js";
 /** @import { DocumentOptions, DocumentUrl } from "../handle.js" */
 /** @import { Grant, LockRef, Versioned } from "../rtm-locks.js" */
 
@@ -50,7 +51,7 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     const keepalive = body !== undefined && new Blob([body]).size <= KEEPALIVE_BYTES_MAX;
     if (call) Object.assign(call, { url: `${target}`, isRepeatable: keepalive && version !== undefined });
     const headers = new Headers(typeof appHeaders === "function" ? await appHeaders() : appHeaders);
-    if (lock.ticket) headers.set(TICKET_HEADER, await lock.ticket());
+    if (lock.ticket) headers.set(TICKET_HEADER, await (body && !keepalive ? freshTicket(lock.ticket) : lock.ticket()));
     if (version !== undefined && version !== null) headers.set(VERSION_HEADER, `${version}`);
     if (json && body !== undefined && !headers.has("Content-Type")) headers.set("Content-Type", "application/json");
     const request = { method, headers, body, credentials, keepalive, signal: lock.signal };

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. A handle that saves reuses its latest
- * ticket while enough of its time is left, and renews it in the background while the user edits. The service cannot be asked while the page
- * is being left, or in the last seconds of a grant, so the latest ticket is then used whatever its age. With `withTicket` but without
- * `save`, a handle fetches its tickets in advance too, but hands out each only once.
+ * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. With `withTicket`, a handle reuses its
+ * latest ticket while enough of its time is left, and renews it in the background while the user edits. Without `save`, it hands out each
+ * only once. The service cannot be asked while the page is being left, or in the last seconds of a grant, so every handle that saves then
+ * uses its latest ticket, whatever its age.
  *
  * An app that passes no `save` may make its last save by itself while the handle closes. If it asks for a ticket, the handle delays the
  * release by a short grace period, so that the app can still use the ticket.
@@ -14,6 +14,12 @@ import { claimsOfTicket } from "../base/ticket-claims.js";
 import { NO_TICKET_MS } from "./timetable.js";
 /** @import { AskedTicket } from "../base/internal.js" */
 /** @import { Grant } from "../rtm-locks.js" */
+
+/** Makes a handle's `grant.ticket` ask the service, for a request whose upload may take long. */
+const FRESH = Symbol.for("rtm-locks.freshTicket");
+
+/** @param {(kind: symbol) => Promise<string>} ticket the method of a grant */
+export const freshTicket = (ticket) => ticket(FRESH);
 
 const GRACE_MS = 1000;
 /** A ticket is reused during this part of its lifetime. The rest is for its way to the backend. */
@@ -67,8 +73,9 @@ export function createTickets({ now, grants }, { saves, onChange }) {
     const isReusable = () => !!latest && (isLeaving || (now() < reusedUntil && !grant.signal.aborted));
     const isEnding = () => !grant.signal.aborted && (grants.endOf(grant)?.at ?? Infinity) - now() < NO_TICKET_MS;
 
-    const reuseOrAsk = async () => {
-      if (renewal && !isReusable()) await renewal;
+    const reuseOrAsk = async (/** @type {boolean} */ mayReuse) => {
+      if (!mayReuse) reusedUntil = -Infinity;
+      else if (renewal && !isReusable()) await renewal;
       const ticket = isReusable() ? latest : await receive(ask()).catch((error) => (latest && isEnding() ? latest : Promise.reject(error)));
       if (!saves()) [latest, renewsAt] = ["", -Infinity];
       return ticket;
@@ -77,13 +84,13 @@ export function createTickets({ now, grants }, { saves, onChange }) {
     if (first) receiveInBackground(first);
 
     return {
-      /** @returns {Promise<string>} */
-      async get() {
+      /** @param {unknown} [kind] @returns {Promise<string>} */
+      async get(kind) {
         asking++;
         try {
           return await new Promise((resolve, reject) => {
             waiting.add(resolve);
-            reuseOrAsk()
+            reuseOrAsk(!!first && kind !== FRESH)
               .then(resolve, reject)
               .then(() => waiting.delete(resolve));
           });

@@ -397,6 +397,9 @@ export function createGrants({ heartbeatMs, roundTripMs, isLoginPartial, askShar
       const proofFrom = ends.isVague(reply) ? now() : earliestBase(grant.validMs);
       grant.firstTicket = firstTicket?.(reply, grant.isUnproven ? proofFrom : -Infinity);
       grant.firstTicket?.promise.catch(ignore);
+      // A ticket that was requested with the login does not show that an inherited ttl has stopped, so heartbeats would not count.
+      const askLater = () => get(lock) === grant && !isTtlStopped(grant) && askShard(lock).catch(ignore);
+      if (grant.firstTicket && !isTtlStopped(grant)) startTimer(askLater, ANSWER_MS);
       if (!grant.isUnproven) return forApp;
       const onProof = () => {
         grant.isUnproven = false;

@@ -9,9 +9,14 @@
  */
 /** @import { Request, Requests } from "../transport/requests.js" */
 
+/** A session that nobody can resume keeps its locks for their ttl. */
+const TTL_SECONDS_MAX = 10;
+
 /** @param {Request} request */
 const endsWithSession = ({ op, fields }) =>
-  op === "acquireLock" ? !(fields.takeOver || fields.keepSeconds || fields.minHoldSeconds) : /^(get|subscribe)/.test(op);
+  op === "acquireLock"
+    ? !(fields.takeOver || fields.keepSeconds || fields.minHoldSeconds || Object(fields).ttl > TTL_SECONDS_MAX)
+    : /^(get|subscribe)/.test(op);
 
 /** @param {() => Requests} requests */
 export function createEarlyRequests(requests) {

@@ -331,8 +331,6 @@ class LockElementTest extends FormTests {
     void saveOnASilentLine_saysSo_andIsGivenUp() {
         Page alice = open("alice", "editing");
         alice.clock().install();
-        // By then, the ticket that came with the grant is too old to be used.
-        alice.clock().runFor(6000);
         alice.evaluate("""
                 () => {
                   const { send } = WebSocket.prototype;
