@@ -53,7 +53,7 @@ final class SimulatedStorage implements MemberStorage, ReplicaRecovery.Backups {
 
     @Override
     public boolean isStalled() {
-        return folder.log().status() == StorageStatus.STALLED;
+        return folder.isHung() || folder.log().status() == StorageStatus.STALLED;
     }
 
     @Override

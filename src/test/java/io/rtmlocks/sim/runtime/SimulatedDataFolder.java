@@ -105,6 +105,11 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
         });
     }
 
+    /** The log cannot notice that, because a simulated task waits before its calls, and not in them. */
+    public boolean isHung() {
+        return process.diskLatencyMillis() >= 60_000;
+    }
+
     public Disk disk() {
         return disk;
     }
