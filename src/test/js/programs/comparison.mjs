@@ -32,6 +32,8 @@ const missing = new Set([...fields, ...WANTED_EVENTS]);
 class Client {
   frames = [];
   #waits = new Map();
+  /** The lock names of the unanswered acquires, by id. */
+  #acquires = new Map();
   /** The resume token of the last login reply, and the one that this login used. */
   #resumeTokens = {};
 
@@ -43,6 +45,9 @@ class Client {
   async perform(request) {
     if (request.op === "login") return this.#login({ ...request, userId: this.userId });
     if (request.op === "close") return this.#close(request.code);
+    if (request.op === "acquireLock") this.#acquires.set(request.id, request.lockName);
+    // The reply is awaited below, so it must not be held back until a later step.
+    if (request.afterAcquire && [...this.#acquires.values()].includes(request.lockName)) request = { ...request, afterAcquire: false };
     // To sign or verify a ticket takes a moment, so these replies may come after later ones.
     if (!["logout", "getTicket", "renewToken"].includes(request.op) && !request.ticket) return this.#send(request, this.socket);
     const { ticket } = await this.ask(request);
@@ -68,6 +73,7 @@ class Client {
 
   #onFrame(frame) {
     this.#waits.get(frame.id)?.(frame);
+    this.#acquires.delete(frame.id);
     if (!TIMED_EVENTS.includes(frame.type ?? frame.eventType ?? frame.event)) this.frames.push(frame);
     missing.delete(frame.type);
   }
