@@ -43,6 +43,7 @@ public record Rights(
     /** The additional bytes of a rule whose lock pattern is not {@code *}. */
     private static final int LOCK_PATTERN_BYTES = 64;
 
+    /** A full node refuses another node's session without locks if more rules than this apply to one of its shards. */
     private static final int ORDINARY_RULES_MAX = 8;
 
     /**

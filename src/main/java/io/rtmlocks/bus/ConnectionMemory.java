@@ -35,7 +35,9 @@ public final class ConnectionMemory {
     /** The sizes above already allow for a channel name or user name of this length. {@link #ofName} adds the rest of a longer one. */
     private static final int ORDINARY_NAME_LENGTH = 24;
 
+    /** A sixteenth of the share is added as headroom for existing sessions, see {@link Priority#partOf}. */
     private static final int HEADROOM_DIVISOR = 16;
+
     private static final int LEFTOVERS_MIN_DIVISOR = 8;
     private static final int COPIES_DIVISOR = 4;
 

@@ -62,6 +62,10 @@ final class Admission {
     /** The memory that a small request takes until its reply. A large request counts towards the buffers of its connection. */
     private static final int REQUEST_BYTES = 512;
 
+    /**
+     * A node has at most one unanswered request for each {@link #REQUEST_BYTES} of {@code limits.bufferBytes}, but
+     * always room for this many.
+     */
     private static final int REQUESTS_UNDER_WAY_MIN = 20_000;
 
     /**
@@ -71,6 +75,7 @@ final class Admission {
      */
     private static final int LIST_SHARES = 4;
 
+    /** Like {@link #LIST_SHARES}, for replies that contain the storage of a channel. */
     private static final int STORAGE_SHARES = 16;
 
     private static final Refusal SESSION_FULL = new Refusal(

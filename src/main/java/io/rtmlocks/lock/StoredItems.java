@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredItems {
 
+    /** The estimated bytes of heap for each item that is sent to clients, without its value. */
     private static final int ITEM_OUTPUT_BYTES = 400;
 
     /**

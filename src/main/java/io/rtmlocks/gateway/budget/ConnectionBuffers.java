@@ -38,7 +38,10 @@ public final class ConnectionBuffers extends ChannelDuplexHandler {
         boolean isFull();
     }
 
-    /** Reads are small, because all bytes that are read are decoded immediately, and a few bytes can become a much larger object. */
+    /**
+     * Reads are small, because all bytes that are read are decoded immediately, and a few bytes can become a much
+     * larger object. Before a login, a read of at least half this size waits for {@link ConnectionGuard#decodeInTurn}.
+     */
     private static final int READ_BYTES_MAX = 4 * 1024;
 
     private static final int READ_BYTES_MIN = 512;

@@ -7,7 +7,7 @@ import io.rtmlocks.lock.model.Operation;
 
 /**
  * The costs that are charged to an {@link Allowance} or a {@link SharedFloodLimit}. One unit is the work for a release, which takes some
- * tens of microseconds (reference/limits.md).
+ * tens of microseconds.
  */
 public final class Cost {
 
@@ -34,16 +34,22 @@ public final class Cost {
     /** Added when an overloaded shard refuses a request, so that the gateway soon starts to refuse the flood itself. */
     public static final int SHED = 50;
 
+    /** Verifying an HMAC or an RSA signature. */
     private static final int CHEAP_SIGNATURE = 2;
+
+    /** A request costs one unit more for each full KiB. */
     private static final int BYTES_IN_PER_UNIT = 1_024;
+
+    /** A reply or an event costs one unit for each full 4 KiB. */
     private static final int BYTES_OUT_PER_UNIT = 4_096;
+
     private static final int BYTES_COPIED_PER_UNIT = 16_384;
     private static final int ITEMS_PER_UNIT = 4;
     private static final int RECEIVERS_MAX = 64;
 
     private Cost() {}
 
-    /** The cost of verifying a login token. */
+    /** The cost of verifying a login token, by the costliest of the accepted algorithms. */
     public static int ofTokenCheck(AuthSettings auth) {
         if (auth.mode() == AuthSettings.Mode.NONE) {
             return 0;
