@@ -60,7 +60,7 @@ public final class GatewayLoad {
         private final AtomicLong backlog = new AtomicLong();
         private final AtomicInteger requests = new AtomicInteger();
 
-        /** The part of the backlog that was admitted while the node was strained, for users who had spent their allowance. */
+        /** The part of the backlog that was admitted shortly after an overload, for users who had spent their allowance. */
         private final AtomicLong excessBacklog = new AtomicLong();
 
         private volatile long strainedUntilMillis = Long.MIN_VALUE;
