@@ -14,6 +14,7 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -37,6 +38,12 @@ class GeneratedReferenceTest {
     private static final String EXIT_CODES = "the exit codes";
     private static final int HELP_COLUMNS = 100;
     private static final Pattern LINK_TO_CODE = Pattern.compile("`ErrorCode#(\\w+)`");
+
+    /** An option in the help of a command, with the further lines of its description. */
+    private static final Pattern OPTION = Pattern.compile("(?m)^ {2,6}-.*\n(?: {8,}.*\n)*");
+
+    /** An option that this many commands describe in the same words is listed only once. */
+    private static final int SHARING_COMMANDS_MIN = 5;
 
     @Test
     void errorCodes_haveTheirComments() throws IOException {
@@ -79,8 +86,19 @@ class GeneratedReferenceTest {
     @Test
     @DefaultLocale("en")
     void commands_haveTheirHelp() throws IOException {
+        List<String> options = commands()
+                .flatMap(GeneratedReferenceTest::leavesOf)
+                .flatMap(command -> OPTION.matcher(helpOf(command)).results())
+                .map(option -> rowOf(option.group()))
+                .toList();
+        List<String> shared = options.stream()
+                .filter(option -> Collections.frequency(options, option) >= SHARING_COMMANDS_MIN)
+                .distinct()
+                .toList();
+        compare("src/docs/reference/cli.md", "the shared options", table(shared.stream(), "option", "meaning"));
+
         List<String> lines = new ArrayList<>(List.of(""));
-        commands().forEach(command -> addHelp(command, "##", lines));
+        commands().forEach(command -> addHelp(command, "##", shared, lines));
         compare("src/docs/reference/cli.md", HELP, lines);
     }
 
@@ -110,23 +128,39 @@ class GeneratedReferenceTest {
         return Main.commandLine(Map.of()).getSubcommands().values().stream();
     }
 
+    private static Stream<CommandLine> leavesOf(CommandLine command) {
+        return command.getSubcommands().isEmpty()
+                ? Stream.of(command)
+                : command.getSubcommands().values().stream().flatMap(GeneratedReferenceTest::leavesOf);
+    }
+
+    private static String helpOf(CommandLine command) {
+        return command.setUsageHelpAutoWidth(false)
+                .setUsageHelpWidth(HELP_COLUMNS)
+                .getUsageMessage(CommandLine.Help.Ansi.OFF)
+                .replaceAll(" *\\R", "\n");
+    }
+
+    private static String rowOf(String option) {
+        String[] nameAndMeaning = option.strip().split("\\s{2,}", 2);
+        return row("`" + nameAndMeaning[0] + "`", nameAndMeaning[1].replaceAll("\\s+", " "));
+    }
+
     /** A command that only groups others has nothing but its description. */
-    private static void addHelp(CommandLine command, String heading, List<String> lines) {
+    private static void addHelp(CommandLine command, String heading, List<String> sharedOptions, List<String> lines) {
         lines.addAll(List.of(heading + command.getCommandSpec().qualifiedName().replace("rtm-locks", ""), ""));
         if (command.getSubcommands().isEmpty()) {
             lines.add("```text");
-            command.setUsageHelpAutoWidth(false)
-                    .setUsageHelpWidth(HELP_COLUMNS)
-                    .getUsageMessage(CommandLine.Help.Ansi.OFF)
+            OPTION.matcher(helpOf(command))
+                    .replaceAll(option -> sharedOptions.contains(rowOf(option.group())) ? "" : "$0")
                     .lines()
-                    .filter(line -> !line.contains("-h, --help"))
-                    .forEach(line -> lines.add(line.stripTrailing()));
+                    .forEach(lines::add);
             lines.addAll(List.of("```", ""));
         } else {
             for (String paragraph : command.getCommandSpec().usageMessage().description()) {
                 lines.addAll(List.of(paragraph, ""));
             }
-            command.getSubcommands().values().forEach(each -> addHelp(each, heading + "#", lines));
+            command.getSubcommands().values().forEach(each -> addHelp(each, heading + "#", sharedOptions, lines));
         }
     }
 
