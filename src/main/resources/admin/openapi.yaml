@@ -22,8 +22,8 @@ info:
 
     The same port serves the health checks, without a token. The body of `/health/ready` and `/health/serving` has the node's `status`, the
     `reason` for it, and a list of `problems`, the worst first. Each problem has a `condition`, a `reason`, and in `forMs` how long it has
-    lasted. It has `remainingMs` if it ends by itself at a known time. On the client port, the body has only the `status`. The answer of
-    `/health/stoppable` can be 2 s old.
+    lasted. It has `remainingMs` if it ends by itself at a known time. On the client port, the body has only the `status`. `/health/stoppable` makes the
+    other nodes sync their disks, and waits up to 1.5 s for that. The rest of what it knows about them can be 2 s old.
 
     When some shards are down, `/health/ready` fails on every node. The running nodes still pass `/health/serving`, so the load balancer
     keeps sending them clients, who can use the remaining shards.

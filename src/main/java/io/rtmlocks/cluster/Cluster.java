@@ -14,6 +14,7 @@ import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -52,6 +53,9 @@ public final class Cluster extends VerticleBase {
     /** A slower handshake reply is reported as a network problem. This exceeds the round-trip limit, because a starting node is slower. */
     private static final int REPLY_MILLIS_MAX = 150;
 
+    /** How long the other nodes have to confirm a fast sync. {@code rtm-locks health} waits twice as long for its answer. */
+    private static final long STOP_CHECK_MILLIS = 1_500;
+
     private final Member self;
     private final int shardCount;
     private final boolean hasOwnCertificates;
@@ -61,6 +65,7 @@ public final class Cluster extends VerticleBase {
     private final Supplier<Map<Integer, ReplicaStatus>> replicas;
     private final LongSupplier trustedMillis;
     private final BiConsumer<ShardBootstrap, BitSet> bootstrapHandler;
+    private final Supplier<Future<Boolean>> syncsFast;
     private final ClusterState state;
     private final int beginSize;
     private final String loopbackProblem;
@@ -77,7 +82,8 @@ public final class Cluster extends VerticleBase {
     private volatile boolean isNameTaken;
     private volatile List<String> olderNodes = List.of();
     private volatile boolean isSelfDraining;
-    private volatile boolean isDiskFit = true;
+    private volatile Fitness diskFitness = Fitness.FAST;
+    private @Nullable Promise<String> stopCheck;
 
     /**
      * May block, to look up a name.
@@ -85,6 +91,7 @@ public final class Cluster extends VerticleBase {
      * @param storedBootstraps the bootstraps on the disk of this node, by shard
      * @param replicas gives the replicas on this node, by shard
      * @param trustedMillis for how long clients may still trust locks that this node granted before it lost its state
+     * @param syncsFast syncs the disk, and tells whether that was fast. It may complete on any thread, or never
      * @param bootstrapHandler called on this context when shards get a bootstrap: with the bootstrap and the numbers of the shards
      */
     public Cluster(
@@ -96,6 +103,7 @@ public final class Cluster extends VerticleBase {
             Map<Integer, StoredBootstrap> storedBootstraps,
             Supplier<Map<Integer, ReplicaStatus>> replicas,
             LongSupplier trustedMillis,
+            Supplier<Future<Boolean>> syncsFast,
             BiConsumer<ShardBootstrap, BitSet> bootstrapHandler) {
         this.self = self;
         this.shardCount = config.cluster().shards();
@@ -105,6 +113,7 @@ public final class Cluster extends VerticleBase {
         this.bus = bus;
         this.replicas = replicas;
         this.trustedMillis = trustedMillis;
+        this.syncsFast = syncsFast;
         this.bootstrapHandler = bootstrapHandler;
         this.duplicateNames = new DuplicateNames(membership::addressOf);
         MemberAddresses addresses = new MemberAddresses(config.cluster());
@@ -136,6 +145,39 @@ public final class Cluster extends VerticleBase {
     /** The health of the cluster according to the other nodes' reports, as of the last tick. */
     public ClusterHealth health() {
         return health;
+    }
+
+    /**
+     * Why the cluster cannot do without this node; empty if it can. Unlike {@link #health}, a positive answer rests on syncs that the other
+     * nodes make for this question. Concurrent callers share one check. Completes on this verticle's context.
+     */
+    public Future<String> checkStop() {
+        String known = health.stopProblem();
+        if (!known.isEmpty()) {
+            return Future.succeededFuture(known);
+        }
+        Promise<String> answer = Promise.promise();
+        context.runOnContext(
+                v -> (stopCheck == null ? beginStopCheck() : stopCheck).future().onComplete(answer));
+        return answer.future();
+    }
+
+    private Promise<String> beginStopCheck() {
+        Promise<String> check = Promise.promise();
+        stopCheck = check;
+        long timer = vertx.setTimer(STOP_CHECK_MILLIS, id -> endStopCheck());
+        check.future().onComplete(any -> vertx.cancelTimer(timer));
+        state.requestSyncs();
+        broadcastReport();
+        return check;
+    }
+
+    private void endStopCheck() {
+        Promise<String> check = stopCheck;
+        stopCheck = null;
+        if (check != null) {
+            check.complete(state.stopProblemAfterSyncs());
+        }
     }
 
     /** Sets what this node tells the other nodes about itself: whether it is ready, and for how many shards it can serve clients. */
@@ -207,13 +249,12 @@ public final class Cluster extends VerticleBase {
         return isSelfDraining;
     }
 
-    /** Sets whether the disk of this node has space and is fast enough. Another node should lead its shards otherwise. */
-    public void setDiskFit(boolean isFit) {
-        isDiskFit = isFit;
+    public void setDiskFitness(Fitness fitness) {
+        diskFitness = fitness;
     }
 
-    private boolean isSelfUnfit() {
-        return isSelfDraining || !isDiskFit || map.isLeaving(self.name());
+    private Fitness ownFitness() {
+        return isSelfDraining || map.isLeaving(self.name()) ? Fitness.UNFIT : diskFitness;
     }
 
     /** A likely fault of the network between the nodes, for the operator; empty if none is known. */
@@ -290,7 +331,10 @@ public final class Cluster extends VerticleBase {
 
     private void onReport(byte[] bytes) {
         try {
-            state.onReport(bytes);
+            Runnable confirm = state.onReport(bytes);
+            if (confirm != null && ownFitness() == Fitness.FAST) {
+                syncAndConfirm(confirm);
+            }
         } catch (BadMessageException e) {
             droppedReports.incrementAndGet();
             LogEvent.REPORT_UNREADABLE.on(LOG).setCause(e).log();
@@ -298,6 +342,20 @@ public final class Cluster extends VerticleBase {
         if (map.bootstraps().size() < shardCount) {
             updateBootstraps();
         }
+        if (stopCheck != null && state.stopProblemAfterSyncs().isEmpty()) {
+            endStopCheck();
+        }
+    }
+
+    private void syncAndConfirm(Runnable confirm) {
+        syncsFast.get().onSuccess(isFast -> {
+            if (isFast) {
+                context.runOnContext(v -> {
+                    confirm.run();
+                    broadcastReport();
+                });
+            }
+        });
     }
 
     private void tick() {
@@ -345,12 +403,12 @@ public final class Cluster extends VerticleBase {
         if (!mayBegin()) {
             return;
         }
-        boolean isUnfit = isSelfUnfit();
+        state.setFitness(ownFitness());
         for (Member member : members) {
             if (!member.equals(self)) {
                 String address = NodeBus.addressOf(member.id());
                 int version = bus.liveNodes().versionFor(address);
-                bus.send(address, new MemberMessage(state.report(member.name(), isUnfit, version)));
+                bus.send(address, new MemberMessage(state.report(member.name(), version)));
             }
         }
     }
@@ -361,7 +419,7 @@ public final class Cluster extends VerticleBase {
      */
     private void updateBootstraps() {
         Set<Integer> previousShards = map.bootstraps().keySet();
-        state.setUnfit(self, isSelfUnfit());
+        state.setFitness(ownFitness());
         map = state.onTick(clocks.monotonicMillis(), replicas.get(), mayBegin());
         health = state.health();
         updateLiveNodes();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups the nodes that have a replica of each shard
  * @param nextNodes the nodes that should have one, according to the placement plan
  * @param leaders the leader of each shard that has one
- * @param unfitNodes the nodes that should not lead: they drain or leave, or their disk is full or slow
+ * @param fitness by node; see {@link #fitnessOf}
  * @param laggingVoters by each node that has reported recently, the voters that lag in any shard that it leads
  * @param unconfirmedShards the shards that this node must not serve as their only voter yet, because its disk may have been rolled back to
  *     a time before other voters joined; see {@link ShardLog#setMayServeAlone}
@@ -33,7 +33,7 @@ public record ClusterMap(
         SortedMap<Integer, ReplicaGroup> groups,
         SortedMap<Integer, Set<String>> nextNodes,
         SortedMap<Integer, String> leaders,
-        Set<String> unfitNodes,
+        Map<String, Fitness> fitness,
         Map<String, List<String>> laggingVoters,
         Set<Integer> unconfirmedShards,
         Map<Integer, String> rivals) {
@@ -47,7 +47,7 @@ public record ClusterMap(
             Collections.emptySortedMap(),
             Collections.emptySortedMap(),
             Collections.emptySortedMap(),
-            Set.of(),
+            Map.of(),
             Map.of(),
             Set.of(),
             Map.of());
@@ -154,37 +154,47 @@ public record ClusterMap(
         return nodes.stream().anyMatch(each -> each.name().equals(node) && each.isPresent());
     }
 
-    /** The voters that a shard can rely on. Only they are asked to lead, and only they count when another node wants to stop. */
-    public List<String> fitVoters(int shard) {
-        return votersInSync(shard).stream()
-                .filter(voter -> !unfitNodes.contains(voter))
-                .toList();
+    /** The one measure that both the choice of leaders and {@code /health/stoppable} use. */
+    public Fitness fitnessOf(String node) {
+        return isLeaving(node) ? Fitness.UNFIT : fitness.getOrDefault(node, Fitness.FAST);
     }
 
-    /** Whether there are several nodes, and all that are present are unfit. */
-    public boolean areAllNodesUnfit() {
+    /** Whether there are several nodes, and none that is present is fast. */
+    public boolean lacksFastNode() {
         return nodes.size() > 1
-                && nodes.stream().allMatch(each -> !each.isPresent() || unfitNodes.contains(each.name()));
+                && nodes.stream().noneMatch(each -> each.isPresent() && fitnessOf(each.name()) == Fitness.FAST);
     }
 
     /**
-     * The new leader for each shard that should change its leader. A leader stays unless it is unfit, or another voter leads at least two
-     * fewer shards. The result is deterministic, so nodes that know the same leaders agree.
+     * The new leader for each shard that should change its leader. The result is deterministic, so nodes that know the same leaders agree.
      *
-     * <p>While a node with replicas is down, only unfit leaders change: that node's clients are busy reconnecting, and each change of
-     * leader would add load, because all gateways resend their state.
+     * <pre>
+     * leader | hands over to the fittest voter that is in sync, if
+     * -------+----------------------------------------------------------------------------------------------------------------
+     * FAST   | that voter is fast too, and leads at least two fewer shards
+     * SLOW   | fast voters form a quorum. Otherwise each commit waits for a slow disk anyway, and an election only risks locks
+     * UNFIT  | that voter is fast or slow
+     * </pre>
+     *
+     * <p>While a node with replicas is down, fast leaders stay: that node's clients are busy reconnecting, and each change of leader would
+     * add load, because all gateways resend their state.
      */
     public SortedMap<Integer, String> leaderTransfers() {
         Map<String, Integer> counts = leaderCounts();
         boolean isSettled = leaders.size() == groups.size() && missingNodes().isEmpty();
         SortedMap<Integer, String> transfers = new TreeMap<>();
-        leaders.forEach((shard, leader) -> fitVoters(shard).stream()
+        leaders.forEach((shard, leader) -> successors(shard, counts).stream()
                 .filter(voter -> !voter.equals(leader))
-                .min(Comparator.comparing(voter -> counts.getOrDefault(voter, 0)))
-                .filter(voter -> unfitNodes.contains(leader)
-                        || (isSettled
-                                && counts.getOrDefault(leader, 0) - counts.getOrDefault(voter, 0)
-                                        >= LEADERS_DIFFERENCE))
+                .filter(votersInSync(shard)::contains)
+                .findFirst()
+                .filter(voter -> switch (fitnessOf(leader)) {
+                    case FAST ->
+                        isSettled
+                                && fitnessOf(voter) == Fitness.FAST
+                                && counts.getOrDefault(leader, 0) - counts.getOrDefault(voter, 0) >= LEADERS_DIFFERENCE;
+                    case SLOW -> hasFastQuorum(shard);
+                    case UNFIT -> true;
+                })
                 .ifPresent(voter -> {
                     transfers.put(shard, voter);
                     counts.merge(leader, -1, Integer::sum);
@@ -193,13 +203,24 @@ public record ClusterMap(
         return transfers;
     }
 
-    /** Who can take over from a leader that is about to stop: fit voters before lagging ones, and then those that lead fewer shards. */
+    private boolean hasFastQuorum(int shard) {
+        long fast = votersInSync(shard).stream()
+                .filter(voter -> fitnessOf(voter) == Fitness.FAST)
+                .count();
+        return fast > groupOf(shard).voters().size() / 2;
+    }
+
+    /** The voters that can lead the shard: the fittest first, then those that are in sync, and then those that lead fewer shards. */
     public List<String> successors(int shard) {
-        Map<String, Integer> counts = leaderCounts();
-        List<String> fit = fitVoters(shard);
+        return successors(shard, leaderCounts());
+    }
+
+    private List<String> successors(int shard, Map<String, Integer> counts) {
+        List<String> inSync = votersInSync(shard);
         return groupOf(shard).voters().stream()
-                .filter(node -> !unfitNodes.contains(node))
-                .sorted(Comparator.comparing((String node) -> !fit.contains(node))
+                .filter(node -> fitnessOf(node) != Fitness.UNFIT)
+                .sorted(Comparator.comparing(this::fitnessOf)
+                        .thenComparing(node -> !inSync.contains(node))
                         .thenComparing(node -> counts.getOrDefault(node, 0)))
                 .toList();
     }

@@ -19,8 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,9 +37,12 @@ public final class ClusterState {
     private final Roster roster;
     private final StatusExchange statusExchange = new StatusExchange();
     private final HealthExchange healthExchange = new HealthExchange();
-    private final Set<Member> unfitMembers = new HashSet<>();
+    private final SyncRequests syncRequests = new SyncRequests();
+    private final Map<Member, Fitness> fitnessOfOthers = new HashMap<>();
     private final Map<Member, Integer> beginSizes = new HashMap<>();
     private int memberCount;
+    private Fitness fitness = Fitness.FAST;
+    private Map<String, MemberReport.Health> healthByNode = Map.of();
 
     /** The id of all bootstraps that this node creates in one tick. */
     private @Nullable String newId;
@@ -97,15 +98,20 @@ public final class ClusterState {
     public void onMembers(List<Member> members) {
         memberCount = members.size();
         beginSizes.keySet().retainAll(members);
-        unfitMembers.retainAll(members);
+        fitnessOfOthers.keySet().retainAll(members);
+        syncRequests.onMembers(members);
         protocols.forEach(each -> each.onMembers(members));
         roster.onMembers(members);
         statusExchange.onMembers(members);
         healthExchange.onMembers(members);
     }
 
-    /** Takes the report of another node. */
-    public void onReport(byte[] bytes) throws BadMessageException {
+    /**
+     * Takes the report of another node.
+     *
+     * @return if that node asks for a sync, the action to run once the disk has made a fast one; otherwise null
+     */
+    public @Nullable Runnable onReport(byte[] bytes) throws BadMessageException {
         MemberReport report = MemberReport.decode(bytes);
         MemberReport.Changes changes = report.changes();
         if (changes == null) {
@@ -122,16 +128,22 @@ public final class ClusterState {
         }
         roster.onReport(report);
         healthExchange.onReport(report, hearsThisNode);
-        setUnfit(report.member(), report.isDraining());
+        fitnessOfOthers.put(report.member(), report.fitness());
+        return syncRequests.onReport(report.member(), report.disk());
     }
 
-    /** @param member this node or another */
-    void setUnfit(Member member, boolean isUnfit) {
-        if (isUnfit) {
-            unfitMembers.add(member);
-        } else {
-            unfitMembers.remove(member);
-        }
+    void setFitness(Fitness own) {
+        fitness = own;
+    }
+
+    /** Makes the next reports ask the other nodes for a sync. */
+    void requestSyncs() {
+        syncRequests.request();
+    }
+
+    /** As {@link ClusterHealth#stopProblem}, but counts only the nodes that have made a fast sync since {@link #requestSyncs}. */
+    String stopProblemAfterSyncs() {
+        return new HealthRules(self.name(), map, healthByNode).stopProblem(syncRequests::hasConfirmed);
     }
 
     /** Whether a report of the member has arrived since it joined. */
@@ -145,18 +157,19 @@ public final class ClusterState {
      * @param receiver the name of that node
      * @param version the {@link FormatVersion} that the receiver can read
      */
-    public byte[] report(String receiver, boolean isDraining, int version) {
+    public byte[] report(String receiver, int version) {
         List<MemberReport.ShardStatus> statuses =
                 protocols.stream().map(BootstrapProtocol::status).toList();
         return new MemberReport(
                         self,
                         List.of(),
-                        isDraining,
+                        fitness != Fitness.FAST,
                         beginSize,
                         zone,
                         roster.leaving(),
                         statusExchange.changesFor(receiver, statuses),
-                        healthExchange.own())
+                        healthExchange.own(),
+ syncRequests.reportFor(receiver, fitness))
                 .encode(version);
     }
 
@@ -200,12 +213,12 @@ public final class ClusterState {
         roster.onTick(nowMillis, replicaNodes);
         boolean mayMove = roster.hasQuorum() && protocols.stream().allMatch(BootstrapProtocol::mayChangeGroup);
         updatePlan(new PlanInput(roster.nodes(), groups, stopped, mayMove));
-        Map<String, MemberReport.Health> healthByNode =
+        healthByNode =
                 healthExchange.onTick(nowMillis, self.name(), replicas.values());
         Map<String, List<String>> lagging = new HashMap<>();
         healthByNode.forEach((node, each) -> lagging.put(node, each.laggingVoters()));
         map = new ClusterMap(
-                roster.nodes(), bootstraps, groups, plan, leaders, unfitNodes(), lagging, unconfirmedShards, rivals);
+                roster.nodes(), bootstraps, groups, plan, leaders, fitnessByNode(), lagging, unconfirmedShards, rivals);
         health = new HealthRules(self.name(), map, healthByNode).evaluate();
         return map;
     }
@@ -221,10 +234,11 @@ public final class ClusterState {
         return beginSizes.values().stream().reduce(beginSize, Math::max);
     }
 
-    private Set<String> unfitNodes() {
-        return Stream.concat(unfitMembers.stream(), roster.leaving().stream())
-                .map(Member::name)
-                .collect(Collectors.toUnmodifiableSet());
+    private Map<String, Fitness> fitnessByNode() {
+        Map<String, Fitness> byNode = new HashMap<>();
+        fitnessOfOthers.forEach((member, each) -> byNode.put(member.name(), each));
+        byNode.put(self.name(), fitness);
+        return byNode;
     }
 
     /** Replicas move only while a majority of the nodes is present: the missing ones may be healthy behind a partition. */

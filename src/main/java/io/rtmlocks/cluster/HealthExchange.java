@@ -34,15 +34,13 @@ final class HealthExchange {
     }
 
     /**
-     * A node whose release reports no health counts as ready. A node that is draining or has a disk problem never does.
+     * A node whose release reports no health counts as ready.
      *
      * @param hearsThisNode whether the report proves that its sender receives this node's reports. Only such a report keeps its sender's
      *     health from expiring
      */
     void onReport(MemberReport report, boolean hearsThisNode) {
-        Health reported = Objects.requireNonNullElse(report.health(), new Health(true, 0, List.of()));
-        Health health = new Health(
-                reported.isReady() && !report.isDraining(), reported.servedShards(), reported.laggingVoters());
+        Health health = Objects.requireNonNullElse(report.health(), new Health(true, 0, List.of()));
         if (hearsThisNode) {
             byMember.put(report.member(), new Received(health, tickMillis));
         } else {

@@ -5,6 +5,7 @@ import io.rtmlocks.cluster.MemberReport.Health;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Derives a {@link ClusterHealth} from the reports of one moment. Pure. */
@@ -22,18 +23,7 @@ final class HealthRules {
     }
 
     ClusterHealth evaluate() {
-        String problem = stopProblem();
-        return new ClusterHealth(mostServedShards(), isConfirmed(), problem.isEmpty() ? "" : problem + unfitOthers());
-    }
-
-    private String unfitOthers() {
-        List<String> unfit = map.unfitNodes().stream()
-                .filter(node -> !node.equals(self))
-                .sorted()
-                .toList();
-        return unfit.isEmpty()
-                ? ""
-                : "; " + unfit + " do not count, because they are leaving, or their disk is slow or full";
+        return new ClusterHealth(mostServedShards(), isConfirmed(), stopProblem(node -> true));
     }
 
     private int mostServedShards() {
@@ -50,20 +40,38 @@ final class HealthRules {
                 .allMatch(voters -> voters.contains(self) && byNode.keySet().containsAll(voters));
     }
 
-    private String stopProblem() {
+    /**
+     * Why the cluster cannot do without this node; empty if it can.
+     *
+     * @param hasSyncedFast a further condition for another node to count
+     */
+    String stopProblem(Predicate<String> hasSyncedFast) {
+        Predicate<String> counts = node -> map.fitnessOf(node) == Fitness.FAST && hasSyncedFast.test(node);
+        List<String> discounted = byNode.keySet().stream()
+                .filter(node -> !node.equals(self) && !counts.test(node))
+                .sorted()
+                .toList();
+        String problem = quorumProblem(discounted);
+        return problem.isEmpty() || discounted.isEmpty()
+                ? problem
+                : problem + "; " + discounted + " do not count, because they are leaving, or their disk is slow or full";
+    }
+
+    private String quorumProblem(List<String> discounted) {
         if (map.groups().isEmpty()) {
             return ClusterHealth.UNKNOWN.stopProblem();
         }
         Set<String> readyOthers = byNode.entrySet().stream()
                 .filter(each -> !each.getKey().equals(self) && each.getValue().isReady())
                 .map(Map.Entry::getKey)
+                .filter(node -> !discounted.contains(node))
                 .collect(Collectors.toSet());
         if (readyOthers.size() <= map.nodes().size() / 2) {
             return "only " + readyOthers.size() + " of " + map.nodes().size()
                     + " nodes would be ready without this one, which is no quorum";
         }
         List<Integer> endangered = map.groups().keySet().stream()
-                .filter(shard -> map.fitVoters(shard).stream()
+                .filter(shard -> map.votersInSync(shard).stream()
                                 .filter(readyOthers::contains)
                                 .count()
                         <= map.groupOf(shard).voters().size() / 2)

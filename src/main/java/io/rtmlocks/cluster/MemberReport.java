@@ -15,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * The state of a member, which it sends periodically to each other one.
  *
  * @param shardStatuses always empty; components are encoded by position, so it cannot be removed
- * @param isDraining whether the member transfers its leadership, because it is about to stop or its disk is full or slow
+ * @param isDraining whether the member is not {@link Fitness#FAST}, for formats before 20
  * @param beginSize the number of nodes needed to form a new cluster, or 0 if the member only joins
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are being removed
  * @param changes the shards whose status on the member has changed; null only in a format before 15
  * @param health what the other members need for their health checks; null in a format before 17
+ * @param disk null in a format before 20
  */
 record MemberReport(
         Member member,
@@ -30,7 +31,8 @@ record MemberReport(
         String zone,
         List<Member> leaving,
         @Since(15) @Nullable Changes changes,
-        @Since(17) @Nullable Health health) {
+        @Since(17) @Nullable Health health,
+        @Since(20) @Nullable Disk disk) {
 
     private static final BinaryCodec<MemberReport> CODEC = BinaryCodecs.of(MemberReport.class);
     private static final int KIND = 6;
@@ -39,6 +41,17 @@ record MemberReport(
         shardStatuses = List.copyOf(shardStatuses);
         leaving = List.copyOf(leaving);
     }
+
+    Fitness fitness() {
+        if (disk != null) {
+            return disk.fitness;
+        }
+        return isDraining ? Fitness.UNFIT : Fitness.FAST;
+    }
+
+    /** The member's fitness, and its part in the {@link SyncRequests}. */
+    @Since(20)
+    record Disk(Fitness fitness, long syncRequest, long confirmedRequest) {}
 
     /**
      * What the other members need for their health checks, see {@link ClusterHealth}.

@@ -3,6 +3,7 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterMap;
+import io.rtmlocks.cluster.Fitness;
 import io.rtmlocks.cluster.MemberSource;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.node.admin.AdminNode;
@@ -37,7 +38,7 @@ final class ClusterTasks {
     private final Cluster cluster;
     private final LeaderBalancer leaderBalancer;
     private Future<Void> hosting = Future.succeededFuture();
-    private boolean wasUnfit;
+    private Fitness fitness = Fitness.FAST;
 
     ClusterTasks(MemberParts node, MemberSource membership) {
         this.node = node;
@@ -50,8 +51,14 @@ final class ClusterTasks {
                 node.storedBootstraps(),
                 node.shards()::replicas,
                 node.earlierGrants()::trustedMillis,
+                this::syncsFast,
                 this::onBootstrap);
         this.leaderBalancer = new LeaderBalancer(node, cluster);
+    }
+
+    private Future<Boolean> syncsFast() {
+        MemberStorage data = node.data();
+        return data == null ? Future.succeededFuture(true) : data.syncsFast();
     }
 
     /** The nodes of the cluster, as its operators see them. */
@@ -174,23 +181,23 @@ final class ClusterTasks {
         leaderBalancer.rebalance().onFailure(FailureScope.TASK::report);
     }
 
-    /** Tells the cluster about the disk. Once this node counts as unfit, transfers leadership without waiting for the next round. */
+    /** Tells the cluster about the disk. If this node has become less fit, transfers leadership without waiting for the next round. */
     private void checkDisk() {
         DiskState state = DiskState.of(node.data());
-        cluster.setDiskFit(state == DiskState.GOOD);
+        cluster.setDiskFitness(state.fitness);
         leaderBalancer.onDisk(state);
-        boolean isUnfit = cluster.map().unfitNodes().contains(node.self().name());
-        if (isUnfit && !wasUnfit) {
+        Fitness previous = fitness;
+        fitness = cluster.map().fitnessOf(node.self().name());
+        if (fitness.compareTo(previous) > 0) {
             rebalance();
         }
-        wasUnfit = isUnfit;
     }
 
-    /** A disk that takes seconds for each sync counts as stalled only if another node is fit to take over. */
+    /** A disk that takes seconds for each sync counts as stalled only if a fast node can take over. */
     DiskState diskState() {
         MemberStorage data = node.data();
         DiskState state = DiskState.of(data);
-        boolean isShared = data != null && data.isSlow() && cluster.map().areAllNodesUnfit();
+        boolean isShared = data != null && data.speed().isSlow() && cluster.map().lacksFastNode();
         return state == DiskState.STALLED && isShared ? DiskState.SLOW : state;
     }
 

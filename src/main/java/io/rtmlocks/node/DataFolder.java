@@ -213,8 +213,13 @@ final class DataFolder extends VerticleBase implements MemberStorage {
     }
 
     @Override
-    public boolean isSlow() {
-        return listener.speed.isSlow();
+    public DiskSpeed speed() {
+        return listener.speed;
+    }
+
+    @Override
+    public Future<Boolean> syncsFast() {
+        return listener.speed.syncsFast(nodeStorage);
     }
 
     @Override

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import io.rtmlocks.shard.storage.LogUnavailableException;
+import io.rtmlocks.shard.storage.ShardStorage;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,6 +18,10 @@ final class DiskSpeed {
     /** A throttled disk is fast in bursts, so it counts as slow for this much longer. */
     static final long RECOVERY_MILLIS = 10_000;
 
+    /** A stalled disk that has finished no sync for this long may never finish one, so even a slow disk serves better. */
+    static final long HUNG_MILLIS = 10_000;
+
+    private static final int TEST_RECORD_KEY = 2;
     private static final int SAMPLES = 5;
     private static final long SAMPLE_MILLIS_MAX = 3 * SLOW_MILLIS;
 
@@ -21,15 +29,18 @@ final class DiskSpeed {
     private final long[] samples = new long[SAMPLES];
     private int next;
     private long sumMillis;
+    private long syncedAtMillis;
     private long slowUntilMillis = Long.MIN_VALUE;
 
     DiskSpeed(LongSupplier monotonicMillis) {
         this.monotonicMillis = monotonicMillis;
+        this.syncedAtMillis = monotonicMillis.getAsLong();
     }
 
     synchronized void onSync(long millis) {
+        syncedAtMillis = monotonicMillis.getAsLong();
         if (areSamplesSlow()) {
-            slowUntilMillis = monotonicMillis.getAsLong() + RECOVERY_MILLIS;
+            slowUntilMillis = syncedAtMillis + RECOVERY_MILLIS;
         }
         long sample = Math.min(millis, SAMPLE_MILLIS_MAX);
         sumMillis += sample - samples[next];
@@ -39,6 +50,26 @@ final class DiskSpeed {
 
     synchronized boolean isSlow() {
         return areSamplesSlow() || monotonicMillis.getAsLong() < slowUntilMillis;
+    }
+
+    synchronized boolean isSyncOverdue() {
+        return monotonicMillis.getAsLong() - syncedAtMillis >= HUNG_MILLIS;
+    }
+
+    /** Writes an empty record to the node's own part of the log, and tells on the log's thread whether its sync was fast. */
+    Future<Boolean> syncsFast(ShardStorage nodeStorage) {
+        try {
+            nodeStorage.saveState(TEST_RECORD_KEY, new byte[0]);
+        } catch (LogUnavailableException e) {
+            return Future.succeededFuture(false);
+        }
+        Promise<Boolean> isFast = Promise.promise();
+        nodeStorage.whenDurable(() -> isFast.complete(latestSample() < SLOW_MILLIS));
+        return isFast.future();
+    }
+
+    private synchronized long latestSample() {
+        return samples[Math.floorMod(next - 1, SAMPLES)];
     }
 
     private boolean areSamplesSlow() {

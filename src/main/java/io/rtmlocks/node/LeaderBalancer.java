@@ -10,8 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Spreads the leadership of shards evenly over the {@linkplain ClusterMap#fitVoters fit} replicas, and gives it up while this node is
- * unfit. Can be called on any context.
+ * Makes the {@linkplain ClusterMap#leaderTransfers transfers of leadership} that are due from this node. Can be called on any context.
  */
 final class LeaderBalancer {
 
@@ -24,14 +23,10 @@ final class LeaderBalancer {
     /** Nodes notice the slowness of shared storage at different times. The first must not hand its shards to one that is just as slow. */
     private static final int SLOW_DISK_WAIT_MILLIS = 5_000;
 
-    /** A disk that is stalled for this long may never finish, so even a slow majority serves better. */
-    private static final int HUNG_DISK_MILLIS = 10_000;
-
     private final MemberParts node;
     private final Cluster cluster;
     private volatile DiskState disk = DiskState.GOOD;
     private volatile long diskGoodAtMillis;
-    private volatile long diskChangedAtMillis;
 
     LeaderBalancer(MemberParts node, Cluster cluster) {
         this.node = node;
@@ -40,9 +35,6 @@ final class LeaderBalancer {
     }
 
     void onDisk(DiskState state) {
-        if (state != disk) {
-            diskChangedAtMillis = node.clocks().monotonicMillis();
-        }
         disk = state;
         if (state == DiskState.GOOD) {
             diskGoodAtMillis = node.clocks().monotonicMillis();
@@ -90,19 +82,9 @@ final class LeaderBalancer {
             return cluster.map().successors(shard);
         }
         String next = transfers.get(shard);
-        return next == null || staysDespiteDisk(shard) ? List.of() : List.of(next);
-    }
-
-    /** Without a fit majority, each commit waits for a slow disk whoever leads, and an election would only put locks at risk. */
-    private boolean staysDespiteDisk(int shard) {
-        long unchangedMillis = node.clocks().monotonicMillis() - diskChangedAtMillis;
-        if (disk != DiskState.SLOW && (disk != DiskState.STALLED || unchangedMillis >= HUNG_DISK_MILLIS)) {
-            return false;
-        }
-        ClusterMap map = cluster.map();
-        boolean isTooEarly =
-                disk == DiskState.SLOW && node.clocks().monotonicMillis() - diskGoodAtMillis < SLOW_DISK_WAIT_MILLIS;
-        return isTooEarly
-                || map.fitVoters(shard).size() <= map.groupOf(shard).voters().size() / 2;
+        boolean isTooEarly = disk == DiskState.SLOW
+                && !cluster.map().isLeaving(node.self().name())
+                && node.clocks().monotonicMillis() - diskGoodAtMillis < SLOW_DISK_WAIT_MILLIS;
+        return next == null || isTooEarly ? List.of() : List.of(next);
     }
 }

@@ -18,8 +18,10 @@ interface MemberStorage {
     /** Whether the disk hangs or takes seconds for each call, or has only just recovered from that. */
     boolean isStalled();
 
-    /** See {@link DiskSpeed}. */
-    boolean isSlow();
+    DiskSpeed speed();
+
+    /** See {@link DiskSpeed#syncsFast}. */
+    Future<Boolean> syncsFast();
 
     boolean isFull();
 }

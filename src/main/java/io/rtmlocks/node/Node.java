@@ -80,6 +80,7 @@ public final class Node {
                 .monitorAlso(parts.threads().gatewayVertx())
                 .limitConnectionsWith(
                         each -> HttpRequestGate.install(each, parts.gateways().buffers(), ConnectionGuard.NONE))
+                .checkStopWith(service::checkStop)
                 .refreshMetricsWith(gauges::refresh)
                 .administerWith(admin);
     }

@@ -86,6 +86,13 @@ final class ServiceMonitor {
                 : lasting(Condition.UNRESPONSIVE, "an event loop is blocked", forMillis);
     }
 
+    /** Why the service would be interrupted if the node stopped now; empty if it may stop. Completes on any context. */
+    Future<String> checkStop() {
+        return cluster == null
+                ? Future.succeededFuture(ClusterHealth.SINGLE_NODE.stopProblem())
+                : cluster.cluster().checkStop();
+    }
+
     private ServiceState lasting(Condition condition, String reason, long forMillis) {
         ClusterHealth health =
                 cluster == null ? ClusterHealth.SINGLE_NODE : cluster.cluster().health();

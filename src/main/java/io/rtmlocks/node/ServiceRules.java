@@ -183,7 +183,7 @@ final class ServiceRules {
                             + " began separate clusters, so this one has stopped serving, and its data is kept. To join the other cluster,"
                             + " set cluster.size, and restart this node with an empty data folder");
         }
-        if (node.disk == DiskState.STALLED) {
+        if (node.disk == DiskState.STALLED || node.disk == DiskState.HUNG) {
             reasons.put(Condition.DISK_STALLED, "the disk with data.dir is not responding");
         }
         if (!node.stoppedShards.isEmpty()) {

@@ -170,7 +170,7 @@ class ClusterStateTest {
         nodes.values().forEach(node -> node.onMembers(presentMembers()));
         for (ClusterState from : nodes.values()) {
             for (ClusterState to : nodes.values()) {
-                byte[] report = from.report(member(to).name(), false, FormatVersion.CURRENT);
+                byte[] report = from.report(member(to).name(), FormatVersion.CURRENT);
                 if (random.nextDouble() >= lossProbability) {
                     deliver(report, to);
                 }

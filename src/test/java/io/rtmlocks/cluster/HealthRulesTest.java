@@ -11,13 +11,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Five nodes. Shard 0 is on a, b and c, and led by a; shard 1 is on c, d and e, and led by e. */
 class HealthRulesTest {
 
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
 
-    private Set<String> unfit = Set.of();
+    private Map<String, Fitness> fitness = Map.of();
     private final Map<String, Health> reports = new TreeMap<>(NODES.stream()
             .collect(Collectors.toMap(name -> name, name -> new Health(true, 2, List.of()))));
 
@@ -34,7 +36,7 @@ class HealthRulesTest {
                         new ReplicaGroup(1, NODES.subList(2, 5), List.of()))),
                 new TreeMap<>(),
                 new TreeMap<>(Map.of(0, "a", 1, "e")),
-                unfit,
+                fitness,
                 reports.keySet().stream()
                         .collect(Collectors.toMap(
                                 name -> name, name -> reports.get(name).laggingVoters())),
@@ -69,9 +71,10 @@ class HealthRulesTest {
         assertThat(healthOf("c").stopProblem()).startsWith("shards [0] would have no quorum");
     }
 
-    @Test
-    void nodeIsUnfit_theRestOfItsGroupMustNotStop_butItCanBecomeReady() {
-        unfit = Set.of("b");
+    @ParameterizedTest
+    @EnumSource(names = {"SLOW", "UNFIT"})
+    void nodeIsNotFast_theRestOfItsGroupMustNotStop_butItCanBecomeReady(Fitness ofNode) {
+        fitness = Map.of("b", ofNode);
 
         assertThat(stoppable()).containsExactly("b", "d", "e");
         assertThat(confirmed()).isEqualTo(NODES);

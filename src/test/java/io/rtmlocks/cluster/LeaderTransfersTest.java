@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static io.rtmlocks.cluster.Fitness.SLOW;
+import static io.rtmlocks.cluster.Fitness.UNFIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.shard.log.ReplicaGroup;
@@ -17,10 +19,10 @@ class LeaderTransfersTest {
 
     /** Node b leads all three shards. */
     private static ClusterMap mapWithout(String missingNode) {
-        return map(missingNode, Set.of(), List.of());
+        return map(missingNode, Map.of(), List.of());
     }
 
-    private static ClusterMap map(String missingNode, Set<String> unfit, List<String> lagging) {
+    private static ClusterMap map(String missingNode, Map<String, Fitness> fitness, List<String> lagging) {
         SortedMap<Integer, ReplicaGroup> groups = new TreeMap<>();
         SortedMap<Integer, String> leaders = new TreeMap<>();
         for (int shard = 0; shard < 3; shard++) {
@@ -31,7 +33,7 @@ class LeaderTransfersTest {
                 .map(name -> new ClusterMap.ClusterNode(name, "", !name.equals(missingNode), false, false))
                 .toList();
         return new ClusterMap(
-                nodes, Map.of(), groups, new TreeMap<>(), leaders, unfit, Map.of("b", lagging), Set.of(), Map.of());
+                nodes, Map.of(), groups, new TreeMap<>(), leaders, fitness, Map.of("b", lagging), Set.of(), Map.of());
     }
 
     @Test
@@ -40,14 +42,30 @@ class LeaderTransfersTest {
     }
 
     @Test
-    void voterLagsOrIsUnfit_itIsOfferedNothing() {
-        assertThat(map("", Set.of(), List.of("a")).leaderTransfers().values()).containsExactly("c");
-        assertThat(map("", Set.of("a"), List.of()).leaderTransfers().values()).containsExactly("c");
+    void voterLagsOrIsSlow_itIsOfferedNothing() {
+        assertThat(map("", Map.of(), List.of("a")).leaderTransfers().values()).containsExactly("c");
+        assertThat(map("", Map.of("a", SLOW), List.of()).leaderTransfers().values()).containsExactly("c");
     }
 
     @Test
     void leaderDrains_aLaggingVoterIsTheLastResort() {
-        assertThat(map("", Set.of("b"), List.of("a")).successors(0)).containsExactly("c", "a");
+        assertThat(map("", Map.of("b", UNFIT), List.of("a")).successors(0)).containsExactly("c", "a");
+    }
+
+    @Test
+    void leaderIsUnfit_aSlowVoterIsTheLastResort() {
+        ClusterMap oneIsFast = map("", Map.of("b", UNFIT, "a", SLOW), List.of());
+        assertThat(oneIsFast.successors(0)).containsExactly("c", "a");
+        assertThat(oneIsFast.leaderTransfers().values()).containsExactly("c", "c", "c");
+
+        ClusterMap bothAreSlow = map("", Map.of("b", UNFIT, "a", SLOW, "c", SLOW), List.of());
+        assertThat(bothAreSlow.leaderTransfers().values()).containsExactly("a", "c", "a");
+    }
+
+    @Test
+    void leaderIsSlow_itHandsOverOnlyToAFastQuorum() {
+        assertThat(map("", Map.of("b", SLOW), List.of()).leaderTransfers()).hasSize(3);
+        assertThat(map("", Map.of("b", SLOW, "a", SLOW), List.of()).leaderTransfers()).isEmpty();
     }
 
     @Test
@@ -57,6 +75,6 @@ class LeaderTransfersTest {
 
     @Test
     void nodeIsDown_unfitLeaderHandsOverToOneThatIsUp() {
-        assertThat(map("a", Set.of("b"), List.of()).leaderTransfers().values()).containsExactly("c", "c", "c");
+        assertThat(map("a", Map.of("b", UNFIT), List.of()).leaderTransfers().values()).containsExactly("c", "c", "c");
     }
 }

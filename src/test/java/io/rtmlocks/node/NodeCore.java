@@ -72,6 +72,10 @@ public final class NodeCore implements AdminNode {
         return service.state();
     }
 
+    public Future<String> checkStop() {
+        return service.checkStop();
+    }
+
     @Override
     public Future<Void> drain() {
         service.onDrain();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.storage.ShardStorage;
 import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.shard.storage.StorageListener.StorageStatus;
 import io.rtmlocks.sim.runtime.SimulatedDataFolder;
@@ -28,6 +29,7 @@ final class SimulatedStorage implements MemberStorage, ReplicaRecovery.Backups {
     private final ReplicaRecovery recovery;
     private final String node;
     private final DiskSpeed speed;
+    private final ShardStorage nodeStorage;
 
     SimulatedStorage(SimulatedDataFolder folder, Member self, int shards, NodeClocks clocks) {
         this.folder = folder;
@@ -37,7 +39,8 @@ final class SimulatedStorage implements MemberStorage, ReplicaRecovery.Backups {
         for (int shard = 0; shard < shards; shard++) {
             replicas.put(shard, folder.openReplica(shard));
         }
-        recovery = new ReplicaRecovery(this, self, folder.log().shard(NodeState.STORAGE, Runnable::run), replicas);
+        nodeStorage = folder.log().shard(NodeState.STORAGE, Runnable::run);
+        recovery = new ReplicaRecovery(this, self, nodeStorage, replicas);
     }
 
     @Override
@@ -53,12 +56,17 @@ final class SimulatedStorage implements MemberStorage, ReplicaRecovery.Backups {
 
     @Override
     public boolean isStalled() {
-        return folder.isHung() || folder.log().status() == StorageStatus.STALLED;
+        return folder.isStalled() || folder.log().status() == StorageStatus.STALLED;
     }
 
     @Override
-    public boolean isSlow() {
-        return speed.isSlow();
+    public DiskSpeed speed() {
+        return speed;
+    }
+
+    @Override
+    public Future<Boolean> syncsFast() {
+        return speed.syncsFast(nodeStorage);
     }
 
     @Override

@@ -68,6 +68,7 @@ public final class ManagementVerticle extends VerticleBase {
     private Handler<HttpServerRequest> adminHandler = this::onManagementRequest;
     private Handler<HttpConnection> connectionHandler = connection -> {};
     private Supplier<Future<?>> refreshMetrics = Future::succeededFuture;
+    private Supplier<Future<String>> stopCheck = () -> Future.succeededFuture(state().stopProblem());
     private Future<JvmGcMetrics> processMetrics = Future.failedFuture("not started");
     private volatile long stuckMillis;
     private boolean hasBeenReady;
@@ -94,6 +95,12 @@ public final class ManagementVerticle extends VerticleBase {
         this.configuredPort = port;
         this.service = service;
         this.metrics = metrics;
+    }
+
+    /** @param check finds out why the node must not stop, or yields an empty text. By default, the {@link ServiceState} answers */
+    public ManagementVerticle checkStopWith(Supplier<Future<String>> check) {
+        stopCheck = check;
+        return this;
     }
 
     /** @param handler gets {@code /admin} and all paths below it, on the context of this verticle. Set it before the deployment */
@@ -221,7 +228,10 @@ public final class ManagementVerticle extends VerticleBase {
     }
 
     private void respondStoppable(HttpServerRequest request) {
-        String problem = state().stopProblem();
+        stopCheck.get().onSuccess(problem -> context.runOnContext(v -> respondStoppable(request, problem)));
+    }
+
+    private void respondStoppable(HttpServerRequest request, String problem) {
         if (problem.isEmpty()) {
             respond(request, 200, "stoppable", "");
         } else {

@@ -40,6 +40,7 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
     private final DurableLog log;
     private final List<Runnable> pendingTasks = new ArrayList<>();
     private LongConsumer onSync = millis -> {};
+    private int stalledProbes;
     private long commitsUntilMillis;
     private long backgroundsUntilMillis;
 
@@ -98,6 +99,7 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
     public void onSync(LongConsumer receiver) {
         onSync = receiver;
         process.every(PROBE_MILLIS, () -> {
+            stalledProbes = process.diskLatencyMillis() > 2 * DurableLog.CHECK_INTERVAL_MILLIS ? stalledProbes + 1 : 0;
             if (pendingTasks.isEmpty()) {
                 long millis = process.diskLatencyMillis();
                 process.after(millis, () -> receiver.accept(millis));
@@ -105,9 +107,9 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
         });
     }
 
-    /** The log cannot notice that, because a simulated task waits before its calls, and not in them. */
-    public boolean isHung() {
-        return process.diskLatencyMillis() >= 60_000;
+    /** Whether calls have taken over a second for a while. The log cannot notice that, because a simulated task waits before its calls. */
+    public boolean isStalled() {
+        return stalledProbes > 2;
     }
 
     public Disk disk() {
@@ -162,8 +164,8 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
         long millis = durationMillis();
         commitsUntilMillis = Math.max(commitsUntilMillis, process.monotonicMillis()) + millis;
         runAt(commitsUntilMillis, () -> {
-            task.run();
             onSync.accept(millis);
+            task.run();
         });
     }
 

@@ -67,7 +67,7 @@ class IdleTrafficTest {
             for (int from = 0; from < size; from++) {
                 for (int to = 0; to < size; to++) {
                     if (to != from) {
-                        report = nodes.get(from).report(members.get(to).name(), false, FormatVersion.CURRENT);
+                        report = nodes.get(from).report(members.get(to).name(), FormatVersion.CURRENT);
                         nodes.get(to).onReport(report);
                     }
                 }

@@ -84,7 +84,11 @@ class SlowDiskSimulationTest {
         }
 
         List<Integer> stoppable() {
-            return nodesWhere(state -> state.stopProblem().isEmpty());
+            return IntStream.range(0, NODES).filter(this::isStoppable).boxed().toList();
+        }
+
+        boolean isStoppable(int node) {
+            return cluster.resultOf(cluster.node(node).core().checkStop()).isEmpty();
         }
 
         Collection<String> leaders() {
@@ -108,15 +112,27 @@ class SlowDiskSimulationTest {
             Service service = new Service(random);
             int syncMillis = Latencies.anyMillis(random, 10_000);
             service.slowDown(syncMillis, 0);
-            service.workFor(15_000 + 2L * syncMillis);
+            service.workFor(Latencies.anyMillis(random, 40_000) - 1);
 
-            int node = service.stoppable().contains(1) ? 1 : 0;
+            int node = service.isStoppable(1) ? 1 : 0;
             service.cluster.drain(node);
             service.cluster.stop(node);
             service.workFor(15_000);
 
             assertThat(service.losses).as("with syncs of %d ms", syncMillis).isEmpty();
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, true", "300, false", "3000, false", "3600000, false"})
+    void idleDiskHasJustBecomeSlow_anotherNodeMayStopOnlyIfItIsStillFastEnough(int syncMillis, boolean mayStop) {
+        Service service = new Service(new SplittableRandom(0));
+        service.cluster.await("stoppable nodes", () -> service.stoppable().size() == NODES);
+
+        service.slowDown(syncMillis, 0);
+
+        assertThat(service.isStoppable(1)).isEqualTo(mayStop);
+        assertThat(service.isStoppable(0)).isTrue();
     }
 
     @Test
@@ -140,10 +156,13 @@ class SlowDiskSimulationTest {
         assertThat(service.losses).isEmpty();
     }
 
-    @Test
-    void oneDiskHangs_andAnotherIsSlow_theHungNodeHandsOver() {
+    @ParameterizedTest
+    @CsvSource({"0, 400, 0", "0, 400, 400", "400, 400, 400"})
+    void diskHangs_andOthersAreSlow_itsNodeSaysSo_andHandsOver(int ownMillis, int secondMillis, int thirdMillis) {
         Service service = new Service(new SplittableRandom(0));
-        service.slowDown(400, 1);
+        service.slowDown(ownMillis, 0);
+        service.slowDown(secondMillis, 1);
+        service.slowDown(thirdMillis, 2);
         service.workFor(15_000);
         assertThat(service.leaders()).contains("n0");
 
@@ -151,6 +170,22 @@ class SlowDiskSimulationTest {
         service.workFor(30_000);
 
         assertThat(service.leaders()).hasSize(3).doesNotContain("n0");
+        assertThat(service.nodesWhere(state -> state.has(ServiceState.Condition.DISK_STALLED)))
+                .containsExactly(0);
+    }
+
+    @Test
+    void nodeDrains_andBothOtherDisksAreSlow_itHandsOver() {
+        Service service = new Service(new SplittableRandom(0));
+        service.slowDown(400, 1, 2);
+        service.workFor(15_000);
+        assertThat(service.cluster.shardsLedBy(0)).isNotEmpty();
+
+        service.cluster.drain(0);
+
+        assertThat(service.cluster.shardsLedBy(0)).isEmpty();
+        service.workFor(15_000);
+        assertThat(service.losses).isEmpty();
     }
 
     @ParameterizedTest

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cluster;
+
+import io.rtmlocks.lock.version.Since;
+
+/** How far the shards can rely on a node. The constants are ordered from best to worst. */
+@Since(20)
+public enum Fitness {
+    /** Only such a node is offered shards for balance, and counts when another node wants to stop. */
+    FAST,
+    /** Its disk is slow. It takes over only from an unfit leader. */
+    SLOW,
+    /** It drains or is being removed, or its disk is full or hangs. */
+    UNFIT
+}
