@@ -90,6 +90,26 @@ class SessionShardsInClusterTest {
                         .toList());
     }
 
+    /** The node may hear that the session has moved before it reaches the second leader, and then drops the request. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void requestOfACutOffNodeForAnotherLeader_isListedIfItTookEffect(int leader) {
+        TestClient first = cluster.login(2, "late");
+        acquire(first, cluster.shardsLedBy(0).get(0));
+        String channel = channelOf(cluster.shardsLedBy(leader).get(0));
+        cluster.isolate(2, FAILOVER_MILLIS + 1_000);
+        first.send(first.request("acquireLock", "channel", channel, "lockName", "l", "create", true, "retry", true));
+        cluster.runFor(FAILOVER_MILLIS);
+        TestClient second = cluster.resume(0, first);
+        cluster.runFor(FAILOVER_MILLIS);
+
+        TestClient third = cluster.resume(1, second);
+
+        cluster.runFor(FAILOVER_MILLIS);
+        assertThat(third.loginReply.getJsonArray("held"))
+                .hasSameSizeAs(cluster.admin(0, HttpMethod.GET, "locks").getJsonArray("locks"));
+    }
+
     @Test
     void lockThatAnAbandonedLoginGotInAVacatedShard_isListedAtTheNextLogin() {
         TestClient first = cluster.login(2, "late");
@@ -123,9 +143,14 @@ class SessionShardsInClusterTest {
         cluster.runFor(FAILOVER_MILLIS);
         cluster.resume(1, first);
         assertThat(second.closeCode()).isEqualTo(4409);
-        cluster.settle();
 
-        assertThat(cluster.resume(node, second).loginReply.getJsonArray("held")).hasSize(2);
+        TestClient third = cluster.resume(node, second);
+        if (third.loginReply.containsKey("partial")) {
+            // The node that was cut off has yet to find some leaders again.
+            assertThat(third.closeCode()).isEqualTo(1013);
+            third = cluster.resume(node, third);
+        }
+        assertThat(third.loginReply.getJsonArray("held")).hasSize(2);
     }
 
     @Test
