@@ -22,8 +22,10 @@ info:
 
     The same port serves the health checks, without a token. The body of `/health/ready` and `/health/serving` has the node's `status`, the
     `reason` for it, and a list of `problems`, the worst first. Each problem has a `condition`, a `reason`, and in `forMs` how long it has
-    lasted. It has `remainingMs` if it ends by itself at a known time. On the client port, the body has only the `status`. `/health/stoppable` makes the
-    other nodes sync their disks, and waits up to 1.5 s for that. The rest of what it knows about them can be 2 s old.
+    lasted. It has `remainingMs` if it ends by itself at a known time. On the client port, the body has only the `status`.
+
+    Before `/health/stoppable` passes, the other nodes sync their disks, for which it waits up to 1.5 s. The rest of what it knows about
+    them can be 2 s old.
 
     When some shards are down, `/health/ready` fails on every node. The running nodes still pass `/health/serving`, so the load balancer
     keeps sending them clients, who can use the remaining shards.
@@ -480,7 +482,7 @@ components:
         answers: { type: boolean }
         ready: { type: boolean, description: "As /health/ready answers. The node may still grant no locks: see `status`." }
         serving: { type: boolean, description: "Whether a load balancer should send clients to the node, as /health/serving answers." }
-        stoppable: { type: boolean, description: "Whether every shard goes on if the node stops now, as /health/stoppable answers." }
+        stoppable: { type: boolean, description: "Whether every shard goes on if the node stops now, as /health/stoppable answers, but without a fresh sync." }
         whyNeeded: { type: string, description: "Why the node is not stoppable; empty if it is." }
         status: { type: string, enum: [ready, limited, not ready], description: As in /health/ready. Omitted if the node does not answer. }
         problems:

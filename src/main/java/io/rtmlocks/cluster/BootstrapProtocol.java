@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two clusters that began separately can meet, for example once a name in {@code cluster.members} has all its addresses. If the table
  * replaces neither bootstrap, the one with fewer nodes, or else the later one, is <em>suspended</em>: its replicas keep their data, but do
- * not serve. That lasts even if the other cluster disappears again, because its clients may still own locks.
+ * not serve. That outlasts a restart, a recovery and the disappearance of the other cluster, whose clients may still own locks.
  *
  * <p>Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
  *
@@ -90,7 +90,7 @@ final class BootstrapProtocol {
         private boolean isRestoring;
         private boolean isCopyOutdated;
         private boolean hasHeardOthers;
-        private @Nullable String rival;
+        private String rival = "";
         private long restoringSinceMillis = NEVER;
         private long quorumLostSinceMillis = NEVER;
 
@@ -135,6 +135,7 @@ final class BootstrapProtocol {
             adoption = new Adoption(known.bootstrap());
             adoption.isRestoring = known.isVoter();
             adoption.group = known.group();
+            adoption.rival = known.rival();
         }
     }
 
@@ -271,8 +272,7 @@ final class BootstrapProtocol {
         }
     }
 
-    /** The node of another cluster because of which this node must not serve the shard, or null. */
-    @Nullable
+    /** The node of another cluster because of which this node must not serve the shard; empty for none. */
     String rivalNode() {
         return adoption.rival;
     }
@@ -280,7 +280,7 @@ final class BootstrapProtocol {
     /** A suspension ends if the rival joins this cluster, or if the rest of this cluster was never outranked and goes on serving. */
     private void updateRival(ShardBootstrap own) {
         if (!isLeaderless(own)) {
-            adoption.rival = null;
+            adoption.rival = "";
         }
         for (Member member : members) {
             ShardStatus status = statusByMember.get(member);
@@ -289,7 +289,7 @@ final class BootstrapProtocol {
                 continue;
             }
             if (own.equals(other) && member.name().equals(adoption.rival)) {
-                adoption.rival = null;
+                adoption.rival = "";
             } else if (status.term() > 0 && haveAllReported() && outranks(other, own)) {
                 adoption.rival = member.name();
             }
@@ -306,7 +306,10 @@ final class BootstrapProtocol {
     }
 
     private void adopt(@Nullable ShardBootstrap next) {
+        boolean isRecovery = next != null && adoption.bootstrap != null && next.supersedes(adoption.bootstrap);
+        String rival = isRecovery ? adoption.rival : "";
         adoption = new Adoption(next);
+        adoption.rival = rival;
         lastBootstrap = next == null ? lastBootstrap : next;
         if (next != null && next.isRecoveredBy(self)) {
             adoption.isCopyOutdated = votersIn(next).findAny().isPresent();

@@ -85,7 +85,7 @@ public record ClusterMap(
             boolean isConfirmed = !unconfirmedShards.contains(shard);
             // An only voter must keep the learners in its log, because they show that the cluster has other nodes.
             boolean mayChange = isConfirmed || groupOf(shard).voters().size() > 1;
-            replica.setSuspended(rivals.containsKey(shard));
+            replica.setRival(rivals.getOrDefault(shard, ""));
             replica.setMayServeAlone(isConfirmed);
             replica.onPlan(groupOf(shard), mayChange ? nextNodesOf(shard) : Set.of(), leaders.containsKey(shard));
         }

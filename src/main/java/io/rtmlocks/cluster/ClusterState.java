@@ -169,7 +169,7 @@ public final class ClusterState {
                         roster.leaving(),
                         statusExchange.changesFor(receiver, statuses),
                         healthExchange.own(),
- syncRequests.reportFor(receiver, fitness))
+                        syncRequests.reportFor(receiver, fitness))
                 .encode(version);
     }
 
@@ -201,7 +201,7 @@ public final class ClusterState {
                 unconfirmedShards.add(shard);
             }
             String rival = protocol.rivalNode();
-            if (rival != null) {
+            if (!rival.isEmpty()) {
                 rivals.put(shard, rival);
             }
             Member leader = protocol.leader();
@@ -213,8 +213,7 @@ public final class ClusterState {
         roster.onTick(nowMillis, replicaNodes);
         boolean mayMove = roster.hasQuorum() && protocols.stream().allMatch(BootstrapProtocol::mayChangeGroup);
         updatePlan(new PlanInput(roster.nodes(), groups, stopped, mayMove));
-        healthByNode =
-                healthExchange.onTick(nowMillis, self.name(), replicas.values());
+        healthByNode = healthExchange.onTick(nowMillis, self.name(), replicas.values());
         Map<String, List<String>> lagging = new HashMap<>();
         healthByNode.forEach((node, each) -> lagging.put(node, each.laggingVoters()));
         map = new ClusterMap(

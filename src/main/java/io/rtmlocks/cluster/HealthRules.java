@@ -54,7 +54,8 @@ final class HealthRules {
         String problem = quorumProblem(discounted);
         return problem.isEmpty() || discounted.isEmpty()
                 ? problem
-                : problem + "; " + discounted + " do not count, because they are leaving, or their disk is slow or full";
+                : problem + "; " + discounted
+                        + " do not count, because they are leaving, or their disk is slow or full";
     }
 
     private String quorumProblem(List<String> discounted) {

@@ -41,8 +41,9 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
      *
      * @param isVoter whether the disk also has a voting replica of the shard
      * @param group the latest group that the node knew
+     * @param rival a node of the cluster to which the node has given way; empty for none
      */
-    public record StoredBootstrap(ShardBootstrap bootstrap, boolean isVoter, ReplicaGroup group) {}
+    public record StoredBootstrap(ShardBootstrap bootstrap, boolean isVoter, ReplicaGroup group, String rival) {}
 
     public ShardBootstrap {
         initialMembers = List.copyOf(initialMembers);

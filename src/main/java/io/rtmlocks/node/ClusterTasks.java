@@ -197,7 +197,8 @@ final class ClusterTasks {
     DiskState diskState() {
         MemberStorage data = node.data();
         DiskState state = DiskState.of(data);
-        boolean isShared = data != null && data.speed().isSlow() && cluster.map().lacksFastNode();
+        boolean isShared =
+                data != null && data.speed().isSlow() && cluster.map().lacksFastNode();
         return state == DiskState.STALLED && isShared ? DiskState.SLOW : state;
     }
 

@@ -287,7 +287,11 @@ final class DataFolder extends VerticleBase implements MemberStorage {
             if (replica.bootstrap().length > 0) {
                 bootstraps.put(
                         each.getKey(),
-                        new StoredBootstrap(decodeBootstrap(replica.bootstrap()), replica.isVoter(), replica.group()));
+                        new StoredBootstrap(
+                                decodeBootstrap(replica.bootstrap()),
+                                replica.isVoter(),
+                                replica.group(),
+                                replica.rival()));
             }
         }
         return bootstraps;

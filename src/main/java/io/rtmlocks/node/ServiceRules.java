@@ -181,7 +181,8 @@ final class ServiceRules {
                     Condition.SECOND_CLUSTER,
                     "this node and " + new TreeSet<>(peers.rivalNodes)
                             + " began separate clusters, so this one has stopped serving, and its data is kept. To join the other cluster,"
-                            + " set cluster.size, and restart this node with an empty data folder");
+                            + " set cluster.size, and restart this node with an empty data folder. If the other cluster is gone for good,"
+                            + " wait until its locks have expired, stop this one, and run 'data restore' on its folders");
         }
         if (node.disk == DiskState.STALLED || node.disk == DiskState.HUNG) {
             reasons.put(Condition.DISK_STALLED, "the disk with data.dir is not responding");

@@ -30,7 +30,7 @@ class BootstrapProtocolTest {
 
     private static BootstrapProtocol voterOf(ShardBootstrap bootstrap, ReplicaGroup stored) {
         return new BootstrapProtocol(
-                members("a").get(0), 0, new StoredBootstrap(bootstrap, true, stored), () -> "new@9");
+                members("a").get(0), 0, new StoredBootstrap(bootstrap, true, stored, ""), () -> "new@9");
     }
 
     @Test

@@ -91,7 +91,7 @@ class ClusterStateTest {
         if (former != null) {
             former.map().bootstraps().forEach((shard, bootstrap) -> {
                 boolean isVoter = bootstrap.initialMembersOf(shard).containsValue(folder);
-                stored.put(shard, new StoredBootstrap(bootstrap, isVoter, ReplicaGroup.NONE));
+                stored.put(shard, new StoredBootstrap(bootstrap, isVoter, ReplicaGroup.NONE, ""));
             });
         }
         return stored;
@@ -563,7 +563,7 @@ class ClusterStateTest {
                             0,
                             new Stub()
                                     .answer("bootstrapId", none -> id)
-                                    .run("setSuspended", given -> {})
+                                    .run("setRival", given -> {})
                                     .run("setMayServeAlone", given -> {})
                                     .run("onPlan", given -> planned.add(id))
                                     .as(ShardLog.class));

@@ -44,7 +44,8 @@ class LeaderTransfersTest {
     @Test
     void voterLagsOrIsSlow_itIsOfferedNothing() {
         assertThat(map("", Map.of(), List.of("a")).leaderTransfers().values()).containsExactly("c");
-        assertThat(map("", Map.of("a", SLOW), List.of()).leaderTransfers().values()).containsExactly("c");
+        assertThat(map("", Map.of("a", SLOW), List.of()).leaderTransfers().values())
+                .containsExactly("c");
     }
 
     @Test
@@ -65,7 +66,8 @@ class LeaderTransfersTest {
     @Test
     void leaderIsSlow_itHandsOverOnlyToAFastQuorum() {
         assertThat(map("", Map.of("b", SLOW), List.of()).leaderTransfers()).hasSize(3);
-        assertThat(map("", Map.of("b", SLOW, "a", SLOW), List.of()).leaderTransfers()).isEmpty();
+        assertThat(map("", Map.of("b", SLOW, "a", SLOW), List.of()).leaderTransfers())
+                .isEmpty();
     }
 
     @Test
@@ -75,6 +77,7 @@ class LeaderTransfersTest {
 
     @Test
     void nodeIsDown_unfitLeaderHandsOverToOneThatIsUp() {
-        assertThat(map("a", Map.of("b", UNFIT), List.of()).leaderTransfers().values()).containsExactly("c", "c", "c");
+        assertThat(map("a", Map.of("b", UNFIT), List.of()).leaderTransfers().values())
+                .containsExactly("c", "c", "c");
     }
 }

@@ -116,7 +116,7 @@ public class SimulatedNode {
     /** Lets the node know from its start how the cluster began, and fails the run if any shard begins anew. */
     protected final void fixBootstrap(ShardBootstrap bootstrap) {
         for (int shard = 0; shard < config.cluster().shards(); shard++) {
-            storedBootstraps.putIfAbsent(shard, new StoredBootstrap(bootstrap, false, ReplicaGroup.NONE));
+            storedBootstraps.putIfAbsent(shard, new StoredBootstrap(bootstrap, false, ReplicaGroup.NONE, ""));
         }
         process().every(NodePulses.PERIOD_MILLIS, () -> {
             if (!cluster().map().bootstraps().values().stream().allMatch(bootstrap::equals)) {

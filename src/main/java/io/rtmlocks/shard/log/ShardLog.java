@@ -116,8 +116,13 @@ public interface ShardLog {
      */
     default void setMayServeAlone(boolean mayServe) {}
 
-    /** A suspended replica keeps its data, but neither serves clients nor replicates entries. */
-    default void setSuspended(boolean isSuspended) {}
+    /**
+     * Suspends the replica, also across restarts, or ends that. A suspended replica keeps its data, but neither serves clients nor
+     * replicates entries.
+     *
+     * @param node a node of the cluster to which this one has given way; empty for none
+     */
+    default void setRival(String node) {}
 
     /** The id of the bootstrap (the initial configuration of the Raft group), or an empty string on a single node. */
     default String bootstrapId() {

@@ -19,8 +19,10 @@ import io.rtmlocks.wire.binary.BinaryCodecs;
 import io.rtmlocks.wire.binary.BinaryReader;
 import io.rtmlocks.wire.binary.BinaryWriter;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,7 @@ public final class ReplicaStorage {
     private static final int IDENTITIES = 2_048;
 
     private static final int IDENTITY_KEY = 0;
+    private static final int RIVAL_KEY = 1;
     private static final BinaryCodec<Identity> IDENTITY = BinaryCodecs.of(Identity.class);
 
     /** Why the state of a replica is not needed any more. */
@@ -76,6 +79,7 @@ public final class ReplicaStorage {
     private int restarts;
     private boolean isVoter;
     private ReplicaGroup group = ReplicaGroup.NONE;
+    private String rival;
 
     /** What the disk had when the process started, until a replica has restored it. */
     private @Nullable ShardContents contents;
@@ -99,8 +103,10 @@ public final class ReplicaStorage {
         this.shard = shard;
         this.identity = disk.shard(IDENTITIES + shard, Runnable::run);
         this.log = disk.shard(shard, task -> executor.execute(task));
+        Map<Integer, byte[]> stored = identity.restore().state();
+        this.rival = new String(stored.getOrDefault(RIVAL_KEY, new byte[0]), StandardCharsets.UTF_8);
         try {
-            readIdentity(identity.restore().state().get(IDENTITY_KEY));
+            readIdentity(stored.get(IDENTITY_KEY));
         } catch (BadMessageException e) {
             throw new StorageException(
                     "the folder was written by a newer release: run that release (" + e.getMessage() + ")", null);
@@ -160,6 +166,18 @@ public final class ReplicaStorage {
         }
     }
 
+    /** A node of the cluster to which this replica has given way; empty for none. */
+    public String rival() {
+        return rival;
+    }
+
+    void saveRival(String node) {
+        if (!node.equals(rival)) {
+            identity.saveState(RIVAL_KEY, node.getBytes(StandardCharsets.UTF_8));
+            rival = node;
+        }
+    }
+
     /**
      * Binds this storage to a replica that is about to start, and stores the replica's bootstrap if it is new.
      *
@@ -213,6 +231,7 @@ public final class ReplicaStorage {
         bootstrap = newBootstrap.clone();
         group = ReplicaGroup.NONE;
         restarts = firstRestarts;
+        saveRival("");
         writeIdentity();
         awaitEndpoint();
     }

@@ -386,9 +386,12 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     }
 
     @Override
-    public void setSuspended(boolean isSuspended) {
+    public void setRival(String node) {
+        if (storage != null) {
+            storage.saveRival(node);
+        }
         if (log != null) {
-            log.setSuspended(isSuspended);
+            log.setSuspended(!node.isEmpty());
         }
     }
 

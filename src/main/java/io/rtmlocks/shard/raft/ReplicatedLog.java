@@ -149,6 +149,7 @@ public final class ReplicatedLog {
                 this::onRemoved);
         this.lastIndexAtStart = raft.lastIndex();
         this.mayServeAlone = lastIndexAtStart == 0;
+        this.isSuspended = storage != null && !storage.rival().isEmpty();
         this.readBarrier = new ReadBarrier(raft, executor, reads, stateMachine::onCommandsDropped);
         this.quorumCheck = new QuorumCheck(raft);
         this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());

@@ -65,6 +65,42 @@ class SeparateClustersTest {
                 .containsExactly(true);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "2, true"})
+    void suspendedClusterRestarts_whileTheOtherIsUnreachable_itStaysSuspended(int size, boolean losesDisk) {
+        beginSeparatelyAndMeet(2, size, "data");
+        IntStream.range(0, 2 * size).forEach(cluster::kill);
+        if (losesDisk) {
+            cluster.replaceDisk(1);
+        }
+
+        for (int restart = 0; restart < 2; restart++) {
+            IntStream.range(0, size).forEach(cluster::launch);
+            assertThat(cluster.runUntil(() -> !cluster.shardsLedBy(0).isEmpty(), 50, 45_000))
+                    .isFalse();
+            assertSuspended(0);
+            IntStream.range(0, size).forEach(cluster::kill);
+        }
+    }
+
+    @Test
+    void rivalJoinsWithAnEmptyFolder_theSuspensionEndsForGood() {
+        beginSeparatelyAndMeet(2, 1, "data");
+        cluster.configure("cluster.size", "2");
+        cluster.kill(1);
+        cluster.replaceDisk(1);
+        cluster.start(1);
+        cluster.runFor(10_000);
+
+        IntStream.of(0, 1).forEach(cluster::kill);
+        cluster.launch(0);
+        cluster.runFor(2_000);
+        assertThat(cluster.node(0).cluster().map().rivals()).isEmpty();
+        cluster.start(1);
+
+        assertThat(leaseStatus(0, "seat")).isEqualTo(409);
+    }
+
     @Test
     void suspendedNodeRestarts_itJoinsOnlyWithAnEmptyFolder() {
         beginSeparatelyAndMeet(2, 1, "data");
