@@ -7,6 +7,20 @@ groups:
       grants.test.js handle.test.js http-socket.test.js keep-lock.test.js lifecycle.test.js lock.test.js next-page.test.js
       owners-and-waiters.test.js owners.test.js reload.test.js requests.test.js runtimes.test.js service-url.test.js several.test.js
       shared.test.js take-over.test.js testing.test.js turns.test.js using.test.js web-locks.test.js
+    replacements:
+      # The order of internal steps: the token is fetched while the socket opens.
+      - file: js/connection.test.js
+        text: "    await world.time.advance(1000);\n  }\n  answer = \"good\";"
+        by: "    if (attempt === 2) answer = \"good\";\n    await world.time.advance(1000);\n  }"
+      # The scripted server reports a wait that the previous page has never asked for.
+      - file: js/next-page.test.js
+        text: "isEarly) {\n  const page = await world.page();\n  await page.loggedIn();"
+        by: "isEarly) {\n  const page = await world.page();\n  (await page.loggedIn()).lock.acquireLock({ ...LOCK, retry: true });"
+      - file: js/reload.test.js
+        text: "PlaceAsWell\", inWorld(async (world) => {\n  const page = await world.page();\n  await page.loggedIn();"
+        by: >-
+          PlaceAsWell", inWorld(async (world) => { const page = await world.page();
+          (await page.loggedIn()).lock.acquireLock({ ...LOCK, lockName: "m", retry: true });
 
   package:
     tests:
