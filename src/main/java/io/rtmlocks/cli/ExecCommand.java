@@ -15,8 +15,8 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.config.ExecVariable;
 import io.rtmlocks.config.NodeAccess;
+import io.rtmlocks.support.outbound.OutboundTls;
 import io.rtmlocks.support.time.BootClock;
-import io.rtmlocks.support.tls.TrustedAuthorities;
 import io.rtmlocks.wire.NameRules;
 import io.rtmlocks.wire.UnicodeText;
 import java.io.IOException;
@@ -25,7 +25,6 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
@@ -318,10 +317,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         MessageQueue messages = new MessageQueue(err());
         NodeAccess access = config.nodeAccess();
         List<String> urls = givenUrls == null ? List.of(access.socketUrl()) : givenUrls;
-        ServiceLink link = new ServiceLink(Set.copyOf(urls).size());
+        ServiceLink link = new ServiceLink(countServers(urls));
         LockAcquisition acquisition = new LockAcquisition(lock, timeLimit(), link, messages);
         ClientBuilder builder = clientBuilder(urls, messages)
-                .sslContext(tlsFor(urls, access))
+                .sslContext(tlsFor(urls, access, link))
                 .onLinkChange(link::onLinkChange)
                 .onRetry(link::onRetry);
         List<String> names = lockNames(lock);
@@ -482,12 +481,19 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    private @Nullable SSLContext tlsFor(List<String> urls, NodeAccess access) {
+    private static long countServers(List<String> urls) {
+        return urls.stream()
+                .map(url -> url.replaceFirst("(//[^/]*)/.*", "$1"))
+                .distinct()
+                .count();
+    }
+
+    private @Nullable SSLContext tlsFor(List<String> urls, NodeAccess access, ServiceLink link) {
         try {
             boolean needsTls = urls.stream().anyMatch(url -> url.matches("(?i)(https|wss):.*"));
-            return needsTls ? TrustedAuthorities.contextWith(access.tlsAuthority()) : null;
-        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw usageError("outbound.tlsAuthority or Java's trust store cannot be used: " + e.getMessage());
+            return needsTls ? OutboundTls.context(access.tlsAuthority(), link::onUnknownAuthority) : null;
+        } catch (GeneralSecurityException | IOException e) {
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.client.LinkState;
 import io.rtmlocks.client.LocksException;
+import io.rtmlocks.support.tls.UnknownAuthorityException;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,17 +15,17 @@ final class ServiceLink {
     private final CompletableFuture<String> firstFailure = new CompletableFuture<>();
     private final CompletableFuture<LocksException> loginRefusal = new CompletableFuture<>();
     private final CompletableFuture<SSLException> distrust = new CompletableFuture<>();
-    private final Set<String> certificateFailures = new HashSet<>();
-    private final int urls;
+    private final Set<String> untrustedServers = new HashSet<>();
+    private final long servers;
     private boolean isConnected;
     private boolean wasConnected;
     private boolean isLoginRefused;
     private String failure = "no connection yet";
     private @Nullable String refusal;
 
-    /** @param urls how many different URLs the client tries */
-    ServiceLink(int urls) {
-        this.urls = urls;
+    /** @param servers how many different servers the client tries */
+    ServiceLink(long servers) {
+        this.servers = servers;
     }
 
     synchronized void onLinkChange(LinkState state, String reason) {
@@ -38,14 +39,16 @@ final class ServiceLink {
         if (!isConnected) {
             failure = reason;
         }
-        if (!wasConnected && reason.endsWith("not from a trusted authority")) {
-            certificateFailures.add(reason);
-            if (certificateFailures.size() == urls) {
-                distrust.complete(new SSLException(reason + ". Name its PEM file in RTM_OUTBOUND_TLS_AUTHORITY."));
-            }
-        }
         if (state == LinkState.DISCONNECTED) {
             firstFailure.complete(reason);
+        }
+    }
+
+    synchronized void onUnknownAuthority(UnknownAuthorityException reason) {
+        untrustedServers.add(reason.server());
+        if (!wasConnected && untrustedServers.size() == servers) {
+            distrust.complete(new SSLException("cannot connect to " + reason.server() + ": " + reason.getMessage()
+                    + ". Name its PEM file in RTM_OUTBOUND_TLS_AUTHORITY."));
         }
     }
 
@@ -81,7 +84,7 @@ final class ServiceLink {
         return loginRefusal;
     }
 
-    /** Completes when every URL has shown a certificate of an unknown authority, so that retries cannot help. */
+    /** Completes when every server has shown a certificate of an unknown authority, so that retries cannot help. */
     CompletableFuture<SSLException> distrust() {
         return distrust;
     }

@@ -7,7 +7,6 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertPathBuilderException;
 import java.util.List;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -59,11 +58,6 @@ record SocketTransport(@Nullable SSLContext tls, Dialer dialer) implements Trans
     }
 
     private static String reasonOf(Exception failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertPathBuilderException) {
-                return "its certificate is not from a trusted authority";
-            }
-        }
         return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
     }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.proxy.ProxyConnectException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.rtmlocks.support.tls.UnknownAuthorityException;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 import io.vertx.core.Context;
@@ -31,7 +32,6 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.URLDecoder;
 import java.net.UnknownHostException;
-import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -205,8 +205,8 @@ public final class OutboundClient {
             return "there was no complete response within " + timeout.toMillis() + " ms";
         } else if (failure instanceof UnknownHostException) {
             return "the name " + Objects.requireNonNullElse(proxy, url).host() + " does not resolve";
-        } else if (root instanceof CertPathBuilderException) {
-            return "its certificate is not from a trusted authority: add that authority to outbound.tlsAuthority";
+        } else if (root instanceof UnknownAuthorityException) {
+            return root.getMessage() + ": add that authority to outbound.tlsAuthority";
         } else if (root instanceof NotSslRecordException) {
             return "it does not speak TLS on this port";
         } else if (causes.stream().anyMatch(SSLException.class::isInstance)) {

@@ -6,28 +6,34 @@ import io.rtmlocks.support.text.TextFile;
 import io.rtmlocks.support.text.UnreadableFileException;
 import io.rtmlocks.support.tls.CurrentTrustManager;
 import io.rtmlocks.support.tls.TrustedAuthorities;
+import io.rtmlocks.support.tls.UnknownAuthorityException;
 import io.rtmlocks.support.tls.WatchedCertificates;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.net.KeyStoreOptions;
+import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.security.KeyStoreException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
 
-/** Which servers an {@link OutboundClient} trusts, and the certificate that it shows them. */
-final class OutboundTls {
+/** Which servers this program trusts, and the certificate that it shows them. */
+public final class OutboundTls {
+    private static final String KEY_STORE = "javax.net.ssl.keyStore";
     private static final String USE_SETTING = "name a PEM file in outbound.tlsAuthority instead";
 
     /** The number of this kind of subject alternative name in RFC 5280. */
@@ -60,48 +66,77 @@ final class OutboundTls {
      * @throws IOException with the reason for the operator
      */
     static void configure(HttpClientOptions options, HttpUrl url, String authorityFile) throws IOException {
-        try {
-            options.setTrustOptions(TrustOptions.wrap(trustManager(authorityFile)))
-                    .setForceSni(SINGLE_LABEL.matcher(url.host()).matches())
-                    .setVerifyHost(!hasNameThatJavaRefuses(url));
-        } catch (IllegalArgumentException | GeneralSecurityException e) {
-            throw new IOException("outbound.tlsAuthority cannot be used: " + e.getMessage(), e);
-        }
-        String keyStore = System.getProperty("javax.net.ssl.keyStore", "");
-        if (!keyStore.isEmpty()) {
-            options.setKeyCertOptions(keyStoreOptions(keyStore));
-        }
+        options.setTrustOptions(TrustOptions.wrap(trustManager(authorityFile, failure -> {})))
+                .setForceSni(SINGLE_LABEL.matcher(url.host()).matches())
+                .setVerifyHost(!hasNameThatJavaRefuses(url));
+        clientCertificate().map(KeyCertOptions::wrap).ifPresent(options::setKeyCertOptions);
     }
 
-    private static CurrentTrustManager trustManager(String authorityFile) throws IOException, GeneralSecurityException {
+    /**
+     * The same authorities and client certificate, for a client that uses Java's sockets. Blocks while it reads the certificate files.
+     *
+     * @throws IOException with the reason for the operator
+     */
+    public static SSLContext context(String authorityFile, Consumer<UnknownAuthorityException> onUnknownAuthority)
+            throws IOException, GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(
+                clientCertificate().map(KeyManagerFactory::getKeyManagers).orElse(null),
+                new TrustManager[] {trustManager(authorityFile, onUnknownAuthority)},
+                null);
+        return context;
+    }
+
+    private static CurrentTrustManager trustManager(
+            String authorityFile, Consumer<UnknownAuthorityException> onUnknownAuthority) throws IOException {
         List<X509Certificate> defaults = defaultAuthorities();
         if (!authorityFile.isEmpty()) {
-            return new CurrentTrustManager(defaults, authoritiesIn(authorityFile));
+            try {
+                return new CurrentTrustManager(defaults, authoritiesIn(authorityFile), onUnknownAuthority);
+            } catch (IllegalArgumentException e) {
+                throw new IOException("outbound.tlsAuthority cannot be used: " + e.getMessage(), e);
+            }
         }
         if (defaults.isEmpty()) {
             throw new IOException(
                     "Java finds no certificate in its trust store: set javax.net.ssl.trustStorePassword, or "
                             + USE_SETTING);
         }
-        return new CurrentTrustManager(() -> defaults);
+        return new CurrentTrustManager(defaults, List::of, onUnknownAuthority);
     }
 
-    private static List<X509Certificate> defaultAuthorities() throws IOException, GeneralSecurityException {
+    private static List<X509Certificate> defaultAuthorities() throws IOException {
         try {
             return TrustedAuthorities.read();
-        } catch (KeyStoreException e) {
+        } catch (GeneralSecurityException e) {
             throw new IOException("javax.net.ssl.trustStore is not a key store that Java can open: " + USE_SETTING, e);
         }
     }
 
-    private static KeyStoreOptions keyStoreOptions(String file) throws IOException {
+    /** Reads the properties {@code javax.net.ssl.keyStore…} as Java's default context does. The file NONE means a hardware token. */
+    private static Optional<KeyManagerFactory> clientCertificate() throws IOException {
+        String file = System.getProperty(KEY_STORE, "");
+        if (file.isEmpty()) {
+            return Optional.empty();
+        }
+        String type = System.getProperty(KEY_STORE + "Type", KeyStore.getDefaultType());
+        String provider = System.getProperty(KEY_STORE + "Provider", "");
+        char[] password = System.getProperty(KEY_STORE + "Password", "").toCharArray();
         try {
-            return new KeyStoreOptions()
-                    .setType(System.getProperty("javax.net.ssl.keyStoreType", KeyStore.getDefaultType()))
-                    .setPassword(System.getProperty("javax.net.ssl.keyStorePassword", ""))
-                    .setValue(Buffer.buffer(TextFile.read(Path.of(file)).bytes()));
+            KeyStore store = provider.isEmpty() ? KeyStore.getInstance(type) : KeyStore.getInstance(type, provider);
+            store.load(
+                    file.equals("NONE")
+                            ? null
+                            : new ByteArrayInputStream(
+                                    TextFile.read(Path.of(file)).bytes()),
+                    password);
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(store, password);
+            return Optional.of(keys);
         } catch (UnreadableFileException e) {
-            throw new IOException("javax.net.ssl.keyStore cannot be read: " + e.reason(), e);
+            throw new IOException(KEY_STORE + " cannot be read: " + e.reason(), e);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IOException(KEY_STORE + " cannot be used: " + e.getMessage(), e);
         }
     }
 

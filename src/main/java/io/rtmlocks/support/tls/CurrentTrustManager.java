@@ -4,12 +4,16 @@ package io.rtmlocks.support.tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -20,17 +24,25 @@ import org.jspecify.annotations.Nullable;
 public final class CurrentTrustManager extends X509ExtendedTrustManager {
     private final List<X509Certificate> fixed;
     private final Supplier<List<X509Certificate>> current;
+    private final Consumer<UnknownAuthorityException> onUnknownAuthority;
     private List<X509Certificate> authorities = List.of();
     private @Nullable X509ExtendedTrustManager delegate;
 
     public CurrentTrustManager(Supplier<List<X509Certificate>> current) {
-        this(List.of(), current);
+        this(List.of(), current, failure -> {});
     }
 
-    /** @param fixed further authorities, which never change */
-    public CurrentTrustManager(List<X509Certificate> fixed, Supplier<List<X509Certificate>> current) {
+    /**
+     * @param fixed further authorities, which never change
+     * @param onUnknownAuthority called on the thread of a handshake with a server, before the handshake fails
+     */
+    public CurrentTrustManager(
+            List<X509Certificate> fixed,
+            Supplier<List<X509Certificate>> current,
+            Consumer<UnknownAuthorityException> onUnknownAuthority) {
         this.fixed = fixed;
         this.current = current;
+        this.onUnknownAuthority = onUnknownAuthority;
     }
 
     private List<X509Certificate> withFixed(List<X509Certificate> others) {
@@ -76,13 +88,30 @@ public final class CurrentTrustManager extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        delegate().checkServerTrusted(chain, authType, socket);
+        try {
+            delegate().checkServerTrusted(chain, authType, socket);
+        } catch (CertificateException e) {
+            throw classify(e, ((SSLSocket) socket).getHandshakeSession());
+        }
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        delegate().checkServerTrusted(chain, authType, engine);
+        try {
+            delegate().checkServerTrusted(chain, authType, engine);
+        } catch (CertificateException e) {
+            throw classify(e, engine.getHandshakeSession());
+        }
+    }
+
+    private CertificateException classify(CertificateException failure, SSLSession session) {
+        if (!(failure.getCause() instanceof CertPathBuilderException)) {
+            return failure;
+        }
+        var unknown = new UnknownAuthorityException(session.getPeerHost() + ':' + session.getPeerPort());
+        onUnknownAuthority.accept(unknown);
+        return unknown;
     }
 
     @Override

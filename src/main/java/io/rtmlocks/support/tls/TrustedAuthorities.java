@@ -10,7 +10,6 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
@@ -59,26 +58,5 @@ public final class TrustedAuthorities {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
         return factory;
-    }
-
-    /**
-     * A context that also trusts the authorities in a PEM file. If the user has set a key store, it is Java's default context instead,
-     * because only that one reads the key store.
-     *
-     * @param authorityFile empty for none
-     * @throws IllegalArgumentException if the file cannot be used
-     */
-    public static SSLContext contextWith(String authorityFile) throws GeneralSecurityException, IOException {
-        if (System.getProperty("javax.net.ssl.keyStore") != null) {
-            return SSLContext.getDefault();
-        }
-        List<X509Certificate> authorities = read();
-        if (!authorityFile.isEmpty()) {
-            authorities.addAll(WatchedCertificates.ofOutboundAuthorities(Path.of(authorityFile))
-                    .get());
-        }
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trustManagers(authorities).getTrustManagers(), null);
-        return context;
     }
 }

@@ -25,16 +25,19 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,10 +124,10 @@ class OutboundClientTest {
         return new OutboundSettings(certificate.certificate().toString(), proxy, List.of());
     }
 
-    private static String withProperties(Map<String, String> properties, Supplier<String> action) {
+    private static <T> T withProperties(Map<String, String> properties, Callable<T> action) throws Exception {
         properties.forEach(System::setProperty);
         try {
-            return action.get();
+            return action.call();
         } finally {
             properties.keySet().forEach(System::clearProperty);
         }
@@ -203,6 +206,17 @@ class OutboundClientTest {
 
         assertThat(withProperties(properties, () -> get("https://" + host + ":" + port, trusting(certificate, ""))))
                 .isEqualTo("as " + host);
+        assertThat(withProperties(properties, () -> certificatesSentByJavaSocket(port, certificate)))
+                .isEqualTo(certificate.credentials().certificateChain());
+    }
+
+    private static List<Certificate> certificatesSentByJavaSocket(int port, TestCertificate authority)
+            throws Exception {
+        SSLContext context = OutboundTls.context(authority.certificate().toString(), failure -> {});
+        try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port)) {
+            socket.startHandshake();
+            return List.of(socket.getSession().getLocalCertificates());
+        }
     }
 
     /** Only Linux has several loopback addresses by default. */
@@ -274,7 +288,7 @@ class OutboundClientTest {
     }
 
     @Test
-    void proxyOfJava_appliesWithoutTheSetting() {
+    void proxyOfJava_appliesWithoutTheSetting() throws Exception {
         Map<String, String> properties = Map.of("http.proxyHost", "127.0.0.1", "http.proxyPort", "" + serveProxy());
 
         assertThat(withProperties(properties, () -> get("http://shop_web/", OutboundSettings.DEFAULT)))
