@@ -156,10 +156,7 @@
     <antcall target="archive-sbom"/>
     <!-- The class archive records the time of the jar, and some tools keep only whole or even seconds. -->
     <touch file="${home}/rtm-locks.jar" millis="315532802000"/>
-    <exec executable="${node}" failonerror="true"><arg value="src/build/train.js"/><arg file="${home}/bin/rtm-locks"/></exec>
-    <fail message="The training run has written no class archive.">
-      <condition><not><available file="${home}/rtm-locks.jsa"/></not></condition>
-    </fail>
+    <exec executable="${node}" failonerror="true"><arg value="src/build/train.js"/><arg file="${home}"/></exec>
 
     <condition property="os" value="macos" else="linux"><os family="mac"/></condition>
     <property name="programs" value="bin/*,runtime/bin/*,runtime/lib/jspawnhelper"/>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The training run of the archive: starts a durable cluster with the launcher in the argument, uses it as pages and a backend do, and stops
+ * The training run of the archive: starts a durable cluster from the folder in the argument, uses it as pages and a backend do, and stops
  * it. The JVM then writes the classes that it has loaded to the class archive.
  */
 import { execFileSync, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { copyFileSync, cpSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -48,14 +48,20 @@ async function use(url, token) {
   }
 }
 
-const launcher = process.argv[2];
+const home = process.argv[2];
 const port = await freePortsFrom(6100);
-const data = mkdtempSync(join(tmpdir(), "rtm-locks-training-"));
+const folder = mkdtempSync(join(tmpdir(), "rtm-locks-training-"));
+process.on("exit", () => rmSync(folder, { recursive: true }));
+// Java 17 archives no class from a jar whose path is not ASCII, so a copy runs. The temporary folder may not allow executables.
+for (const file of ["bin/rtm-locks", "rtm-locks.jar"]) cpSync(join(home, file), join(folder, file), { preserveTimestamps: true });
+symlinkSync(join(home, "runtime"), join(folder, "runtime"));
+const launcher = join(folder, "bin/rtm-locks");
+const data = join(folder, "data");
 // Without the locale, Java cannot open a path that is not ASCII.
 const inherited = Object.fromEntries(Object.entries(process.env).filter(([name]) => /^(PATH|LANG|LOCPATH|LC_\w+)$/.test(name)));
 const env = { ...inherited, RTM_AUTH_MODE: "jwt", RTM_AUTH_HMAC_SECRET: randomBytes(32).toString("hex") };
-const token = execFileSync(launcher, ["token", "create", "-u", "trainer"], { env, encoding: "utf8", stdio: "pipe" }).trim();
-const node = spawn(launcher, ["dev", "--nodes", "3", "--port", `${port}`], {
+const token = execFileSync("sh", [launcher, "token", "create", "-u", "trainer"], { env, encoding: "utf8", stdio: "pipe" }).trim();
+const node = spawn("sh", [launcher, "dev", "--nodes", "3", "--port", `${port}`], {
   env: { ...env, RTM_DATA_DIR: data, CLASS_ARCHIVE_OPTION: "-XX:ArchiveClassesAtExit", JAVA_OPTS: "-XX:TieredStopAtLevel=1" },
   timeout: TIMEOUT_MS,
 });
@@ -68,5 +74,5 @@ try {
 } finally {
   node.kill();
   await exited;
-  rmSync(data, { recursive: true });
 }
+copyFileSync(join(folder, "rtm-locks.jsa"), join(home, "rtm-locks.jsa"));
