@@ -175,7 +175,11 @@ public final class NodeBus {
      * messages that arrived in the same batch are still delivered.
      */
     private static void deliver(NodeMessage message, NodeBus receiver) {
-        FailureScope.STREAM.run(() -> message.deliver(receiver));
+        try {
+            message.deliver(receiver);
+        } catch (RuntimeException | Error failure) {
+            FailureScope.STREAM.report(failure);
+        }
     }
 
     /** Sends a message to every node that is up, this one included. */
@@ -268,9 +272,17 @@ public final class NodeBus {
 
         void runLater(Consumer<T> call) {
             try {
-                context.runOnContext(v -> FailureScope.STREAM.run(() -> call.accept(endpoint)));
+                context.runOnContext(v -> runAndReport(call));
             } catch (RejectedExecutionException e) {
                 // The node is stopping, and the receiver's event loop has ended before the sender's.
+            }
+        }
+
+        private void runAndReport(Consumer<T> call) {
+            try {
+                call.accept(endpoint);
+            } catch (RuntimeException | Error failure) {
+                FailureScope.STREAM.report(failure);
             }
         }
     }

@@ -69,8 +69,12 @@ record EffectHandler(
         if (effect instanceof Effect.SubscriptionStarted snapshot) {
             subscriptions.onSnapshot(session, snapshot);
         } else if (session != null) {
-            FailureScope.CONNECTION.run(
-                    () -> handle(effect, session, batch.shard()), failure -> endConnection(session, batch.shard()));
+            try {
+                handle(effect, session, batch.shard());
+            } catch (RuntimeException | Error failure) {
+                FailureScope.CONNECTION.report(failure);
+                endConnection(session, batch.shard());
+            }
         } else if (effect instanceof Effect.ChannelEvent published) {
             publish(published.event(), batch.committedNanos());
         } else if (effect instanceof Effect.ChannelRead answer) {

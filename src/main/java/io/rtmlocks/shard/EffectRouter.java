@@ -170,8 +170,17 @@ final class EffectRouter {
         private long committedNanos;
 
         void sendAll() {
-            List.copyOf(priorityGateways).forEach(this::send);
-            List.copyOf(effects.keySet()).forEach(this::send);
+            sendTo(priorityGateways);
+            sendTo(effects.keySet());
+        }
+
+        /** Iterates over a copy, because sending removes each gateway from the set. */
+        private void sendTo(Set<String> gateways) {
+            if (!gateways.isEmpty()) {
+                for (String gateway : gateways.toArray(String[]::new)) {
+                    send(gateway);
+                }
+            }
         }
 
         @Nullable

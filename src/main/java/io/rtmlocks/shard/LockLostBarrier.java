@@ -43,6 +43,9 @@ final class LockLostBarrier {
 
     /** @return the gateways to which {@code LOCK_LOST} must be sent before anything else */
     List<String> takeGatewaysToNotify() {
+        if (gatewaysToNotify.isEmpty()) {
+            return List.of();
+        }
         List<String> gateways = List.copyOf(gatewaysToNotify);
         gatewaysToNotify.clear();
         return gateways;

@@ -167,7 +167,12 @@ final class ShardLeader {
             bus.send(batch.gateway(), batch.refused());
             return;
         }
-        FailureScope.STREAM.run(() -> enqueue(batch), failure -> endStream(batch));
+        try {
+            enqueue(batch);
+        } catch (RuntimeException | Error failure) {
+            FailureScope.STREAM.report(failure);
+            endStream(batch);
+        }
         if (!isAppending) {
             appendQueued(log.room(), quota::takesCommands);
         }

@@ -44,7 +44,10 @@ public enum FailureScope {
         run(step, failure -> {});
     }
 
-    /** Logs and counts a failure. The caller is responsible for shutting down the affected part. Any thread may call this. */
+    /**
+     * Logs and counts a failure. The caller is responsible for shutting down the affected part. Any thread may call this. Code that runs
+     * for every request calls it from a {@code catch} block, because {@link #run} would allocate two lambdas each time.
+     */
     public void report(Throwable failure) {
         Failures.report(this, failure);
     }

@@ -70,7 +70,7 @@ public final class ShardStream {
     private final Map<String, Departure> unconfirmedDepartures = new LinkedHashMap<>();
 
     private List<Command> commands = new ArrayList<>();
-    private List<PendingRequest> pendingRequests = new ArrayList<>();
+    private final List<PendingRequest> pendingRequests = new ArrayList<>();
     private List<CommandBatch.GrantedRights> rights = new ArrayList<>();
     private @Nullable String leader;
 
@@ -253,11 +253,11 @@ public final class ShardStream {
         refused.forEach(onNotSent);
     }
 
-    /** Creates new lists instead of clearing them, because the message that was just sent still refers to the old ones. */
+    /** Replaces the commands and rights instead of clearing them, because the message that was just sent still refers to those lists. */
     private void startBatch() {
         pendingRequests.forEach(request -> request.setQueued(false));
+        pendingRequests.clear();
         commands = new ArrayList<>();
-        pendingRequests = new ArrayList<>();
         rights = new ArrayList<>();
     }
 

@@ -79,8 +79,12 @@ public final class LocalLog implements ShardLog {
         if (!isLeader) {
             return AppendResult.NOT_LEADER;
         }
-        FailureScope.REPLICA.run(
-                () -> stateMachine.apply(++lastIndex, clock.now(), gateway, command), stateMachine::onLogFailed);
+        try {
+            stateMachine.apply(++lastIndex, clock.now(), gateway, command);
+        } catch (RuntimeException | Error failure) {
+            FailureScope.REPLICA.report(failure);
+            stateMachine.onLogFailed(failure);
+        }
         return AppendResult.ACCEPTED;
     }
 }

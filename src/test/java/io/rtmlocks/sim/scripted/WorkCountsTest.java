@@ -37,11 +37,11 @@ class WorkCountsTest {
     /** With its log commands, the syncs of three nodes together, and the bytes that a single node allocates. */
     enum Work {
         /** An acquire and a release. */
-        PAIR(2, 6, 11_500),
+        PAIR(2, 6, 9_700),
         /** A page logs in, subscribes, takes a lock, and logs out. */
-        PAGE_VIEW(3, 7.4, 56_000),
+        PAGE_VIEW(3, 7.4, 53_000),
         /** A backend takes a lease and ends it. */
-        LEASE(2, 9.3, 33_000);
+        LEASE(2, 9.3, 31_500);
 
         final double commands;
         final double syncs;
