@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.bus;
 
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.lock.version.Since;
 import java.util.List;
 
@@ -9,14 +10,12 @@ import java.util.List;
  *
  * @param receiver an address on the event bus
  */
-@Since(RelayedBundle.SINCE)
+@Since(FormatVersion.RELAYS)
 @SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record RelayedBundle(String receiver, byte[] body) implements NodeMessage {
 
-    static final int SINCE = 17;
-
     byte[] encode() {
-        return NodeMessageCodec.encode(List.of(this), SINCE);
+        return NodeMessageCodec.encode(List.of(this), FormatVersion.RELAYS);
     }
 
     @Override

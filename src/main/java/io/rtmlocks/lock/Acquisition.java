@@ -151,7 +151,7 @@ final class Acquisition {
         if (!request.newLock().create() && !request.newLock().keepsTemporary()) {
             for (Lock lock : locks) {
                 if (!(context.knows(FormatVersion.TEMPORARY_RENEWAL) && isHeldByCaller(lock))) {
-                    lock.makeLasting(context);
+                    lock.makePermanent(context);
                 }
             }
         }

@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LegacySettlement extends Settlement {
 
-    /** The first {@link FormatVersion} in which sessions get {@code DEADLOCK} events. */
-    private static final int DEADLOCK_SINCE = 13;
-
     LegacySettlement(ApplyContext context) {
         super(context);
     }
@@ -40,7 +37,7 @@ final class LegacySettlement extends Settlement {
 
     @Override
     void scheduleCycleCheck(Session session) {
-        if (context.knows(DEADLOCK_SINCE)) {
+        if (context.knows(FormatVersion.DEADLOCK_EVENTS)) {
             super.scheduleCycleCheck(session);
         }
     }

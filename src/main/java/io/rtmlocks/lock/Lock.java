@@ -181,7 +181,7 @@ final class Lock implements Deadline.Subject {
     }
 
     /** Makes a temporary lock permanent. */
-    void makeLasting(ApplyContext context) {
+    void makePermanent(ApplyContext context) {
         isTemporary = false;
         cancelRemoval(context);
     }

@@ -60,7 +60,7 @@ public final class LockTable {
     long grantsFromMillis = Long.MIN_VALUE;
 
     /** The index of the command that ended the {@linkplain #pauseGrantsUntil pause of grants}; {@code Long.MAX_VALUE} during the pause. */
-    private long holdEndIndex;
+    private long pauseEndIndex;
 
     private long forgottenBeforeReset;
 
@@ -152,9 +152,9 @@ public final class LockTable {
      */
     public void pauseGrantsUntil(long monotonicMillis) {
         grantsFromMillis = monotonicMillis;
-        holdEndIndex = Long.MAX_VALUE;
+        pauseEndIndex = Long.MAX_VALUE;
         deadlines.add(monotonicMillis, 0, new Deadline.Action(null, context -> {
-            holdEndIndex = lastIndex;
+            pauseEndIndex = lastIndex;
             for (Channel channel : channels.nonEmpty()) {
                 channel.locks.values().forEach(openScans::beforeChange);
                 channel.locks.values().forEach(context::touch);
@@ -182,7 +182,7 @@ public final class LockTable {
         version = restored.version;
         lastIndex = restored.lastIndex;
         lastMonotonicMillis = restored.lastMonotonicMillis;
-        if (holdEndIndex > lastIndex) {
+        if (pauseEndIndex > lastIndex) {
             pauseGrantsUntil(grantsFromMillis);
         }
     }

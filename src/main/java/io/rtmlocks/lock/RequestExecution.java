@@ -83,7 +83,7 @@ final class RequestExecution {
             return;
         }
         if (!request.isTemporary()) {
-            lock.makeLasting(context);
+            lock.makePermanent(context);
         }
         if (request.updateExisting()) {
             lock.set(session, request, context);

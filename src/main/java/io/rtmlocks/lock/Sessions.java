@@ -66,9 +66,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Sessions {
 
-    /** The first {@link FormatVersion} in which a session's cached replies can be dropped before the session itself is forgotten. */
-    private static final int REPLY_END_SINCE = 13;
-
     /**
      * How many attempts of one HTTP API call can wait for its reply, in addition to the latest attempt. A further retry replaces the
      * oldest.
@@ -339,7 +336,7 @@ final class Sessions {
     }
 
     private static void keepFor(long millis, Session session, ApplyContext context) {
-        if (millis > 0 && context.knows(Command.SessionOffline.RETURN_SINCE)) {
+        if (millis > 0 && context.knows(FormatVersion.RETURN_TIME)) {
             session.keepFor(millis, context.moment.monotonicMillis());
             session.ownedLocks.values().forEach(grant -> grant.extendAbsence(context));
             session.waiters.values().forEach(waiter -> waiter.extendAbsence(context));
@@ -358,7 +355,7 @@ final class Sessions {
             waiter.reject(Rejection.Cause.LOGOUT, "you logged out", context);
         }
         goOffline(session, context);
-        if (session.replyEnd == null && context.knows(REPLY_END_SINCE)) {
+        if (session.replyEnd == null && context.knows(FormatVersion.REPLY_EXPIRY)) {
             session.replyEnd = context.scheduleAfter(context.limits.replyRetentionMillis(), replyEndAction(session));
         }
         for (Grant grant : session.presentGrants()) {
@@ -435,7 +432,7 @@ final class Sessions {
 
     private void forgetReplies(Session session, ApplyContext context) {
         int count = replies.clear(session);
-        forgottenReplies += context.knows(REPLY_END_SINCE) ? count : 0;
+        forgottenReplies += context.knows(FormatVersion.REPLY_EXPIRY) ? count : 0;
     }
 
     /** How many cached replies were dropped because their session had ended, or to save memory. The number is not stored in snapshots. */

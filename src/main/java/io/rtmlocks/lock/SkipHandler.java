@@ -25,7 +25,7 @@ import io.rtmlocks.lock.version.FormatVersion;
  * VersionRaised, SkipsConfirmed | the command itself, because a table cannot continue without it
  * </pre>
  *
- * <p>Formats before {@value SkippedCommands#SINCE} cannot record that a command was skipped. In those formats, the error reply has no cause
+ * <p>Formats before {@value FormatVersion#RECORDED_SKIPS} cannot record that a command was skipped. In those formats, the error reply has no cause
  * and is not cached, and a skipped tick changes nothing.
  */
 final class SkipHandler implements Command.Visitor {
@@ -37,7 +37,7 @@ final class SkipHandler implements Command.Visitor {
     SkipHandler(LockTable table, ApplyContext context) {
         this.table = table;
         this.context = context;
-        this.isRecorded = context.knows(SkippedCommands.SINCE);
+        this.isRecorded = context.knows(FormatVersion.RECORDED_SKIPS);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a table remembers of the commands that it skipped because they threw. This is part of the replicated state, and stays empty below
- * version {@value #SINCE}. {@link SkipHandler} says what happens instead of such a command.
+ * version {@value FormatVersion#RECORDED_SKIPS}. {@link SkipHandler} says what happens instead of such a command.
  *
  * <p>Each replica skips a command as soon as it throws there. The leader then confirms its own skips in the log. A table is <i>settled</i>
  * when it has skipped exactly the confirmed commands. A command may throw on only some replicas, so tables that are not settled can differ.
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
  * to the commands that report on one session, such as {@link Command.SessionOnline}.
  */
 public final class SkippedCommands {
-
-    /** The first {@link io.rtmlocks.lock.version.FormatVersion} in which a table records the commands that it has skipped. */
-    public static final int SINCE = 14;
 
     private static final long RECENT_MILLIS = 10_000;
     private static final int FAILURES_IN_CHANNEL_MAX = 3;
@@ -135,7 +133,7 @@ public final class SkippedCommands {
 
     /** Records that the table is skipping its current command. */
     void add(Command command, LockTable table, ApplyContext context) {
-        if (!context.knows(SINCE)) {
+        if (!context.knows(FormatVersion.RECORDED_SKIPS)) {
             return;
         }
         unconfirmed.add(table.lastIndex());

@@ -79,11 +79,6 @@ public final class HttpLink implements ClientLink {
         return opened.future();
     }
 
-    /** The secret id of the connection. */
-    String connection() {
-        return String.valueOf(connection);
-    }
-
     private Future<HttpClientResponse> post(JsonObject envelope, List<String> frames) {
         StringBuilder body = new StringBuilder(envelope.encode()).append('\n');
         frames.forEach(frame -> body.append(frame).append('\n'));

@@ -9,6 +9,7 @@ import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.sim.client.Client;
 import io.rtmlocks.sim.invariant.GrantLedger;
 import io.rtmlocks.sim.invariant.Invariant;
@@ -63,7 +64,7 @@ public final class SignOuts implements Invariant {
     private void atAnyNode(Consumer<GatewayUsers> action) {
         List<String> names = simulation.nodeNames();
         ObservedNode node = simulation.node(names.get(random.nextInt(names.size())));
-        if (simulation.versionOf(node.process().name()) >= UserBlock.SINCE) {
+        if (simulation.versionOf(node.process().name()) >= FormatVersion.USER_BLOCKS) {
             node.process().run(() -> action.accept(node.users()));
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.lock.version.Since;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -144,9 +145,6 @@ public sealed interface Command {
     record SessionOffline(
             String sessionId, long epoch, @Since(13) long returnMillis) implements Command {
 
-        /** The first {@link io.rtmlocks.lock.version.FormatVersion} in which tables honour {@code returnMillis}. */
-        public static final int RETURN_SINCE = 13;
-
         /** Creates the command for a session whose client has disconnected or fallen silent. Its locks get no more time than their ttl. */
         public SessionOffline(String sessionId, long epoch) {
             this(sessionId, epoch, 0);
@@ -154,7 +152,7 @@ public sealed interface Command {
 
         /** Removes the fields that a table of this version does not know, so that all replicas apply the same command. */
         public SessionOffline forVersion(int version) {
-            return version >= RETURN_SINCE ? this : new SessionOffline(sessionId, epoch);
+            return version >= FormatVersion.RETURN_TIME ? this : new SessionOffline(sessionId, epoch);
         }
 
         @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.lock.version.Since;
 import org.jspecify.annotations.Nullable;
 
@@ -13,16 +14,13 @@ import org.jspecify.annotations.Nullable;
  * @param tokens null for a block that was lifted
  * @param revocation what the owners and subscribers of the user's locks are told
  */
-@Since(UserBlock.SINCE)
+@Since(FormatVersion.USER_BLOCKS)
 public record UserBlock(
         String userId,
         long stampMillis,
         long endMillis,
         @Nullable RefusedTokens tokens,
         Revocation revocation) implements Described {
-
-    /** The first {@link io.rtmlocks.lock.version.FormatVersion} in which users can be blocked. */
-    public static final int SINCE = 15;
 
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
     private static final int BYTES_WITHOUT_TEXTS = 200;
@@ -35,7 +33,7 @@ public record UserBlock(
      *     such tokens
      * @param allUntilMillis the end of a ban. Until then every login is refused, with or without a token; 0 if there is no ban
      */
-    @Since(SINCE)
+    @Since(FormatVersion.USER_BLOCKS)
     public record RefusedTokens(long issuedUntilMillis, long lifeMillis, long allUntilMillis) {
 
         public static final long UNKNOWN_LIFE = -1;

@@ -32,6 +32,18 @@ public final class FormatVersion {
     /** The oldest version that is accepted in the header of a message or a stored record. */
     public static final int OLDEST = 11;
 
+    /** From this version on, sessions get {@code DEADLOCK} events. */
+    public static final int DEADLOCK_EVENTS = 13;
+
+    /** From this version on, a session's cached replies can be dropped before the session itself is forgotten. */
+    public static final int REPLY_EXPIRY = 13;
+
+    /** From this version on, a table honours the time that an offline session was promised for its return. */
+    public static final int RETURN_TIME = 13;
+
+    /** From this version on, a table records the commands that it has skipped. */
+    public static final int RECORDED_SKIPS = 14;
+
     /**
      * From this version on, waiters get their locks at the end of a command. The table also reports facts that clients and gateways must
      * infer in earlier versions: a grant's mode and end, the acquire that created it, which grants a session has, and which waits the
@@ -51,6 +63,9 @@ public final class FormatVersion {
     /** From this version on, a table keeps a journal, and a user's hold of a lock can continue over several grants. */
     public static final int JOURNAL = 15;
 
+    /** From this version on, users can be blocked. */
+    public static final int USER_BLOCKS = 15;
+
     /** From this version on, a resent release is not executed again, even if its cached reply has been dropped to save memory. */
     public static final int RELEASES_ONCE = 16;
 
@@ -64,6 +79,9 @@ public final class FormatVersion {
 
     /** From this version on, a lease has a timer of its own, and locks can pass between a user's sessions and leases. */
     public static final int LEASE_CONVERSION = 16;
+
+    /** From this version on, a node forwards messages between two others that cannot reach each other. */
+    public static final int RELAYS = 17;
 
     /** From this version on, a temporary lock stays temporary when its owner acquires it again. */
     public static final int TEMPORARY_RENEWAL = 17;

@@ -9,6 +9,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.support.time.Slices;
 import io.rtmlocks.telemetry.FailureScope;
 import java.util.ArrayDeque;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A newly elected replica asks for a copy before it confirms a skip, because the previous leader may have applied that command
- * successfully. Below format version {@value SkippedCommands#SINCE}, skips are not recorded and a table is always settled: each replica
+ * successfully. Below format version {@value FormatVersion#RECORDED_SKIPS}, skips are not recorded and a table is always settled: each replica
  * skips what throws on it. Confined to the shard's context.
  */
 public final class ReplicaTable {
@@ -244,7 +245,7 @@ public final class ReplicaTable {
         if (effects.isEmpty() && command instanceof Command.SessionOnline online) {
             unannouncedSessions.add(online.sessionId());
         }
-        return (hasFailed && (command instanceof Command.Tick || table().version() < SkippedCommands.SINCE))
+        return (hasFailed && (command instanceof Command.Tick || table().version() < FormatVersion.RECORDED_SKIPS))
                 || (!unannouncedSessions.isEmpty() && effects.stream().anyMatch(this::isOfUnannouncedSession));
     }
 

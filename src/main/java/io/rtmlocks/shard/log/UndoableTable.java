@@ -2,11 +2,11 @@
 package io.rtmlocks.shard.log;
 
 import io.rtmlocks.lock.LockTable;
-import io.rtmlocks.lock.SkippedCommands;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Moment;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.support.time.Slices;
 import io.rtmlocks.wire.binary.EncodedSnapshot;
 import io.rtmlocks.wire.binary.SnapshotWriter;
@@ -110,7 +110,7 @@ public final class UndoableTable {
      * @return whether the changes were kept; false if no such log is being replayed, or if they leave the table invalid
      */
     private boolean keepPartialChanges() {
-        if (table.version() >= SkippedCommands.SINCE || !isReplayOfSingleNode.getAsBoolean()) {
+        if (table.version() >= FormatVersion.RECORDED_SKIPS || !isReplayOfSingleNode.getAsBoolean()) {
             return false;
         }
         try {

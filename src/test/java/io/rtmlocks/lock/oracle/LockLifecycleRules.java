@@ -25,7 +25,7 @@ final class LockLifecycleRules {
         oracle.requests.executeOnce(command, session -> {
             ModelLock lock = model.findLock(command.channel(), command.lockName());
             if (lock != null && !command.isTemporary()) {
-                makeLasting(lock);
+                makePermanent(lock);
             }
             if (lock != null && command.updateExisting() && command.ttlSeconds() != 0) {
                 changeTtl(lock, ttlSeconds(command.ttlSeconds()));
@@ -146,7 +146,7 @@ final class LockLifecycleRules {
         if (!command.newLock().create()
                 && !command.newLock().keepsTemporary()
                 && !continuesHold(lock, session, command)) {
-            makeLasting(lock);
+            makePermanent(lock);
         }
     }
 
@@ -159,7 +159,7 @@ final class LockLifecycleRules {
                 || (isOfUser && command.takeOver() != null && command.takeOver().isOwn());
     }
 
-    private void makeLasting(ModelLock lock) {
+    private void makePermanent(ModelLock lock) {
         lock.isTemporary = false;
         model.cancelTimer("unused", lock);
     }

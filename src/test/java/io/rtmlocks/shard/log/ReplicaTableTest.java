@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Requests;
-import io.rtmlocks.lock.SkippedCommands;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -32,7 +31,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaTableTest {
 
     private static final ChannelKey CHANNEL = channel("c");
-    private static final int EARLIER_VERSION = SkippedCommands.SINCE - 1;
+    private static final int EARLIER_VERSION = FormatVersion.RECORDED_SKIPS - 1;
 
     private final List<ShardLogEntry> entries = new ArrayList<>();
     private BiPredicate<Command, List<Effect>> isThrowing = (command, effects) -> false;

@@ -109,7 +109,7 @@ class RaftMessageHandlerTest {
     }
 
     @Test
-    void entriesAfterOneThatThisReplicaLacks_endItUnlessTheirLeaderIsDeposed() {
+    void missingAcknowledgedEntries_markTheReplicaOutdatedUnlessTheLeaderIsDeposed() {
         replica.receive(appendRequest(3, 0, 2, entries(1, 2, 1)));
 
         replica.receive(appendRequest(2, 9, 9, entries(10, 11, 1)));

@@ -3,7 +3,6 @@ package io.rtmlocks.sim.replica;
 
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.Requests;
-import io.rtmlocks.lock.SkippedCommands;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -96,7 +95,7 @@ final class PlantedFailures {
 
     UndoableTable.Applier applierOf(SimulatedProcess process) {
         return (table, index, moment, command) -> {
-            boolean canFail = table.version() >= SkippedCommands.SINCE
+            boolean canFail = table.version() >= FormatVersion.RECORDED_SKIPS
                     && index <= lastFailingIndex
                     && !(command instanceof Command.VersionRaised || command instanceof Command.SkipsConfirmed);
             List<Effect> effects = table.apply(index, moment, command);
