@@ -7,11 +7,10 @@ import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.Dialog;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.Tags;
-import io.rtmlocks.system.DelayProxy;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.net.SocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Tags.EXTERNAL)
 class EditorListingsTest {
 
-    private static final int ONE_WAY_MILLIS = 100;
+    private static final int ROUND_TRIP_MILLIS = 200;
 
     /** Tiptap rewrites this description: it renames the tag {@code b}, and adds a paragraph after the list. */
     private static final String PRODUCT = """
@@ -164,9 +163,7 @@ class EditorListingsTest {
     }
 
     private int delayed(int port) {
-        return new DelayProxy(vertx, SocketAddress.inetSocketAddress(port, "127.0.0.1"), ONE_WAY_MILLIS)
-                .address()
-                .port();
+        return NetworkLine.open(vertx, port, ROUND_TRIP_MILLIS).port();
     }
 
     /** A window that shows the chair at first. */

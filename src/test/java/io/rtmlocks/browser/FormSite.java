@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser;
 
-import static io.rtmlocks.harness.RunningNode.await;
+import static io.rtmlocks.harness.Futures.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.rtmlocks.browser.StoredRecord.Outcome;

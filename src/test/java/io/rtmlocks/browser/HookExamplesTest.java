@@ -7,11 +7,10 @@ import com.microsoft.playwright.Keyboard;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.js.ExampleApp;
-import io.rtmlocks.system.DelayProxy;
 import io.vertx.core.Vertx;
-import io.vertx.core.net.SocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HookExamplesTest {
 
-    private static final int ONE_WAY_MILLIS = 150;
+    private static final int ROUND_TRIP_MILLIS = 300;
 
     private final DemoPages pages = new DemoPages("http.allowedOrigins", "loopback");
     private final int port = URI.create(pages.url("")).getPort();
@@ -63,12 +62,12 @@ class HookExamplesTest {
 
     @Test
     void form_losesNoCharacterOnASlowLine() {
-        DelayProxy line = new DelayProxy(vertx, SocketAddress.inetSocketAddress(port, "127.0.0.1"), ONE_WAY_MILLIS);
-        Page alice = open("alice", line.address().port(), "form", Map.of("form", "address"));
+        NetworkLine line = NetworkLine.open(vertx, port, ROUND_TRIP_MILLIS);
+        Page alice = open("alice", line.port(), "form", Map.of("form", "address"));
         Page bob = open("bob", port, "form", Map.of("form", "address"));
 
         alice.getByLabel("street").click();
-        alice.keyboard().type("12 High Street", new Keyboard.TypeOptions().setDelay(ONE_WAY_MILLIS / 2.0));
+        alice.keyboard().type("12 High Street", new Keyboard.TypeOptions().setDelay(ROUND_TRIP_MILLIS / 4.0));
         alice.keyboard().press("Tab");
         alice.keyboard().type("Oxford");
         alice.keyboard().press("Tab");

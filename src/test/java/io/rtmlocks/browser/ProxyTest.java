@@ -6,6 +6,7 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
@@ -155,7 +156,7 @@ class ProxyTest {
     @Test
     void signInGateOnAnotherOrigin_getsItsCookieOverHttp() {
         HttpClient upstream = node.vertx().createHttpClient();
-        HttpServer gate = RunningNode.await(node.vertx()
+        HttpServer gate = Futures.await(node.vertx()
                 .createHttpServer()
                 .requestHandler(request -> {
                     if (request.getCookie("gate") == null || request.headers().contains("Upgrade")) {

@@ -113,10 +113,15 @@ class SeatsPageTest {
                       },
                     });""");
             Page page = DemoPage.of(pages.openPage(window, "/")).page();
+            Object start = page.evaluate("Date.now()");
 
             letAllWantA1(page);
 
             assertThat(window(page, "Carol")).containsText("2nd in line for A1, probably until");
+            Object possibleTimes = page.evaluate("""
+                    (start) => Array.from({ length: (Date.now() - start) / 1000 + 2 }, (_, seconds) =>
+                      new Date(start + 40_000 + seconds * 1000).toLocaleTimeString().replace(/\\s/g, ".")).join("|")""", start);
+            assertThat(window(page, "Carol")).containsText(Pattern.compile("probably until (" + possibleTimes + ")"));
         }
     }
 

@@ -4,19 +4,17 @@ package io.rtmlocks.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.node.ops.Scrape;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.WebSocketClient;
@@ -27,14 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /**
  * A running node drops and counts invalid messages from a member of its cluster. It goes on serving clients, and the
@@ -49,8 +46,10 @@ class InvalidMessagesTest {
     private final SplittableRandom random = new SplittableRandom(7);
     private final List<NodeMessage> validMessages =
             NodeMessageCodecTest.messages().toList();
-    private final ListAppender<ILoggingEvent> logEvents = new ListAppender<>();
-    private final Logger rootLogger = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+
+    @AutoClose
+    private CapturedLog logEvents;
+
     private final CompletableFuture<String> nodeAddress = new CompletableFuture<>();
     private final Vertx clientVertx = Vertx.vertx();
     private final WebSocketClient webSockets = clientVertx.createWebSocketClient();
@@ -62,7 +61,7 @@ class InvalidMessagesTest {
     void start() throws Exception {
         int port = FreePorts.one();
         String member = "127.0.0.1:" + port;
-        node = await(Node.start(
+        node = Futures.await(Node.start(
                 NodeShape.vertxOptions(),
                 Config.of(Map.of(
                         "http.port",
@@ -81,8 +80,8 @@ class InvalidMessagesTest {
                         "0"))));
         int senderPort = FreePorts.one();
         Config stranger = Config.of(Map.of("cluster.port", Integer.toString(senderPort), "cluster.members", member));
-        Membership.JoinedNode joined =
-                await(Membership.join(new Member("stranger", "1"), stranger.cluster(), NodeShape.vertxOptions()));
+        Membership.JoinedNode joined = Futures.await(
+                Membership.join(new Member("stranger", "1"), stranger.cluster(), NodeShape.vertxOptions()));
         senderVertx = joined.vertx();
         joined.membership()
                 .listen(
@@ -99,18 +98,15 @@ class InvalidMessagesTest {
                         .setPort(node.httpPort())
                         .setURI("/rtm"));
         alice.login("alice");
-        logEvents.list = new CopyOnWriteArrayList<>();
-        logEvents.start();
-        rootLogger.addAppender(logEvents);
+        logEvents = CapturedLog.ofAll();
     }
 
     @AfterEach
     void stop() throws Exception {
-        rootLogger.detachAppender(logEvents);
         alice.disconnect();
-        await(clientVertx.close());
-        await(senderVertx.close());
-        await(node.vertx().close());
+        Futures.await(clientVertx.close());
+        Futures.await(senderVertx.close());
+        Futures.await(node.vertx().close());
     }
 
     @Test
@@ -204,11 +200,7 @@ class InvalidMessagesTest {
     }
 
     private void assertLogQuiet() {
-        assertThat(logEvents.list.stream().filter(each -> each.getLevel().isGreaterOrEqual(Level.INFO)))
+        assertThat(logEvents.events().stream().filter(each -> each.getLevel().isGreaterOrEqual(Level.INFO)))
                 .hasSizeLessThan(LOG_LINES_MAX);
-    }
-
-    private static <T> T await(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 }

@@ -4,7 +4,7 @@ package io.rtmlocks.bus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.ConnectTimeoutException;
-import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.sim.runtime.Stub;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -42,12 +42,12 @@ class NodePulsesTest {
     @BeforeEach
     void start() {
         bus.setLiveNodes(new LiveNodes(Set.of(bus.address(), OTHER), 2));
-        RunningNode.await(pulses.open(() -> nowMillis));
+        Futures.await(pulses.open(() -> nowMillis));
     }
 
     @AfterEach
     void stop() {
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
     }
 
     private void listenFor(long millis) {

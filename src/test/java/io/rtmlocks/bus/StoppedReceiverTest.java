@@ -3,7 +3,7 @@ package io.rtmlocks.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.telemetry.Failures;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ class StoppedReceiverTest {
         Vertx vertx = Vertx.vertx();
         NodeBus bus = new NodeBus(vertx, "a");
         bus.registerMember(vertx.getOrCreateContext(), bytes -> {});
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
         List<Throwable> failures = new ArrayList<>();
 
         Failures.observe(

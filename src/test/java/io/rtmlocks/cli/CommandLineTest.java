@@ -12,6 +12,7 @@ import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.auth.TokenVerifier;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.node.ops.ManagementVerticle;
@@ -363,10 +364,7 @@ class CommandLineTest {
         ServiceState[] state = {ServiceState.of(Condition.NO_LEADER, "two of three nodes are missing")};
         PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         ManagementVerticle management = new ManagementVerticle("127.0.0.1", 0, () -> state[0], metrics);
-        vertx.deployVerticle(management)
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get();
+        Futures.await(vertx.deployVerticle(management));
         Map<String, String> environment = Map.of("RTM_MANAGEMENT_PORT", String.valueOf(management.port()));
 
         assertThat(run(environment, "health")).isEqualTo(ExitStatus.FAILED);
@@ -385,7 +383,7 @@ class CommandLineTest {
         assertThat(run(Map.of(), "health --url " + address + "/rtm")).isEqualTo(ExitStatus.FAILED);
         assertThat(err.toString()).contains("--url is the management port");
 
-        vertx.close().toCompletionStage().toCompletableFuture().get();
+        Futures.await(vertx.close());
         assertThat(run(environment, "health")).isEqualTo(ExitStatus.FAILED);
         assertThat(err.toString()).contains("No answer from " + address);
     }

@@ -4,8 +4,8 @@ package io.rtmlocks.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.Main;
-import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.OwnThread;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.RunningNode;
@@ -357,7 +357,7 @@ class ExecCommandTest {
 
     @Test
     void brokenConnection_isResumedWithTheSameLock() throws Exception {
-        try (FaultyProxy proxy = new FaultyProxy(node.port())) {
+        try (NetworkLine proxy = NetworkLine.open(node.vertx(), node.port(), 0)) {
             CompletableFuture<Integer> status = startThrough(
                     proxy,
                     "300s",
@@ -380,7 +380,7 @@ class ExecCommandTest {
 
     @Test
     void expiredGrantValidity_terminatesCommand() throws Exception {
-        try (FaultyProxy proxy = new FaultyProxy(node.port())) {
+        try (NetworkLine proxy = NetworkLine.open(node.vertx(), node.port(), 0)) {
             CompletableFuture<Integer> status = startThrough(proxy, "5s", echoTo("started", "x") + "; exec sleep 600");
             awaitFile("started");
 
@@ -394,7 +394,7 @@ class ExecCommandTest {
     /** The node still counts the owner as online, so only the client itself can end the command in time. */
     @Test
     void commandIgnoringTerm_isKilledBeforeNextOwner() throws Exception {
-        try (FaultyProxy proxy = new FaultyProxy(node.port())) {
+        try (NetworkLine proxy = NetworkLine.open(node.vertx(), node.port(), 0)) {
             CompletableFuture<Integer> status = startThrough(
                     proxy,
                     "5s",
@@ -406,7 +406,7 @@ class ExecCommandTest {
             long acquireId = bob.sendLock("acquireLock", "l", "retry", true);
             bob.awaitReplies();
 
-            proxy.stopForwarding();
+            proxy.fallSilent();
             awaitFile("asked");
             awaitEnd(pid);
 
@@ -421,7 +421,7 @@ class ExecCommandTest {
     /** The command has exited, and what it has left behind ignores SIGTERM. */
     @Test
     void outageDuringTheGracePeriod_cutsItShort() throws Exception {
-        try (FaultyProxy proxy = new FaultyProxy(node.port())) {
+        try (NetworkLine proxy = NetworkLine.open(node.vertx(), node.port(), 0)) {
             String options = "exec --url ws://127.0.0.1:" + proxy.port() + " --create --ttl 5s --grace 1h c/l sh -c";
             String[] arguments = Stream.concat(
                             Stream.of(options.split(" ")), Stream.of("trap '' TERM; " + background("started")))
@@ -526,13 +526,13 @@ class ExecCommandTest {
     void longestTimeToHold_endsTheCommandBeforeTheLock_alsoWhenTheNetworkStalls() throws Exception {
         TestClient bob = node.login("bob");
         bob.callLock("setLock", "l", "ttl", 60, "maxHoldSeconds", 4);
-        try (FaultyProxy proxy = new FaultyProxy(node.port())) {
+        try (NetworkLine proxy = NetworkLine.open(node.vertx(), node.port(), 0)) {
             String script = "trap '' TERM; " + echoTo("pid", "$$") + "; while :; do sleep 0.1; done";
             CompletableFuture<Integer> status = startThrough(proxy, "60s", script);
             awaitFile("pid");
             long pid = Long.parseLong(readFile("pid"));
 
-            proxy.stopForwarding();
+            proxy.fallSilent();
             awaitEnd(pid);
 
             assertThat(err.toString()).contains("Lost c/l: its maximum hold time or take-over notice is about to end");
@@ -798,7 +798,7 @@ class ExecCommandTest {
     }
 
     /** Runs a script under the lock as alice, connected through the proxy. */
-    private CompletableFuture<Integer> startThrough(FaultyProxy proxy, String ttl, String script) {
+    private CompletableFuture<Integer> startThrough(NetworkLine proxy, String ttl, String script) {
         String url = "ws://127.0.0.1:" + proxy.port();
         return OwnThread.supply(() -> run(
                 Map.of(),

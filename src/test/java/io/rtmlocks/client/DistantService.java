@@ -1,24 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.client;
 
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.RunningNode;
-import io.rtmlocks.system.DelayProxy;
-import io.vertx.core.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A node whose replies take 150 ms, and its clients. */
 public final class DistantService implements AutoCloseable {
-    private static final long ONE_WAY_MILLIS = 75;
+    private static final long ROUND_TRIP_MILLIS = 150;
 
     private final RunningNode node = RunningNode.withoutRateLimits("lock.ttlDefaultSeconds", "300");
-    private final DelayProxy line =
-            new DelayProxy(node.vertx(), SocketAddress.inetSocketAddress(node.port(), "127.0.0.1"), ONE_WAY_MILLIS);
+    private final NetworkLine line = NetworkLine.open(node.vertx(), node.port(), ROUND_TRIP_MILLIS);
     private final List<LocksClient> clients = new ArrayList<>();
 
     public String url() {
-        return "ws://127.0.0.1:" + line.address().port();
+        return "ws://127.0.0.1:" + line.port();
     }
 
     public LocksClient connect() {

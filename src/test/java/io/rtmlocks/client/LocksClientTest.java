@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Stopwatch;
 import io.rtmlocks.harness.Tags;
@@ -207,7 +208,7 @@ class LocksClientTest {
 
     @Test
     void brokenConnection_comesBackWithTheLock() throws Exception {
-        try (FaultyProxy proxy = new FaultyProxy(node.port());
+        try (NetworkLine proxy = NetworkLine.open(node.vertx(), node.port(), 0);
                 LocksClient carol = connect(proxy.port(), "carol")) {
             Grant grant = carol.acquire("c", "l", CREATE.ttl(Duration.ofSeconds(300)));
             CompletableFuture<Grant> waiting = carol.acquireAsync("c", "m", AcquireOptions.CREATE);

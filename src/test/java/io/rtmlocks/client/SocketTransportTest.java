@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -59,11 +60,7 @@ class SocketTransportTest {
         HttpServer server = vertx.createHttpServer(options)
                 .webSocketHandler(handler::accept)
                 .requestHandler(request -> request.response().setStatusCode(404).end("no such page"));
-        return server.listen(0, "127.0.0.1")
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get(60, TimeUnit.SECONDS)
-                .actualPort();
+        return Futures.await(server.listen(0, "127.0.0.1")).actualPort();
     }
 
     private void open(int port) {
@@ -151,7 +148,7 @@ class SocketTransportTest {
     @Test
     void refusedConnection_isReportedWithItsReason() throws Exception {
         int port = listen(peer -> {});
-        vertx.close().toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
+        Futures.await(vertx.close());
         open(port);
         assertThat(next()).startsWith("1006 cannot connect to ws://127.0.0.1");
     }
@@ -160,11 +157,7 @@ class SocketTransportTest {
     void httpStatus_isReported() throws Exception {
         HttpServer server = vertx.createHttpServer()
                 .requestHandler(request -> request.response().setStatusCode(503).end());
-        open(server.listen(0, "127.0.0.1")
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get(60, TimeUnit.SECONDS)
-                .actualPort());
+        open(Futures.await(server.listen(0, "127.0.0.1")).actualPort());
         assertThat(next()).endsWith("the server responded with HTTP status 503");
     }
 
@@ -219,11 +212,7 @@ class SocketTransportTest {
                         inbound.resume();
                     });
                 }));
-        int proxyPort = proxy.listen(0, "127.0.0.1")
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get(60, TimeUnit.SECONDS)
-                .actualPort();
+        int proxyPort = Futures.await(proxy.listen(0, "127.0.0.1")).actualPort();
         ProxySelector usual = ProxySelector.getDefault();
         ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress("127.0.0.1", proxyPort)));
         try {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.rtmlocks.bus.MemberMessage;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ShardMap;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
@@ -119,8 +120,7 @@ class ClusterWiringIT {
     void drainedNode_tellsTheOthersAndIsLeftOut() {
         await().until(() -> ledShards(1) > 0);
 
-        await().until(() ->
-                RunningCluster.await(cluster.node(1).drain().map(true).otherwise(false)));
+        await().until(() -> Futures.await(cluster.node(1).drain().map(true).otherwise(false)));
 
         assertThatThrownBy(() -> get(1, READY)).isInstanceOf(ConnectException.class);
         assertThat(awaitMessage(cluster.node(0), ClusterWiringIT::drainingNodeIn))
@@ -164,7 +164,7 @@ class ClusterWiringIT {
             }
             delivery.next();
         });
-        return RunningCluster.await(found.future());
+        return Futures.await(found.future());
     }
 
     private static Optional<String> drainingNodeIn(byte[] messages) {

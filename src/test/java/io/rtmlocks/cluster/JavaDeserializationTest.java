@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static io.rtmlocks.harness.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -95,9 +96,5 @@ class JavaDeserializationTest {
     private static ClusterSettings settings(int port, List<String> members) {
         return Config.of(Map.of("cluster.port", "" + port, "cluster.members", String.join(",", members)))
                 .cluster();
-    }
-
-    private static <T> T await(io.vertx.core.Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 }

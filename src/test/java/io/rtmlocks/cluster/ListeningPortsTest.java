@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import static io.rtmlocks.harness.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.config.Config;
@@ -8,7 +9,6 @@ import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.Node;
-import io.vertx.core.Future;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -31,7 +30,6 @@ class ListeningPortsTest {
     private static final String CLUSTER_HOST = "127.0.0.1";
     private static final String HTTP_HOST = "127.0.0.2";
     private static final String MANAGEMENT_HOST = "127.0.0.3";
-    private static final long START_SECONDS_MAX = 60;
 
     @Test
     void clusterMember_listensOnItsFourPorts() throws Exception {
@@ -87,9 +85,5 @@ class ListeningPortsTest {
         } finally {
             await(node.vertx().close());
         }
-    }
-
-    private static <T> T await(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(START_SECONDS_MAX, TimeUnit.SECONDS);
     }
 }

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import io.rtmlocks.config.Config.ClusterSettings;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.tls.Credentials;
@@ -38,13 +37,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Without the secret of the cluster, a process can neither join it nor send messages to its nodes. */
 @Tag(Tags.SLOW)
@@ -68,24 +65,20 @@ class MemberAuthenticationTest {
     private static final int READ_TIMEOUT_MS = 20_000;
 
     private final List<Runnable> cleanups = new ArrayList<>();
-    private final ListAppender<ILoggingEvent> logEvents = new ListAppender<>();
+
+    @AutoClose
+    private final CapturedLog logEvents = CapturedLog.of(JoinAuthenticator.class);
+
     private final List<Integer> ports = new ArrayList<>();
 
     @BeforeEach
     void attachLog() throws IOException {
-        logEvents.start();
-        logger().addAppender(logEvents);
         ports.addAll(FreePorts.some(2));
     }
 
     @AfterEach
     void clean() {
         cleanups.forEach(Runnable::run);
-        logger().detachAppender(logEvents);
-    }
-
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger(JoinAuthenticator.class);
     }
 
     @Test
@@ -97,7 +90,7 @@ class MemberAuthenticationTest {
 
         Future<Object> reply =
                 other.joined.vertx().eventBus().<Object>request(ECHO, "hello").map(m -> m.body());
-        assertThat(join(reply)).isEqualTo("hello");
+        assertThat(Futures.await(reply)).isEqualTo("hello");
     }
 
     /** The secret is changed in three rolling restarts: accept the new one also, use it, and forget the old one. */
@@ -112,7 +105,7 @@ class MemberAuthenticationTest {
 
         Future<Object> reply =
                 other.joined.vertx().eventBus().<Object>request(ECHO, "hello").map(m -> m.body());
-        assertThat(join(reply)).isEqualTo("hello");
+        assertThat(Futures.await(reply)).isEqualTo("hello");
     }
 
     private static Map<String, String> secrets(String secret, @Nullable String also) {
@@ -133,7 +126,7 @@ class MemberAuthenticationTest {
 
         Future<Object> reply =
                 other.joined.vertx().eventBus().<Object>request(ECHO, "hello").map(m -> m.body());
-        assertThat(join(reply)).isEqualTo("hello");
+        assertThat(Futures.await(reply)).isEqualTo("hello");
         node.received.clear();
 
         assertRefused(node, tls());
@@ -164,7 +157,7 @@ class MemberAuthenticationTest {
 
         ClusterNode other = new ClusterNode(1, certificates(renewed, renewed.certificate()));
         await().atMost(TIMEOUT).until(() -> node.members.size() == 2 && other.members.size() == 2);
-        assertThat(join(other.joined.vertx().eventBus().<Object>request(ECHO, "hello"))
+        assertThat(Futures.await(other.joined.vertx().eventBus().<Object>request(ECHO, "hello"))
                         .body())
                 .isEqualTo("hello");
         node.received.clear();
@@ -305,7 +298,7 @@ class MemberAuthenticationTest {
     private void assertRefused(ClusterNode node, NetClientOptions options) {
         try {
             assertDisconnected(sendFrame(node, options), node);
-        } catch (CompletionException e) {
+        } catch (IllegalStateException e) {
             assertThat(node.received).isEmpty();
         }
     }
@@ -320,10 +313,10 @@ class MemberAuthenticationTest {
 
     private NetSocket sendFrame(ClusterNode node, NetClientOptions options) {
         Vertx vertx = Vertx.vertx();
-        cleanups.add(() -> join(vertx.close()));
+        cleanups.add(() -> Futures.await(vertx.close()));
         NetClient client = vertx.createNetClient(options);
         cleanups.add(() -> Reference.reachabilityFence(client));
-        NetSocket socket = join(client.connect(node.settings.busPort(), HOST));
+        NetSocket socket = Futures.await(client.connect(node.settings.busPort(), HOST));
         socket.exceptionHandler(failure -> {});
         socket.write(frame(ECHO, "forged"));
         return socket;
@@ -356,7 +349,7 @@ class MemberAuthenticationTest {
 
     /** Whether one log line contains all texts. */
     private boolean hasLogged(String... texts) {
-        return List.copyOf(logEvents.list).stream()
+        return List.copyOf(logEvents.events()).stream()
                 .map(event -> event.getFormattedMessage() + event.getKeyValuePairs())
                 .anyMatch(line -> Stream.of(texts).allMatch(line::contains));
     }
@@ -366,13 +359,6 @@ class MemberAuthenticationTest {
         settings.put("cluster.port", "" + ports.get(node));
         settings.put("cluster.members", HOST + ':' + ports.get(0) + ',' + HOST + ':' + ports.get(1));
         return io.rtmlocks.config.Config.of(settings).cluster();
-    }
-
-    private static <T> T join(Future<T> future) {
-        return future.toCompletionStage()
-                .toCompletableFuture()
-                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .join();
     }
 
     /** A node that joins the cluster or tries to, with the members and messages that it sees. */
@@ -388,11 +374,11 @@ class MemberAuthenticationTest {
 
         ClusterNode(int number, Map<String, String> special) {
             settings = MemberAuthenticationTest.this.settings(number, special);
-            joined = join(Membership.join(new Member("n" + number, "1"), settings, new VertxOptions()));
-            cleanups.add(() -> join(joined.vertx().close()));
+            joined = Futures.await(Membership.join(new Member("n" + number, "1"), settings, new VertxOptions()));
+            cleanups.add(() -> Futures.await(joined.vertx().close()));
             joined.membership().listen(joined.vertx().getOrCreateContext(), member -> false, seen -> members = seen);
             if (number == 0) {
-                join(joined.vertx()
+                Futures.await(joined.vertx()
                         .eventBus()
                         .consumer(ECHO, message -> {
                             received.add(message.body());

@@ -7,13 +7,12 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.hazelcast.core.Hazelcast;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RealTime;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.version.FormatVersion;
@@ -31,14 +30,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Present nodes are reachable even if Hazelcast loses its data. Messages to missing nodes fail at once. */
 @Tag(Tags.SLOW)
@@ -62,7 +58,7 @@ class MemberDirectoryTest {
 
     @AfterEach
     void closeNodes() {
-        nodes.forEach(node -> join(node.vertx().close()));
+        nodes.forEach(node -> Futures.await(node.vertx().close()));
     }
 
     /** When a partition heals, Hazelcast discards the data of one side. */
@@ -80,22 +76,22 @@ class MemberDirectoryTest {
     @Test
     void addressWithNodeSuffix_isReachableUntilItsNodeLeaves() {
         String address = "more." + NodeBus.addressOf("n1.first");
-        join(nodes.get(1)
+        Futures.await(nodes.get(1)
                 .vertx()
                 .eventBus()
                 .consumer(address, message -> message.reply("more"))
                 .completion());
 
-        assertThat(join(nodes.get(0).vertx().eventBus().request(address, "hello"))
+        assertThat(Futures.await(nodes.get(0).vertx().eventBus().request(address, "hello"))
                         .body())
                 .isEqualTo("more");
 
-        join(nodes.remove(1).vertx().close());
+        Futures.await(nodes.remove(1).vertx().close());
 
         DeliveryOptions brief = new DeliveryOptions().setSendTimeout(ATTEMPT_TIMEOUT.toMillis());
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThatThrownBy(
-                                () -> join(nodes.get(0).vertx().eventBus().request(address, "hello", brief)))
+                .untilAsserted(() -> assertThatThrownBy(() ->
+                                Futures.await(nodes.get(0).vertx().eventBus().request(address, "hello", brief)))
                         .hasMessageContaining("No handlers for address"));
     }
 
@@ -103,12 +99,12 @@ class MemberDirectoryTest {
     void nodeRestarted_onlyNewIncarnationIsReachable() {
         assertThat(requestIdentity(0, "n1", "first", TIMEOUT)).isEqualTo("n1 first");
 
-        join(nodes.remove(1).vertx().close());
+        Futures.await(nodes.remove(1).vertx().close());
         await().atMost(TIMEOUT).untilAsserted(() -> assertUnreachable("n1", "first"));
         start(1, "second");
 
         await().atMost(TIMEOUT)
-                .ignoreException(CompletionException.class)
+                .ignoreException(IllegalStateException.class)
                 .until(() -> requestIdentity(0, "n1", "second", ATTEMPT_TIMEOUT).equals("n1 second"));
         assertUnreachable("n1", "first");
     }
@@ -116,22 +112,15 @@ class MemberDirectoryTest {
     /** It can take as long as the other nodes need to start, and no port answers meanwhile. */
     @Test
     void nodeStarts_logSaysWhereItLooksForOthers() {
-        Logger logger = (Logger) LoggerFactory.getLogger(Membership.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.setLevel(Level.INFO);
-        logger.addAppender(log);
-        try {
-            join(nodes.remove(1).vertx().close());
+        try (CapturedLog log = CapturedLog.of(Membership.class).at(Level.INFO)) {
+            Futures.await(nodes.remove(1).vertx().close());
             start(1, "second");
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(null);
+
+            assertThat(log.events())
+                    .singleElement()
+                    .extracting(event -> event.getKeyValuePairs().get(1).value)
+                    .isEqualTo(ports.stream().map(each -> HOST + ':' + each).toList());
         }
-        assertThat(log.list)
-                .singleElement()
-                .extracting(event -> event.getKeyValuePairs().get(1).value)
-                .isEqualTo(ports.stream().map(each -> HOST + ':' + each).toList());
     }
 
     @Test
@@ -141,7 +130,7 @@ class MemberDirectoryTest {
         membership.listen(nodes.get(0).vertx().getOrCreateContext(), member -> false, members::addAll);
         await().atMost(TIMEOUT).until(() -> members.size() == 2);
 
-        join(nodes.remove(0).vertx().close());
+        Futures.await(nodes.remove(0).vertx().close());
 
         assertThat(membership.versionOf(members.get(0))).isEqualTo(FormatVersion.CURRENT);
     }
@@ -155,7 +144,7 @@ class MemberDirectoryTest {
             nodes.forEach(node ->
                     node.membership().listen(node.vertx().getOrCreateContext(), member -> false, members::addAll));
             await().atMost(TIMEOUT).until(() -> members.size() >= 4);
-            join(nodes.remove(1).vertx().close());
+            Futures.await(nodes.remove(1).vertx().close());
             assertThat(reasons).isEmpty();
 
             Hazelcast.getAllHazelcastInstances()
@@ -186,7 +175,7 @@ class MemberDirectoryTest {
         await().atMost(TIMEOUT).until(() -> members.size() >= 2);
         String nodeId =
                 HazelcastConfig.vertxNodeOf(directory.entryOf(members.get(1)).orElseThrow());
-        join(nodes.remove(0).vertx().close());
+        Futures.await(nodes.remove(0).vertx().close());
         Promise<NodeInfo> found = Promise.promise();
 
         directory.getNodeInfo(nodeId, found);
@@ -198,28 +187,21 @@ class MemberDirectoryTest {
     @Test
     void eventLoopIsBusyForSeconds_connectionsStayOpen() {
         assertThat(requestIdentity(0, "n1", "first", TIMEOUT)).isEqualTo("n1 first");
-        Logger logger = (Logger) LoggerFactory.getLogger("io.vertx.core.eventbus.impl.clustered.OutboundConnection");
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.setLevel(Level.WARN);
-        logger.addAppender(log);
-        try {
+        try (CapturedLog log = CapturedLog.of("io.vertx.core.eventbus.impl.clustered.OutboundConnection")
+                .at(Level.WARN)) {
             CompletableFuture.runAsync(
                             () -> assertDoesNotThrow(() -> RealTime.sleepMillis(4_500)),
                             task -> nodes.get(1).busContext().runOnContext(v -> task.run()))
                     .join();
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(null);
-        }
 
-        assertThat(log.list).isEmpty();
+            assertThat(log.events()).isEmpty();
+        }
         assertThat(requestIdentity(0, "n1", "first", TIMEOUT)).isEqualTo("n1 first");
     }
 
     private void assertUnreachable(String name, String incarnation) {
         assertThatThrownBy(() -> requestIdentity(0, name, incarnation, ATTEMPT_TIMEOUT))
-                .hasCauseInstanceOf(ReplyException.class)
+                .hasRootCauseInstanceOf(ReplyException.class)
                 .hasMessageContaining("No handlers for address");
     }
 
@@ -232,7 +214,7 @@ class MemberDirectoryTest {
                         "who are you",
                         new DeliveryOptions().setSendTimeout(timeout.toMillis()))
                 .map(message -> message.body());
-        return join(reply);
+        return Futures.await(reply);
     }
 
     private void start(int number, String incarnation) {
@@ -240,19 +222,12 @@ class MemberDirectoryTest {
         List<String> members = ports.stream().map(each -> HOST + ':' + each).toList();
         Config config =
                 Config.of(Map.of("cluster.port", "" + ports.get(number), "cluster.members", String.join(",", members)));
-        Membership.JoinedNode node =
-                join(Membership.join(self, config.cluster(), new VertxOptions().setPreferNativeTransport(true)));
+        Membership.JoinedNode node = Futures.await(
+                Membership.join(self, config.cluster(), new VertxOptions().setPreferNativeTransport(true)));
         nodes.add(number, node);
-        join(node.vertx()
+        Futures.await(node.vertx()
                 .eventBus()
                 .consumer(NodeBus.addressOf(self.id()), message -> message.reply(self.name() + ' ' + incarnation))
                 .completion());
-    }
-
-    private static <T> T join(Future<T> future) {
-        return future.toCompletionStage()
-                .toCompletableFuture()
-                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                .join();
     }
 }

@@ -4,7 +4,7 @@ package io.rtmlocks.docs;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeMessages;
-import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.node.Node;
 import java.util.List;
@@ -63,7 +63,7 @@ final class LeaderFaults {
                     new LeaderAnnouncement(shard, "", TERM, leader, List.of(), FormatVersion.CURRENT));
         }
         for (int i = 0; i < ROUND_TRIPS; i++) {
-            RunningNode.await(node.counts());
+            Futures.await(node.counts());
         }
     }
 }

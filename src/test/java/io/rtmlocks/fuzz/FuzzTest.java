@@ -4,9 +4,9 @@ package io.rtmlocks.fuzz;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.rtmlocks.harness.CapturedLog;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.TestClient;
@@ -20,12 +20,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /**
  * The decoder and a running node handle thousands of malformed frames: no exception, no blocked event loop, no memory
@@ -46,15 +45,13 @@ class FuzzTest {
     private static final int FRAMES_PER_CONNECTION = 500;
     private static final long RETAINED_BYTES_MAX = 24 << 20;
 
-    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
-    private final Logger rootLogger = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    @AutoClose
+    private final CapturedLog warnings = CapturedLog.ofAll();
+
     private RunningNode node;
 
     @BeforeEach
     void start() {
-        warnings.list = new CopyOnWriteArrayList<>();
-        warnings.start();
-        rootLogger.addAppender(warnings);
         node = RunningNode.withoutRateLimits(
                 "limits.badFramesPerMinute",
                 "1000000",
@@ -74,7 +71,6 @@ class FuzzTest {
 
     @AfterEach
     void stop() {
-        rootLogger.detachAppender(warnings);
         node.close();
     }
 
@@ -120,13 +116,7 @@ class FuzzTest {
         assertThat(getLock(observer)).isEqualTo(lockBefore);
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
-                .until(() -> node.node()
-                                .counts()
-                                .toCompletionStage()
-                                .toCompletableFuture()
-                                .get()
-                                .sessions()
-                        == 1);
+                .until(() -> Futures.await(node.node().counts()).sessions() == 1);
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> usedBytes() - usedBytesBefore < RETAINED_BYTES_MAX);
@@ -144,7 +134,7 @@ class FuzzTest {
     }
 
     private List<ILoggingEvent> warnings(boolean isBlockedEventLoop) {
-        return warnings.list.stream()
+        return warnings.events().stream()
                 .filter(event -> event.getLevel().isGreaterOrEqual(Level.WARN))
                 .filter(event -> event.getLoggerName().endsWith("BlockedThreadChecker") == isBlockedEventLoop)
                 .toList();

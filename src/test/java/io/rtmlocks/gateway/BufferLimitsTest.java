@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.MetadataItems;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
@@ -163,7 +164,7 @@ class BufferLimitsTest {
 
         Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> {
             slow.send("getChannelMetadata", "channel", "c");
-            return RunningNode.await(node.node().counts()).httpConnections() == 0;
+            return Futures.await(node.node().counts()).httpConnections() == 0;
         });
 
         assertThat(metric("rtm_refusals_total{limit=\"buffer_bytes\"}")).isOne();

@@ -4,10 +4,8 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.gateway.socket.ClientRefusalLog;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import java.net.URI;
@@ -15,31 +13,17 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** An operator finds in the log why a client was refused. */
 class ClientRefusalLogTest {
-    private final Logger logger = (Logger) LoggerFactory.getLogger(ClientRefusalLog.class.getPackageName());
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
-    @BeforeEach
-    void captureLog() {
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger.addAppender(log);
-    }
-
-    @AfterEach
-    void stop() {
-        logger.detachAppender(log);
-    }
+    @AutoClose
+    private final CapturedLog log = CapturedLog.of(ClientRefusalLog.class.getPackageName());
 
     private void awaitLine(String... details) {
-        await().until(() -> log.list.stream()
+        await().until(() -> log.events().stream()
                 .anyMatch(
                         line -> List.of(details).stream().allMatch(String.valueOf(line.getKeyValuePairs())::contains)));
     }
@@ -52,7 +36,7 @@ class ClientRefusalLogTest {
             node.connect().call("login", "userId", "alice", "token", "no token");
 
             awaitLine("login-refused", "user=\"alice\"", "from=\"127.0.0.1\"", "why=");
-            assertThat(log.list).hasSize(1);
+            assertThat(log.events()).hasSize(1);
         }
     }
 
@@ -70,7 +54,7 @@ class ClientRefusalLogTest {
 
             awaitLine("request-limited", "user=\"alice\"", "setting=\"limits.locksPerChannel\"");
             awaitLine("request-limited", "user=\"alice\"", "setting=\"limits.subscriptionsPerSession\"");
-            assertThat(log.list).hasSize(2);
+            assertThat(log.events()).hasSize(2);
         }
     }
 

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
@@ -333,7 +334,7 @@ class FramesOverHttpTest {
 
         assertThat(post(envelope(connection, "\"received\":1")).body()).contains("\"close\":1001");
 
-        RunningNode.await(stopped);
+        Futures.await(stopped);
     }
 
     @Test

@@ -14,8 +14,8 @@ import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.fanout.FanOutLimits;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.HttpLink;
-import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -118,9 +118,9 @@ public final class GatewayWithFakeShards implements AutoCloseable {
                 new NodeClocks(NodeClocks.SYSTEM.utcMillis(), this::readClock, NodeClocks.SYSTEM.random()),
                 Meters.unexported());
         vertx.eventBus().<byte[]>consumer(LEADER, message -> receive(message.body()));
-        RunningNode.await(vertx.deployVerticle(gateway));
+        Futures.await(vertx.deployVerticle(gateway));
         bus.send(bus.address(), new BlockList(SHARD, List.of(), true));
-        RunningNode.await(gateway.listen(0, () -> ServiceState.READY));
+        Futures.await(gateway.listen(0, () -> ServiceState.READY));
     }
 
     private long readClock() {
@@ -194,7 +194,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
     }
 
     GatewayVerticle.Counts counts() {
-        return RunningNode.await(gateway.counts());
+        return Futures.await(gateway.counts());
     }
 
     int port() {
@@ -256,7 +256,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
     /** Another gateway takes the session over. Returns what it gets from this one. */
     SessionTransfer.Confirmed takeOver(String sessionId) {
         bus.send(bus.address(), new SessionTransfer(sessionId, Integer.MAX_VALUE, LEADER, 0, 1));
-        return RunningNode.await(confirmation.future());
+        return Futures.await(confirmation.future());
     }
 
     /** Another shard reports that a user has been signed out. */
@@ -267,12 +267,12 @@ public final class GatewayWithFakeShards implements AutoCloseable {
 
     /** An operator ends all sessions. Returns their number. */
     int disconnectAll() {
-        return RunningNode.await(gateway.users().disconnect((userId, sessionId) -> true));
+        return Futures.await(gateway.users().disconnect((userId, sessionId) -> true));
     }
 
     /** The node is about to stop, and closes all connections. */
     void drain() {
-        RunningNode.await(gateway.drain());
+        Futures.await(gateway.drain());
     }
 
     void rejectCommands(CommandBatch.Refused refused) {
@@ -282,7 +282,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
 
     /** Returns when the gateway has processed the messages before this. */
     private void awaitProcessed() {
-        RunningNode.await(gateway.counts());
+        Futures.await(gateway.counts());
     }
 
     <T extends Command> List<T> received(Class<T> type) {
@@ -294,6 +294,6 @@ public final class GatewayWithFakeShards implements AutoCloseable {
 
     @Override
     public void close() {
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
     }
 }

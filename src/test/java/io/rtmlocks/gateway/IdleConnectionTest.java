@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ShardMap;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
@@ -49,8 +50,7 @@ class IdleConnectionTest {
     @Test
     void idleConnection_isClosedWhenItsSessionExpires() {
         try (RawClient alice = RawClient.loggedIn(node.port(), "alice")) {
-            Awaitility.await()
-                    .until(() -> RunningNode.await(node.node().counts()).connections() == 0);
+            Awaitility.await().until(() -> Futures.await(node.node().counts()).connections() == 0);
         }
     }
 

@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import static io.rtmlocks.harness.RawClient.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
@@ -182,8 +183,7 @@ class OverloadTest {
             for (int i = 0; i < 500; i++) {
                 flood.write(pings);
             }
-            Awaitility.await()
-                    .until(() -> RunningNode.await(node.node().counts()).connections() == 1);
+            Awaitility.await().until(() -> Futures.await(node.node().counts()).connections() == 1);
         }
         assertServed(alice);
     }

@@ -7,6 +7,7 @@ import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeUrl;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.runtime.Stub;
@@ -35,7 +36,7 @@ class PublicUrlsTest {
 
     @AfterEach
     void stop() {
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
     }
 
     private void announce(String node) {

@@ -8,7 +8,7 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.session.NodeSessions;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.Signatures;
-import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.time.TimerWheel;
@@ -38,7 +38,7 @@ class RequestForwarderTest {
 
     @AfterEach
     void stop() {
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
     }
 
     private RequestForwarder forwarderAt(NodeBus gateway, String... secrets) {

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
@@ -82,7 +83,7 @@ class SessionCleanupTest {
     private GatewayVerticle.Counts awaitOneSession() {
         return Awaitility.await()
                 .until(
-                        () -> RunningNode.await(node.node().counts()),
+                        () -> Futures.await(node.node().counts()),
                         counts -> counts.sessions() <= 1 && counts.connections() <= 1 && counts.trackedRequests() <= 0);
     }
 }

@@ -3,6 +3,7 @@ package io.rtmlocks.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
@@ -309,7 +310,7 @@ class SessionTest {
         bob.subscribe();
         alice.disconnect();
         bob.lockEvent("EXPIRED");
-        Awaitility.await().until(() -> RunningNode.await(node.node().counts()).sessions() == 1);
+        Awaitility.await().until(() -> Futures.await(node.node().counts()).sessions() == 1);
         assertThat(node.connect().login("alice", alice.resumeToken).getBoolean("resumed"))
                 .isFalse();
     }

@@ -4,6 +4,7 @@ package io.rtmlocks.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonObject;
@@ -93,13 +94,13 @@ class SeveralGatewaysTest {
         for (int i = 0; i < 3; i++) {
             node.login("bob").callSuccessfully("subscribe", "channel", "c");
         }
-        assertThat(RunningNode.await(node.node().counts()).connections()).isEqualTo(CLIENTS);
+        assertThat(Futures.await(node.node().counts()).connections()).isEqualTo(CLIENTS);
         TestClient late = node.connect();
         late.send("login", "userId", "late");
         assertThat(late.closeCode()).isEqualTo(1013);
 
         clients.get(0).close(1000);
-        Awaitility.await().until(() -> RunningNode.await(node.node().counts()).connections() < CLIENTS);
+        Awaitility.await().until(() -> Futures.await(node.node().counts()).connections() < CLIENTS);
         JsonObject refused = node.login("bob").callRefused(-14001, "subscribe", "channel", "c");
         assertThat(refused.getJsonObject("detail").getString("cause")).isEqualTo("TOO_MANY_SUBSCRIPTIONS");
     }

@@ -5,11 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigException;
+import io.rtmlocks.harness.CapturedLog;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
@@ -35,14 +34,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** With a certificate clients connect over TLS only. A new certificate is used for new connections, and open ones stay. */
 class TlsTest {
@@ -56,16 +54,15 @@ class TlsTest {
     @TempDir
     private Path directory;
 
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    @AutoClose
+    private final CapturedLog log = CapturedLog.of(FileWatcher.class.getPackageName());
+
     private RunningNode node;
     private Path certificate;
     private Path key;
 
     @BeforeEach
     void start() throws Exception {
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger().addAppender(log);
         certificate = directory.resolve("tls.pem");
         key = directory.resolve("tls.key");
         installCertificate(new TestCertificate(directory, "first"));
@@ -75,11 +72,6 @@ class TlsTest {
     @AfterEach
     void stop() {
         node.close();
-        logger().detachAppender(log);
-    }
-
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger(FileWatcher.class.getPackageName());
     }
 
     private void installCertificate(TestCertificate other) throws Exception {
@@ -129,9 +121,10 @@ class TlsTest {
     void expiredCertificate_isNotLoaded() throws Exception {
         installCertificate(new TestCertificate(directory, "expired", "-3d", 2));
 
-        await().atMost(TIMEOUT).until(() -> !log.list.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !log.events().isEmpty());
 
-        assertThat(log.list.get(0).getFormattedMessage() + log.list.get(0).getKeyValuePairs())
+        assertThat(log.events().get(0).getFormattedMessage()
+                        + log.events().get(0).getKeyValuePairs())
                 .contains("the previous one stays in use", "the certificate expired at");
         assertThat(serverCertificateName()).isEqualTo("CN=first");
     }
@@ -155,17 +148,16 @@ class TlsTest {
     }
 
     private long countLogged(String words) {
-        return log.list.stream()
+        return log.events().stream()
                 .filter(each -> (each.getFormattedMessage() + each.getKeyValuePairs()).contains(words))
                 .count();
     }
 
     @Test
     void tlsOlderThan12_isRefused() {
-        assertThat(RunningNode.await(handshake(tls().setEnabledSecureTransportProtocols(Set.of("TLSv1.2")))))
+        assertThat(Futures.await(handshake(tls().setEnabledSecureTransportProtocols(Set.of("TLSv1.2")))))
                 .isNotNull();
-        assertThatThrownBy(
-                        () -> RunningNode.await(handshake(tls().setEnabledSecureTransportProtocols(Set.of("TLSv1.1")))))
+        assertThatThrownBy(() -> Futures.await(handshake(tls().setEnabledSecureTransportProtocols(Set.of("TLSv1.1")))))
                 .isInstanceOf(IllegalStateException.class);
     }
 
@@ -223,6 +215,6 @@ class TlsTest {
                 return Future.failedFuture(e);
             }
         });
-        return RunningNode.await(seen);
+        return Futures.await(seen);
     }
 }

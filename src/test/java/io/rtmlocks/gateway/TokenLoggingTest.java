@@ -4,20 +4,16 @@ package io.rtmlocks.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -25,24 +21,8 @@ import org.slf4j.LoggerFactory;
 class TokenLoggingTest {
     private static final String SECRET = "a secret that is long enough to sign";
 
-    private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-    private Level level;
-
-    @BeforeEach
-    void captureLog() {
-        level = root.getLevel();
-        root.setLevel(Level.DEBUG);
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        root.addAppender(log);
-    }
-
-    @AfterEach
-    void stop() {
-        root.setLevel(level);
-        root.detachAppender(log);
-    }
+    @AutoClose
+    private final CapturedLog log = CapturedLog.ofAll().at(Level.DEBUG);
 
     @Test
     void loginsAndRenewals_logNoToken() {
@@ -67,9 +47,9 @@ class TokenLoggingTest {
                     "login", "userId", "alice", "token", good, "resumeToken", secrets.get(secrets.size() - 1));
         }
 
-        assertThat(log.list).as("the log has all levels").anyMatch(event -> event.getLevel() == Level.DEBUG);
+        assertThat(log.events()).as("the log has all levels").anyMatch(event -> event.getLevel() == Level.DEBUG);
         assertThat(loggedSecrets(secrets)).isEmpty();
-        root.debug("a slip: {}", good);
+        LoggerFactory.getLogger(TokenLoggingTest.class).debug("a slip: {}", good);
         assertThat(loggedSecrets(secrets)).as("the search finds secrets").hasSize(1);
     }
 
@@ -78,7 +58,7 @@ class TokenLoggingTest {
         List<String> signatures = secrets.stream()
                 .map(token -> token.substring(token.lastIndexOf('.') + 1))
                 .toList();
-        return log.list.stream()
+        return log.events().stream()
                 .map(event -> event.getFormattedMessage() + ThrowableProxyUtil.asString(event.getThrowableProxy()))
                 .filter(text -> signatures.stream().anyMatch(text::contains))
                 .toList();

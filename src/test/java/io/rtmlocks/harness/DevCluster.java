@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.harness;
 
-import static io.rtmlocks.harness.RunningCluster.await;
+import static io.rtmlocks.harness.Futures.await;
 
 import io.rtmlocks.node.DevNodes;
 import io.rtmlocks.node.Node;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.harness;
 
+import static io.rtmlocks.harness.Futures.await;
+
 import io.rtmlocks.config.Config;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
@@ -16,14 +18,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** The nodes n0, n1 and so on of one cluster in this process, and the clients of a test. {@link #close} ends all of them. */
 public final class RunningCluster implements AutoCloseable {
-
-    private static final long START_TIMEOUT_SECONDS = 120;
 
     private final Vertx vertx = Vertx.vertx();
     private final WebSocketClient webSockets = vertx.createWebSocketClient();
@@ -149,14 +148,6 @@ public final class RunningCluster implements AutoCloseable {
         TestClient client = connect(number);
         client.login(userId);
         return client;
-    }
-
-    public static <T> T await(Future<T> future) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     @Override

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.harness;
 
+import static io.rtmlocks.harness.Futures.await;
+
 import io.rtmlocks.config.Config;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
@@ -21,7 +23,6 @@ import java.util.function.BiFunction;
 /** A node in this process, on free ports, and the clients of a test. {@link #close} ends all of them. */
 public final class RunningNode implements AutoCloseable {
 
-    private static final long START_TIMEOUT_SECONDS = 60;
     private static final int FRAME_BYTES_MAX = 8 << 20;
     private static final int BLOCKED_CHECK_MILLIS = 200;
     private static final int CONNECTIONS_MAX = 1_000;
@@ -66,14 +67,6 @@ public final class RunningNode implements AutoCloseable {
         } catch (IllegalStateException e) {
             await(vertx.close());
             throw e;
-        }
-    }
-
-    public static <T> T await(Future<T> future) {
-        try {
-            return future.toCompletionStage().toCompletableFuture().get(START_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
         }
     }
 

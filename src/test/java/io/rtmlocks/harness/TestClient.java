@@ -57,14 +57,14 @@ public final class TestClient {
                 .connect(options)
                 .map(socket -> new TestClient(new ClientLink.OfWebSocket(webSockets, socket.pause())))
                 .onComplete(client));
-        return RunningNode.await(client.future());
+        return Futures.await(client.future());
     }
 
     /** A client without a WebSocket. */
     public static TestClient connectOverHttp(Vertx vertx, HttpClient http, int port) {
         HttpLink link = new HttpLink(vertx, http, List.of(port), null, true);
         TestClient client = new TestClient(link);
-        RunningNode.await(link.opened());
+        Futures.await(link.opened());
         return client;
     }
 
@@ -360,7 +360,7 @@ public final class TestClient {
     }
 
     public void close(int code) {
-        RunningNode.await(link.close(code));
+        Futures.await(link.close(code));
     }
 
     /** Closes without waiting for the node. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.version.FormatVersion;
@@ -68,7 +69,7 @@ class DamagedFolderTest {
         Config config = Config.of(Map.of("data.dir", folder.toString(), "cluster.shards", "1"));
         DataFolder data = DataFolder.open(config);
         data.noteUsedVersion(FormatVersion.CURRENT + 1);
-        RunningNode.await(data.synced());
+        Futures.await(data.synced());
         data.close();
 
         assertThatThrownBy(this::start)

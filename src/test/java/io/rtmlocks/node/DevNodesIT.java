@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.harness.DevCluster;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
@@ -56,7 +57,7 @@ class DevNodesIT {
                 assertThat(connect(vertx, last, page).closeCode()).as(page).isEqualTo(4403);
             }
         } finally {
-            RunningNode.await(vertx.close());
+            Futures.await(vertx.close());
         }
     }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 
 import io.rtmlocks.harness.DevCluster;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
@@ -65,7 +66,7 @@ class EarlierBackupSuite {
     @AfterEach
     void stop() {
         stopEarlierNodes();
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
     }
 
     @ParameterizedTest

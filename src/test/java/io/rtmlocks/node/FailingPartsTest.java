@@ -9,6 +9,7 @@ import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Command;
@@ -114,7 +115,7 @@ class FailingPartsTest {
     void errorOnAThreadOfTheDataFolder_processEndsBeforeTheFolderCountsAsFailed(@TempDir Path folder) throws Exception {
         DataFolder data = DataFolder.open(Config.of(Map.of("data.dir", folder.toString())));
         try {
-            RunningNode.await(data.synced());
+            Futures.await(data.synced());
             Future<List<String>> earlierReasons = data.failed().map(v -> List.copyOf(exit.reasons()));
             data.onSync(nanos -> {
                 throw new OutOfMemoryError("planted");
@@ -122,7 +123,7 @@ class FailingPartsTest {
 
             data.noteUsedVersion(FormatVersion.CURRENT + 1);
 
-            assertThat(RunningNode.await(earlierReasons)).containsExactly("Java ran out of memory or threads");
+            assertThat(Futures.await(earlierReasons)).containsExactly("Java ran out of memory or threads");
         } finally {
             data.close();
         }

@@ -2,7 +2,7 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.config.Config;
-import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Map;
 
@@ -15,7 +15,7 @@ public final class LaterRelease {
     public static void markFolder(Map<String, String> settings) throws Exception {
         DataFolder data = DataFolder.open(Config.of(settings));
         data.noteUsedVersion(FormatVersion.CURRENT + 1);
-        RunningNode.await(data.synced());
+        Futures.await(data.synced());
         data.close();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
@@ -90,7 +91,7 @@ class MountedDiskNodeTest {
             assertThat(Programs.succeeds("mount", "-o", "remount,abort", mounted.toString()))
                     .isTrue();
             alice.send(nextWrite(alice));
-            RunningNode.await(node.node().failed());
+            Futures.await(node.node().failed());
         }
         // This process still has files open there, so the system would mount the same read-only file system again.
         image = Files.copy(image, directory.resolve("copy"));

@@ -3,31 +3,25 @@ package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.CapturedLog;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** What follows from a machine's cores, heap and descriptors. An operator learns at the start that a limit is out of reach. */
 class ProcessLimitsTest {
     private static final Config SINGLE = Config.of(Map.of("limits.connections", "50000"));
 
     private static List<String> warnings(ProcessLimits process, boolean isDefault) {
-        Logger logger = (Logger) LoggerFactory.getLogger(ProcessLimits.class);
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.addAppender(log);
-        process.check(SINGLE, isDefault);
-        logger.detachAppender(log);
-        return log.list.stream()
-                .map(line -> String.valueOf(line.getKeyValuePairs().get(0).value))
-                .toList();
+        try (CapturedLog log = CapturedLog.of(ProcessLimits.class)) {
+            process.check(SINGLE, isDefault);
+            return log.events().stream()
+                    .map(line -> String.valueOf(line.getKeyValuePairs().get(0).value))
+                    .toList();
+        }
     }
 
     private static Config member(int threads) {

@@ -8,6 +8,7 @@ import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
@@ -162,7 +163,7 @@ class ReplicaRecoveryTest {
     void diskFailsAfterTheBackup_retriesMakeNoFurtherBackup() throws Exception {
         SmallDisk disk = new SmallDisk(folder);
         DataFolder data = open(folder, disk);
-        data.synced().toCompletionStage().toCompletableFuture().get();
+        Futures.await(data.synced());
         ShardBootstrap next = recovered(bootstrapOf(data), data.newMember("n0"));
         disk.breakAfter(0);
 
@@ -247,7 +248,7 @@ class ReplicaRecoveryTest {
     void diskBreaksMeanwhile_nextStartCompletesTheRecovery(int syncsBefore) throws Exception {
         SmallDisk disk = new SmallDisk(folder);
         DataFolder data = open(folder, disk);
-        data.synced().toCompletionStage().toCompletableFuture().get();
+        Futures.await(data.synced());
         ShardBootstrap next = recovered(bootstrapOf(data), data.newMember("n0"));
         disk.breakAfter(syncsBefore);
         assertThatThrownBy(() -> data.recovery().prepare(next, allShards(), new BitSet()))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
@@ -128,7 +129,7 @@ class RestartInMemoryTest {
         TestClient alice = node.login("alice");
         acquire(alice);
         alice.callLock("releaseLock", "l");
-        RunningNode.await(node.node().drain());
+        Futures.await(node.node().drain());
         node.close();
 
         node = startNode();
@@ -149,7 +150,7 @@ class RestartInMemoryTest {
 
         await().during(Duration.ofMillis(500))
                 .untilAsserted(() -> assertThat(notes).isNotEmptyDirectory());
-        RunningNode.await(node.node().drain());
+        Futures.await(node.node().drain());
         assertThat(notes).isEmptyDirectory();
     }
 

@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Stopwatch;
 import io.rtmlocks.harness.TestClient;
@@ -104,7 +105,7 @@ class RestartTest {
         alice.callLock("acquireLock", "long", "create", true, "ttl", 60);
 
         Stopwatch stopwatch = new Stopwatch();
-        RunningNode.await(node.node().drain());
+        Futures.await(node.node().drain());
         assertThat(alice.closeCode()).isEqualTo(1001);
         restart();
 

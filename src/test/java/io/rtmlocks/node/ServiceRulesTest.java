@@ -4,11 +4,9 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.node.ServiceRules.Observation;
 import io.rtmlocks.node.ServiceRules.Peers;
@@ -19,10 +17,8 @@ import io.rtmlocks.telemetry.ServiceState.Status;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** A node that grants nothing never says that it is ready. It says why at once, and logs the reason if it stays not ready. */
 class ServiceRulesTest {
@@ -37,9 +33,10 @@ class ServiceRulesTest {
             new Observation(DiskState.GOOD, true, Set.of(), false, GOOD, 0, HEALTHY.peers());
 
     private final ServiceRules rules = new ServiceRules(0);
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-    private final Logger logger = (Logger) LoggerFactory.getLogger(ServiceRules.class);
-    private final Level originalLevel = logger.getLevel();
+
+    @AutoClose
+    private final CapturedLog log = CapturedLog.of(ServiceRules.class).at(Level.INFO);
+
     private long nowMillis;
 
     private static Observation member(boolean hasQuorum, boolean hasBegun, boolean isVoting, Set<String> missing) {
@@ -68,21 +65,6 @@ class ServiceRulesTest {
                 shards,
                 grantPauseMillis,
                 Peers.NONE);
-    }
-
-    @BeforeEach
-    void captureLog() {
-        log.start();
-        logger.setLevel(Level.INFO);
-        logger.setAdditive(false);
-        logger.addAppender(log);
-    }
-
-    @AfterEach
-    void releaseLog() {
-        logger.detachAppender(log);
-        logger.setAdditive(true);
-        logger.setLevel(originalLevel);
     }
 
     @Test
@@ -226,7 +208,7 @@ class ServiceRulesTest {
     void shortOutage_isNotLogged() {
         evaluateFor(WITHOUT_QUORUM, ServiceRules.FIRST_LOG_AFTER_MILLIS - INTERVAL_MILLIS);
         evaluateFor(HEALTHY, INTERVAL_MILLIS);
-        assertThat(log.list).isEmpty();
+        assertThat(log.events()).isEmpty();
     }
 
     @Test
@@ -255,7 +237,7 @@ class ServiceRulesTest {
         Observation replaced = member(true, true, true, Set.of("c"));
         expect(replaced, Status.READY, "under-replicated because these nodes are missing: [c]");
         evaluateFor(replaced, ServiceRules.MISSING_LOG_MILLIS - INTERVAL_MILLIS);
-        assertThat(log.list).isEmpty();
+        assertThat(log.events()).isEmpty();
         evaluateFor(replaced, 2 * ServiceRules.MISSING_LOG_MILLIS);
         assertThat(logLines()).containsExactly("replicas-missing nodes=[c]");
     }
@@ -277,7 +259,7 @@ class ServiceRulesTest {
     }
 
     private List<String> logLines() {
-        return log.list.stream()
+        return log.events().stream()
                 .map(event -> event.getKeyValuePairs().stream()
                         .map(pair ->
                                 pair.key.equals("event") ? String.valueOf(pair.value) : pair.key + '=' + pair.value)

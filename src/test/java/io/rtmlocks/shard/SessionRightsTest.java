@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
+import static io.rtmlocks.harness.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Rights;
@@ -178,8 +179,4 @@ class SessionRightsTest implements GatewayEndpoint {
 
     @Override
     public void onForwardedResponse(ForwardedRequest.Response response) {}
-
-    private static <T> T await(io.vertx.core.Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
-    }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.system;
 
+import static io.rtmlocks.harness.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.config.Config;
@@ -31,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 class AddressesIT {
 
     private static final int NODES = 3;
-    private static final long SECONDS_MAX = 240;
 
     @TempDir
     private Path directory;
@@ -122,9 +122,5 @@ class AddressesIT {
                             .getInteger("errorCode"))
                     .isZero();
         }
-    }
-
-    private static <T> T await(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(SECONDS_MAX, TimeUnit.SECONDS);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.system;
 
+import io.rtmlocks.harness.Futures;
+import io.rtmlocks.harness.NetworkLine;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
@@ -14,7 +16,7 @@ import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Connects the clients of a fault test to the nodes. One client in four connects through a {@link DelayProxy}. */
+/** Connects the clients of a fault test to the nodes. One client in four connects through a {@link NetworkLine}. */
 final class ClientNetwork implements AutoCloseable {
 
     static final String SECRET = "the secret of the fault tests, with more than 32 bytes";
@@ -34,7 +36,8 @@ final class ClientNetwork implements AutoCloseable {
                 .map(address -> SocketAddress.inetSocketAddress(address.webPort(), address.webHost()))
                 .toList();
         delayedAddresses = IntStream.range(0, directAddresses.size())
-                .mapToObj(node -> new DelayProxy(vertx, directAddresses.get(node), DELAY_MS).address())
+                .mapToObj(node -> NetworkLine.loopback(NetworkLine.open(vertx, directAddresses.get(node), 2 * DELAY_MS)
+                        .port()))
                 .toList();
     }
 
@@ -83,6 +86,6 @@ final class ClientNetwork implements AutoCloseable {
 
     @Override
     public void close() {
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        Futures.await(vertx.close());
     }
 }

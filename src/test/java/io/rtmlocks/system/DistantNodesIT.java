@@ -3,8 +3,9 @@ package io.rtmlocks.system;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.NodeShape;
-import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.node.Node;
@@ -37,7 +38,7 @@ class DistantNodesIT {
     void nodes30MillisecondsApart_serve() {
         List<Future<Node>> starting =
                 IntStream.rangeClosed(1, NODES).mapToObj(this::start).toList();
-        List<Node> nodes = RunningCluster.await(Future.all(starting)).list();
+        List<Node> nodes = Futures.await(Future.all(starting)).list();
         try {
             TestClient client = TestClient.connect(
                     vertx,
@@ -52,9 +53,9 @@ class DistantNodesIT {
                 client.callSuccessfully("acquireLock", "channel", "c" + channel, "lockName", "l", "create", true);
             }
         } finally {
-            RunningCluster.await(
+            Futures.await(
                     Future.join(nodes.stream().map(node -> node.vertx().close()).toList()));
-            RunningCluster.await(vertx.close());
+            Futures.await(vertx.close());
         }
     }
 
@@ -64,11 +65,11 @@ class DistantNodesIT {
 
     private Future<Node> start(int number) {
         String listenHost = "127.0.0.1" + number;
-        ports.forEach(port -> new DelayProxy(
-                vertx,
-                SocketAddress.inetSocketAddress(port, foundAt(number)),
-                SocketAddress.inetSocketAddress(port, listenHost),
-                DELAY_MILLIS));
+        for (int port : ports) {
+            NetworkLine line =
+                    new NetworkLine(vertx, SocketAddress.inetSocketAddress(port, listenHost), 2 * DELAY_MILLIS);
+            Futures.await(line.listenAt(SocketAddress.inetSocketAddress(port, foundAt(number))));
+        }
         return Node.start(
                 NodeShape.vertxOptions(),
                 Config.of(Map.ofEntries(

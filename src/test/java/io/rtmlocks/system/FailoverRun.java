@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.browser.ReverseProxy;
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.RealTime;
 import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.Vertx;
@@ -78,7 +79,7 @@ final class FailoverRun {
     private final Path data;
     private final Path clockFile;
     private final Vertx vertx = Vertx.vertx();
-    private final List<DelayProxy> clientLines = new ArrayList<>();
+    private final List<NetworkLine> clientLines = new ArrayList<>();
 
     /** A node whose links to all leaders work, because the queries of operators take no detour. */
     private int observer;
@@ -187,9 +188,10 @@ final class FailoverRun {
 
     private String throughClientLine(String url) {
         URI target = URI.create(url);
-        DelayProxy line = new DelayProxy(vertx, SocketAddress.inetSocketAddress(target.getPort(), target.getHost()), 1);
+        NetworkLine line =
+                NetworkLine.open(vertx, SocketAddress.inetSocketAddress(target.getPort(), target.getHost()), 2);
         clientLines.add(line);
-        return target.getScheme() + "://localhost:" + line.address().port() + target.getPath();
+        return target.getScheme() + "://localhost:" + line.port() + target.getPath();
     }
 
     private void inject(Fault fault, @Nullable FailingMerge merge) throws IOException, InterruptedException {
@@ -211,7 +213,7 @@ final class FailoverRun {
                 statusesOfReadsAndWrites(urlsByRoute.get("DIRECT").get(0));
             }
             case LINK_BROKEN_DURING_MERGE -> Objects.requireNonNull(merge).run();
-            case CLIENTS_CHANGE_NETWORK -> clientLines.forEach(line -> line.changeNetwork(MOBILE_DELAY_MILLIS));
+            case CLIENTS_CHANGE_NETWORK -> clientLines.forEach(line -> line.changeNetwork(2 * MOBILE_DELAY_MILLIS));
             case CLOCK_SET_BACK -> Files.writeString(clockFile, "-20");
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.system;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.LiveHeap;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.OwnThread;
@@ -265,6 +266,6 @@ final class ProcessCluster implements AutoCloseable {
             nodeProcess(node).destroyForcibly();
             processes.get(node).destroyForcibly();
         }
-        vertx.close().toCompletionStage().toCompletableFuture().join();
+        Futures.await(vertx.close());
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.telemetry;
 
+import static io.rtmlocks.harness.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -10,12 +11,12 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
-import ch.qos.logback.core.read.ListAppender;
 import ch.qos.logback.core.spi.FilterReply;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.FreePorts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -29,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -39,7 +41,9 @@ class FalseAlarmsTest {
     private static final String VERTX_LOGGER = "io.vertx.core.impl.ContextImpl";
     private static final int PEERS_MAX = 20;
 
-    private final ListAppender<ILoggingEvent> logEvents = new ListAppender<>();
+    @AutoClose
+    private final CapturedLog logEvents = CapturedLog.of(VERTX_LOGGER);
+
     private final Logger vertxLogger = (Logger) LoggerFactory.getLogger(VERTX_LOGGER);
     private final LoggerContext shippedConfiguration = new LoggerContext();
     private Appender<ILoggingEvent> console;
@@ -50,15 +54,10 @@ class FalseAlarmsTest {
         configurator.setContext(shippedConfiguration);
         configurator.doConfigure(new File("conf/logback.xml"));
         console = shippedConfiguration.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("CONSOLE");
-        logEvents.start();
-        vertxLogger.addAppender(logEvents);
-        vertxLogger.setAdditive(false);
     }
 
     @AfterEach
     void detachLog() {
-        vertxLogger.detachAppender(logEvents);
-        vertxLogger.setAdditive(true);
         shippedConfiguration.stop();
     }
 
@@ -68,7 +67,7 @@ class FalseAlarmsTest {
         int port = FreePorts.one();
         Vertx sender = join(new Member("sender", "1"), port, port);
         try {
-            for (int i = 0; i < PEERS_MAX && logEvents.list.isEmpty(); i++) {
+            for (int i = 0; i < PEERS_MAX && logEvents.events().isEmpty(); i++) {
                 Member peer = new Member("peer" + i, "1");
                 sendUntilClosed(sender, join(peer, FreePorts.one(), port), peer);
             }
@@ -76,8 +75,9 @@ class FalseAlarmsTest {
             await(sender.close());
         }
 
-        assertThat(logEvents.list).isNotEmpty();
-        assertThat(logEvents.list).allSatisfy(each -> assertThat(isShown(each)).isFalse());
+        assertThat(logEvents.events()).isNotEmpty();
+        assertThat(logEvents.events())
+                .allSatisfy(each -> assertThat(isShown(each)).isFalse());
     }
 
     private static void sendUntilClosed(Vertx sender, Vertx peer, Member member) throws Exception {
@@ -142,7 +142,7 @@ class FalseAlarmsTest {
         done.get(1, TimeUnit.MINUTES);
         await(vertx.close());
 
-        assertThat(logEvents.list).singleElement().satisfies(each -> {
+        assertThat(logEvents.events()).singleElement().satisfies(each -> {
             assertThat(each.getThrowableProxy().getMessage()).isEqualTo("Promise already completed");
             assertThat(isShown(each)).isTrue();
         });
@@ -160,9 +160,5 @@ class FalseAlarmsTest {
         Config config = Config.of(Map.of("cluster.port", "" + port, "cluster.members", "127.0.0.1:" + seedPort));
         return await(Membership.join(self, config.cluster(), new VertxOptions()))
                 .vertx();
-    }
-
-    private static <T> T await(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(1, TimeUnit.MINUTES);
     }
 }

@@ -4,12 +4,13 @@ package io.rtmlocks.client.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.rtmlocks.client.FaultyProxy;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
+import io.vertx.core.Vertx;
 import java.io.BufferedReader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,13 +36,14 @@ class LeaderInitiatorTest {
 
     /** One process with its candidate, and the line to the node. */
     private final class Member implements AutoCloseable {
-        private final FaultyProxy line;
+        private final Vertx vertx = Vertx.vertx();
+        private final NetworkLine line;
         private final LocksClient client;
         private final LockRegistryLeaderInitiator initiator;
         private volatile long token;
 
         Member(String name) throws Exception {
-            line = new FaultyProxy(node.port());
+            line = NetworkLine.open(vertx, node.port(), 0);
             client = LocksClient.connect("ws://127.0.0.1:" + line.port(), name, null);
             RtmLockRegistry registry = new RtmLockRegistry(client, "c");
             DefaultCandidate candidate = new DefaultCandidate(name, "boss") {
@@ -69,7 +71,7 @@ class LeaderInitiatorTest {
         public void close() throws Exception {
             initiator.destroy();
             client.close();
-            line.close();
+            vertx.close();
         }
     }
 
@@ -131,7 +133,7 @@ class LeaderInitiatorTest {
     @Test
     @Tag(Tags.SLOW)
     void silentLine_endsTheLeadership_beforeAnybodyElseLeads() {
-        first.line.stopForwarding();
+        first.line.fallSilent();
         eventually(() -> assertThat(news).hasSizeGreaterThan(2));
         assertThat(news).startsWith("first leads", "first follows");
         first.line.restore();

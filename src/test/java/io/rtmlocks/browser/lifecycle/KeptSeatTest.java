@@ -7,6 +7,7 @@ import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.QueuePlace;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.vertx.core.Vertx;
@@ -51,7 +52,7 @@ class KeptSeatTest {
             browser.quit();
         }
         node.close();
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
     }
 
     private RunningNode startNode(int port) {

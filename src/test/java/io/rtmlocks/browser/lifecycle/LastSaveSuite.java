@@ -3,6 +3,7 @@ package io.rtmlocks.browser.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.js.ExampleApp;
@@ -46,7 +47,7 @@ class LastSaveSuite {
     void lastWords_areStored(WebBrowser kind, @TempDir Path directory) throws Exception {
         try (RunningNode node = RunningNode.with("http.allowedOrigins", "loopback", "lock.ttlDefaultSeconds", "120")) {
             String script = bundle(directory, node.port());
-            int port = RunningNode.await(node.vertx()
+            int port = Futures.await(node.vertx()
                             .createHttpServer()
                             .requestHandler(request -> serve(request, script))
                             .listen(0, "127.0.0.1"))

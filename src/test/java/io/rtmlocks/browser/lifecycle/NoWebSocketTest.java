@@ -8,6 +8,7 @@ import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.QueuePlace;
 import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.Times;
@@ -83,7 +84,7 @@ class NoWebSocketTest {
             browser.quit();
         }
         node.close();
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
     }
 
     private static ConditionFactory await() {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.browser.lifecycle;
 
-import static io.rtmlocks.harness.RunningNode.await;
+import static io.rtmlocks.harness.Futures.await;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;

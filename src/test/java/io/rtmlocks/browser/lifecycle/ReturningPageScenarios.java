@@ -7,6 +7,7 @@ import io.rtmlocks.client.AcquireOptions;
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
 import io.rtmlocks.client.QueuePlace;
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import java.io.IOException;
@@ -200,10 +201,9 @@ abstract class ReturningPageScenarios {
     @Test
     void reloadOnSlowLine_keepsLock() {
         startService();
-        NetworkLine lineToNode = NetworkLine.to(port, node.vertx(), 400).open();
+        NetworkLine lineToNode = NetworkLine.open(node.vertx(), port, 400);
         AppSite distantSite = new AppSite(node.vertx(), lineToNode.port());
-        NetworkLine lineToSite =
-                NetworkLine.to(distantSite.port(), node.vertx(), 400).open();
+        NetworkLine lineToSite = NetworkLine.open(node.vertx(), distantSite.port(), 400);
         String state = openOwner(urlOf(lineToSite.port(), LONG_TTL));
 
         browser.navigate().refresh();
@@ -285,7 +285,7 @@ abstract class ReturningPageScenarios {
 
     /** Takes as long as an owner that is silent from now on keeps a lock. */
     private void awaitLossOfSilentOwner() throws Exception {
-        NetworkLine line = NetworkLine.to(node.port(), node.vertx(), 0).open();
+        NetworkLine line = NetworkLine.open(node.vertx(), node.port(), 0);
         LocksClient carol = LocksClient.connect("ws://127.0.0.1:" + line.port(), "carol", AppSite.loginToken("carol"));
         carol.acquire(CHANNEL, "silent", AcquireOptions.CREATE);
         line.fallSilent();

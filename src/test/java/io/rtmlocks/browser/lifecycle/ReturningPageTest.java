@@ -3,6 +3,8 @@ package io.rtmlocks.browser.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.FreePorts;
+import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.RunningNode;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
@@ -41,9 +43,10 @@ class ReturningPageTest {
         @Test
         void pageOpenedBeforeNode_getsLock() {
             startService();
-            NetworkLine line = NetworkLine.to(port, node.vertx(), 0);
-            AppSite earlySite = AppSite.withOwnSdk(node.vertx(), List.of(line.port()));
-            line.openAfter(12_000);
+            NetworkLine line = new NetworkLine(node.vertx(), NetworkLine.loopback(port), 0);
+            int linePort = FreePorts.one();
+            AppSite earlySite = AppSite.withOwnSdk(node.vertx(), List.of(linePort));
+            node.vertx().setTimer(12_000, timer -> line.listenAt(NetworkLine.loopback(linePort)));
 
             openOwner(urlOf(earlySite.port(), ""));
 

@@ -1,29 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.api;
 
+import static io.rtmlocks.harness.OpenApi.schemaOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.OpenApi;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.json.schema.Draft;
-import io.vertx.json.schema.JsonSchema;
-import io.vertx.json.schema.JsonSchemaOptions;
-import io.vertx.json.schema.OutputFormat;
-import io.vertx.json.schema.OutputUnit;
-import io.vertx.json.schema.Validator;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import org.yaml.snakeyaml.Yaml;
 
 /** The OpenAPI description of the HTTP API. Here its objects allow no fields that it does not list. */
 final class ApiDescription {
@@ -33,40 +24,9 @@ final class ApiDescription {
     /** The statuses that the default response of every operation names. */
     private static final Set<Integer> GENERAL_STATUSES = Set.of(400, 401, 403, 413, 422, 429, 503, 504);
 
-    private static final JsonSchemaOptions OPTIONS = new JsonSchemaOptions()
-            .setBaseUri("app://rtm-locks")
-            .setDraft(Draft.DRAFT7)
-            .setOutputFormat(OutputFormat.Basic);
-
-    private static final JsonObject DOCUMENT = read();
-    private static final Map<String, Validator> VALIDATORS = new ConcurrentHashMap<>();
+    private static final OpenApi API = new OpenApi(FILE, Draft.DRAFT7).forbidUnlistedFields();
 
     private ApiDescription() {}
-
-    private static JsonObject read() {
-        try {
-            Map<String, Object> tree = new Yaml().load(Files.readString(FILE));
-            JsonObject document = new JsonObject(new JsonObject(tree).encode());
-            document.getJsonObject("components").getJsonObject("schemas").stream()
-                    .map(schema -> (JsonObject) schema.getValue())
-                    .filter(schema -> schema.containsKey("properties"))
-                    .forEach(schema -> schema.put("additionalProperties", false));
-            return document;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private static JsonObject resolve(JsonObject node) {
-        if (!node.containsKey("$ref")) {
-            return node;
-        }
-        JsonObject target = DOCUMENT;
-        for (String name : node.getString("$ref").substring(2).split("/", -1)) {
-            target = target.getJsonObject(name);
-        }
-        return target;
-    }
 
     static List<String> sorted(Collection<String> queryFields, Collection<String> bodyFields) {
         return Stream.concat(queryFields.stream().map(name -> "?" + name), bodyFields.stream())
@@ -77,22 +37,13 @@ final class ApiDescription {
     /** The fields in the query and in the body of each operation. */
     static Map<String, List<String>> fieldsByOperation() {
         Map<String, List<String>> fields = new HashMap<>();
-        JsonObject paths = DOCUMENT.getJsonObject("paths");
-        for (String path : paths.fieldNames()) {
-            for (String method : paths.getJsonObject(path).fieldNames()) {
-                if (!method.equals("parameters")) {
-                    fields.put(
-                            method.toUpperCase(Locale.ROOT) + " " + path,
-                            fieldsOf(paths.getJsonObject(path).getJsonObject(method)));
-                }
-            }
-        }
+        API.operations().forEach((name, operation) -> fields.put(name, fieldsOf(operation)));
         return fields;
     }
 
     private static List<String> fieldsOf(JsonObject operation) {
         List<String> query = operation.getJsonArray("parameters", new JsonArray()).stream()
-                .map(parameter -> resolve((JsonObject) parameter))
+                .map(parameter -> API.resolve((JsonObject) parameter))
                 .filter(parameter -> parameter.getString("in").equals("query"))
                 .map(parameter -> parameter.getString("name"))
                 .toList();
@@ -101,14 +52,9 @@ final class ApiDescription {
                 query,
                 body == null
                         ? Set.of()
-                        : resolve(schemaOf(body, "application/json"))
+                        : API.resolve(schemaOf(body, "application/json"))
                                 .getJsonObject("properties")
                                 .fieldNames());
-    }
-
-    private static JsonObject schemaOf(JsonObject message, String type) {
-        assertThat(message.getJsonObject("content").fieldNames()).containsExactly(type);
-        return message.getJsonObject("content").getJsonObject(type).getJsonObject("schema");
     }
 
     /** Fails unless the description allows this response, and, if it is a success, the request. */
@@ -121,9 +67,7 @@ final class ApiDescription {
         if (route == null) {
             return;
         }
-        JsonObject operation = DOCUMENT.getJsonObject("paths")
-                .getJsonObject(route.name().substring(method.length() + 1))
-                .getJsonObject(method.toLowerCase(Locale.ROOT));
+        JsonObject operation = API.operations().get(route.name());
         JsonObject response = operation
                 .getJsonObject("responses")
                 .getJsonObject(
@@ -131,38 +75,20 @@ final class ApiDescription {
         assertThat(response)
                 .as("%s is not described for %s", answer, route.name())
                 .isNotNull();
-        if (resolve(response).containsKey("content")) {
-            validate(schemaOf(resolve(response), answer.header("Content-Type")), answer.body());
+        if (API.resolve(response).containsKey("content")) {
+            API.assertValid(
+                    schemaOf(API.resolve(response), answer.header("Content-Type")), new JsonObject(answer.body()));
         } else {
             assertThat(answer.body()).isEmpty();
         }
         if (answer.status() < 300 && !requestBody.isEmpty()) {
-            validate(schemaOf(operation.getJsonObject("requestBody"), "application/json"), requestBody);
+            API.assertValid(
+                    schemaOf(operation.getJsonObject("requestBody"), "application/json"), new JsonObject(requestBody));
         }
     }
 
     /** @param schema the name of one in {@code components} */
     static boolean allows(String schema, String json) {
-        return validation(JsonObject.of("$ref", "#/components/schemas/" + schema), json)
-                .getValid();
-    }
-
-    private static void validate(JsonObject schema, String json) {
-        OutputUnit result = validation(schema, json);
-        assertThat(result.getValid()).as("%s: %s", json, result.getErrors()).isTrue();
-    }
-
-    private static OutputUnit validation(JsonObject schema, String json) {
-        return VALIDATORS
-                .computeIfAbsent(
-                        schema.getString("$ref"),
-                        name -> Validator.create(
-                                JsonSchema.of(schema.copy()
-                                        .put(
-                                                "components",
-                                                DOCUMENT.getJsonObject("components")
-                                                        .copy())),
-                                OPTIONS))
-                .validate(new JsonObject(json));
+        return API.allows(OpenApi.schemaNamed(schema), new JsonObject(json));
     }
 }

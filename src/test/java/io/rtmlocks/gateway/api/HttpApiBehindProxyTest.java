@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.browser.ReverseProxy;
 import io.rtmlocks.gateway.api.ApiClient.Answer;
-import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.http.HttpServer;
@@ -90,7 +90,7 @@ class HttpApiBehindProxyTest extends HttpApiTest {
 
     @Test
     void nodeThatFailsItsHealthCheck_getsNoMoreRequests(@TempDir Path directory) throws Exception {
-        HttpServer cutOff = RunningNode.await(node.vertx()
+        HttpServer cutOff = Futures.await(node.vertx()
                 .createHttpServer()
                 .requestHandler(request -> request.response()
                         .setStatusCode(request.path().equals("/health/serving") ? 503 : 204)

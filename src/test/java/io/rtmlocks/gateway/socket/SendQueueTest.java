@@ -8,7 +8,7 @@ import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.gateway.budget.BufferBudget;
 import io.rtmlocks.gateway.fanout.FanOutLimits;
 import io.rtmlocks.gateway.fanout.FanOutScheduler;
-import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Operation;
@@ -56,7 +56,7 @@ class SendQueueTest {
 
     @Test
     void waitingFramesCountOnce_andWritesSlowDownAsTheirCopiesFillTheBuffers(Vertx vertx) {
-        RunningNode.await(Future.future(done -> vertx.runOnContext(v -> Future.succeededFuture()
+        Futures.await(Future.future(done -> vertx.runOnContext(v -> Future.succeededFuture()
                 .map(none -> {
                     check(vertx);
                     return none;

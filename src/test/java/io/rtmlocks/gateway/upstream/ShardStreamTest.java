@@ -10,7 +10,7 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.bus.Pulse;
-import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -53,7 +53,7 @@ class ShardStreamTest {
 
     @AfterEach
     void stop() {
-        RunningNode.await(vertx.close());
+        Futures.await(vertx.close());
     }
 
     private void announceLeader(String bootstrapId, int term, String leader) {
@@ -167,7 +167,7 @@ class ShardStreamTest {
     @Test
     void lastMessageOfTheGatewayIsLost_anEmptyOneLetsTheLeaderRefuseIt() throws InterruptedException {
         BlockingQueue<Object> sent = new LinkedBlockingQueue<>();
-        RunningNode.await(vertx.eventBus()
+        Futures.await(vertx.eventBus()
                 .<byte[]>consumer("node.a", message -> sent.addAll(NodeMessages.decode(message.body())))
                 .completion());
         bus.shared().setBootstrapId(SHARD, "a");

@@ -3,8 +3,10 @@ package io.rtmlocks.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.OpenApi;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import io.vertx.json.schema.Draft;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -19,7 +22,8 @@ import java.util.Set;
 /** A client for the administration API of a node. It validates every reply against the OpenAPI description. */
 public final class AdminClient {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
-    private static final OpenApi OPEN_API = new OpenApi();
+    static final Path DESCRIPTION_FILE = Path.of("src/main/resources/admin/openapi.yaml");
+    static final OpenApi DESCRIPTION = new OpenApi(DESCRIPTION_FILE, Draft.DRAFT202012);
 
     private final String root;
     private final String[] headers;
@@ -68,7 +72,7 @@ public final class AdminClient {
         AdminRoute route = route(method, path);
         if (route != null) {
             calledRoutes.add(route);
-            OPEN_API.validateReply(route, response.statusCode(), responseBody);
+            DESCRIPTION.assertValid(schemaOf(route, response.statusCode()), responseBody);
         }
         return new Reply(response.statusCode(), responseBody);
     }
@@ -98,5 +102,17 @@ public final class AdminClient {
         } catch (AdminException e) {
             return null;
         }
+    }
+
+    /** The name of the route among the description's operations. */
+    static String operationOf(AdminRoute route) {
+        return route.documentedName().replace("/admin/api/v1", "");
+    }
+
+    private static JsonObject schemaOf(AdminRoute route, int status) {
+        JsonObject responses = DESCRIPTION.operations().get(operationOf(route)).getJsonObject("responses");
+        return status == 200
+                ? OpenApi.schemaOf(responses.getJsonObject("200"), "application/json")
+                : OpenApi.schemaNamed("Error");
     }
 }

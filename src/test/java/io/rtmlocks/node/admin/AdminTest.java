@@ -3,6 +3,7 @@ package io.rtmlocks.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.OpenApi;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.wire.UnicodeText;
@@ -31,9 +32,9 @@ class AdminTest {
 
     @Test
     void everyRoute_isDocumentedAndRepliesAsDocumented() throws Exception {
-        assertThat(new OpenApi().operations())
+        assertThat(AdminClient.DESCRIPTION.operations().keySet())
                 .isEqualTo(Arrays.stream(AdminRoute.values())
-                        .map(AdminRoute::documentedName)
+                        .map(AdminClient::operationOf)
                         .collect(Collectors.toSet()));
         TestClient alice = loginAsOwner("alice", "l");
         TestClient bob = node.login("bob");
@@ -86,19 +87,21 @@ class AdminTest {
                         "sign_out");
 
         assertThat(operator.calledRoutes()).containsExactlyInAnyOrder(AdminRoute.values());
-        assertThat(operator.getPage("/admin/openapi.yaml").body()).isEqualTo(Files.readString(OpenApi.FILE));
+        assertThat(operator.getPage("/admin/openapi.yaml").body())
+                .isEqualTo(Files.readString(AdminClient.DESCRIPTION_FILE));
         assertThat(alice.closeCode()).isEqualTo(1000);
         assertThat(bob.closeCode()).isEqualTo(1001);
     }
 
     @Test
     void openApiSchema_rejectsUnknownFieldsAndTypes() {
-        OpenApi api = new OpenApi();
+        JsonObject schema = OpenApi.schemaNamed("Nodes");
         JsonObject nodes = operator.get("nodes");
-        assertThat(api.isValid("Nodes", nodes)).isTrue();
-        assertThat(api.isValid("Nodes", nodes.copy().put("more", 1))).isFalse();
+        assertThat(AdminClient.DESCRIPTION.allows(schema, nodes)).isTrue();
+        assertThat(AdminClient.DESCRIPTION.allows(schema, nodes.copy().put("more", 1)))
+                .isFalse();
         nodes.getJsonArray("nodes").getJsonObject(0).put("ready", "yes");
-        assertThat(api.isValid("Nodes", nodes)).isFalse();
+        assertThat(AdminClient.DESCRIPTION.allows(schema, nodes)).isFalse();
     }
 
     @Test

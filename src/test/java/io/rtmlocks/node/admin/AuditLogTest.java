@@ -4,9 +4,8 @@ package io.rtmlocks.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.telemetry.LogEvent;
@@ -17,7 +16,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** Each action of an operator is one log event, and the names in it are values, not part of the message. */
 class AuditLogTest {
@@ -67,17 +65,9 @@ class AuditLogTest {
     }
 
     private static List<ILoggingEvent> eventsOf(String logger, Runnable action) {
-        ListAppender<ILoggingEvent> appender = new ListAppender<>();
-        Logger log = (Logger) LoggerFactory.getLogger(logger);
-        appender.start();
-        log.addAppender(appender);
-        log.setLevel(Level.INFO);
-        try {
+        try (CapturedLog log = CapturedLog.of(logger).at(Level.INFO)) {
             action.run();
-        } finally {
-            log.detachAppender(appender);
-            log.setLevel(null);
+            return log.events();
         }
-        return appender.list;
     }
 }

@@ -9,6 +9,7 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.budget.Accounts;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
@@ -28,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,9 +99,9 @@ class ClusterViewIT {
                             EarlierGrants.NONE,
                             Webhooks.of(List.of(), Meters.unexported())),
                     NodeClocks.SYSTEM);
-            await(admin.start());
+            Futures.await(admin.start());
             HttpServer server =
-                    await(vertx.createHttpServer().requestHandler(admin).listen(0, "127.0.0.1"));
+                    Futures.await(vertx.createHttpServer().requestHandler(admin).listen(0, "127.0.0.1"));
             AdminClient operator = new AdminClient(server.actualPort());
 
             JsonObject nodes = operator.get("nodes");
@@ -130,7 +130,7 @@ class ClusterViewIT {
             assertThat(revoked.status()).isEqualTo(503);
             assertThat(revoked.error()).contains("nothing was changed");
         } finally {
-            await(vertx.close());
+            Futures.await(vertx.close());
         }
     }
 
@@ -141,10 +141,6 @@ class ClusterViewIT {
                 .mapToInt(shard -> Integer.parseInt(shard.getString("leader").substring(1)))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static <T> T await(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get(120, TimeUnit.SECONDS);
     }
 
     /** A node without clients. */

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.junit5.VertxExtension;
@@ -25,7 +25,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -47,7 +46,7 @@ class ManagementVerticleTest {
     void start(Vertx vertx) throws Exception {
         this.vertx = vertx;
         management = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics);
-        await(vertx.deployVerticle(management));
+        Futures.await(vertx.deployVerticle(management));
     }
 
     @Test
@@ -85,7 +84,7 @@ class ManagementVerticleTest {
     @Tag(Tags.SLOW)
     void blockedEventLoop_failsLiveness() throws Exception {
         management = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics, 1_000);
-        await(vertx.deployVerticle(management));
+        Futures.await(vertx.deployVerticle(management));
         CountDownLatch release = new CountDownLatch(1);
         Context other = ((VertxInternal) vertx).createEventLoopContext();
 
@@ -135,7 +134,7 @@ class ManagementVerticleTest {
     void adminHandler_getsItsPathAndPathsBelow() throws Exception {
         ManagementVerticle verticle = new ManagementVerticle("127.0.0.1", 0, () -> state, metrics)
                 .administerWith(request -> request.response().end(request.method() + " " + request.path()));
-        await(vertx.deployVerticle(verticle));
+        Futures.await(vertx.deployVerticle(verticle));
         management = verticle;
 
         assertThat(get("/admin").body()).isEqualTo("GET /admin");
@@ -202,9 +201,8 @@ class ManagementVerticleTest {
         ManagementVerticle second = new ManagementVerticle("127.0.0.1", management.port(), () -> state, metrics);
         Vertx other = Vertx.vertx();
 
-        assertThatThrownBy(() -> await(other.deployVerticle(second)))
-                .isInstanceOf(ExecutionException.class)
-                .hasCauseInstanceOf(BindException.class);
+        assertThatThrownBy(() -> Futures.await(other.deployVerticle(second)))
+                .hasRootCauseInstanceOf(BindException.class);
         assertThat(other.close().toCompletionStage()).succeedsWithin(Duration.ofSeconds(60));
     }
 
@@ -212,7 +210,7 @@ class ManagementVerticleTest {
     void undeployedVerticle_stopsListening() throws Exception {
         URI before = uri("/health/live");
 
-        await(vertx.undeploy(management.deploymentID()));
+        Futures.await(vertx.undeploy(management.deploymentID()));
 
         assertThatThrownBy(() -> client.send(HttpRequest.newBuilder(before).build(), BodyHandlers.ofString()))
                 .isInstanceOf(ConnectException.class);
@@ -236,9 +234,5 @@ class ManagementVerticleTest {
 
     private URI uri(String path) {
         return URI.create("http://127.0.0.1:" + management.port() + path);
-    }
-
-    private static <T> T await(Future<T> future) throws Exception {
-        return future.toCompletionStage().toCompletableFuture().get();
     }
 }

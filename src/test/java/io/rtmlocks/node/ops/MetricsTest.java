@@ -3,6 +3,7 @@ package io.rtmlocks.node.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Stopwatch;
@@ -66,7 +67,7 @@ class MetricsTest {
                 .isZero();
         node.login("alice");
 
-        node.node().drain().toCompletionStage().toCompletableFuture().join();
+        Futures.await(node.node().drain());
 
         expectChange("rtm_ready", -1);
         expectChange("rtm_connections_closed_total{code=\"1001\"}", 1);

@@ -3,9 +3,8 @@ package io.rtmlocks.shard.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -18,12 +17,10 @@ import io.rtmlocks.telemetry.LogEvent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.LoggerFactory;
 
 /** A node in memory either waits out a lease or a kept lock of 900 s after a restart, or has told its operator that it will not. */
 class EarlierGrantsTest {
@@ -32,22 +29,11 @@ class EarlierGrantsTest {
     private static final long SECONDS = 900;
     private static final long TTL_MAX_SECONDS = 300;
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(EarlierGrants.class);
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    @AutoClose
+    private final CapturedLog log = CapturedLog.of(EarlierGrants.class);
 
     @TempDir
     private Path folder;
-
-    @BeforeEach
-    void captureLog() {
-        log.start();
-        logger.addAppender(log);
-    }
-
-    @AfterEach
-    void releaseLog() {
-        logger.detachAppender(log);
-    }
 
     static Stream<Request> longGrants() {
         return Stream.of(
@@ -77,7 +63,7 @@ class EarlierGrantsTest {
     @MethodSource("longGrants")
     void defaultSettings_warnOnceAndWaitOnlyForTheTtl(Request request) {
         assertThat(grantAndRestart(request, 0)).isLessThanOrEqualTo(12_000);
-        assertThat(log.list)
+        assertThat(log.events())
                 .extracting(ILoggingEvent::getMessage)
                 .containsExactly(LogEvent.LEASES_UNPROTECTED.message());
     }
@@ -86,6 +72,6 @@ class EarlierGrantsTest {
     @MethodSource("longGrants")
     void waitAfterLossCoversIt_nextProcessWaitsThatLong(Request request) {
         assertThat(grantAndRestart(request, SECONDS)).isGreaterThan(TTL_MAX_SECONDS * 2_000);
-        assertThat(log.list).isEmpty();
+        assertThat(log.events()).isEmpty();
     }
 }

@@ -3,7 +3,7 @@ package io.rtmlocks.shard.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.rtmlocks.harness.RunningCluster;
+import io.rtmlocks.harness.Futures;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -48,7 +48,7 @@ public final class Receiver implements AutoCloseable {
     }
 
     public Receiver() {
-        port = RunningCluster.await(vertx.createHttpServer()
+        port = Futures.await(vertx.createHttpServer()
                         .requestHandler(request -> request.body().onSuccess(body -> {
                             Consumer<HttpServerResponse> present = responder;
                             requests.add(new Request(request.path(), request.headers(), body.toString()));
@@ -85,6 +85,6 @@ public final class Receiver implements AutoCloseable {
 
     @Override
     public void close() {
-        RunningCluster.await(vertx.close());
+        Futures.await(vertx.close());
     }
 }

@@ -4,10 +4,8 @@ package io.rtmlocks.support.reload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.rtmlocks.config.ResolvedSettings;
+import io.rtmlocks.harness.CapturedLog;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.Node;
@@ -25,37 +23,22 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Changed files are used or reported, and what expires is announced. */
 class FileWatcherTest {
-    private static final Logger LOGGER = (Logger) LoggerFactory.getLogger(FileWatcher.class.getPackageName());
 
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+    @AutoClose
+    private final CapturedLog log = CapturedLog.of(FileWatcher.class.getPackageName());
 
     @TempDir
     private Path directory;
 
-    @BeforeEach
-    void attachLog() {
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        LOGGER.addAppender(log);
-    }
-
-    @AfterEach
-    void detachLog() {
-        LOGGER.detachAppender(log);
-    }
-
     private List<String> linesOf(String event) {
-        return log.list.stream()
+        return log.events().stream()
                 .map(each -> each.getKeyValuePairs().toString())
                 .filter(line -> line.contains(event))
                 .toList();
