@@ -69,10 +69,14 @@ abstract class FormTests {
         pageErrors.clear();
     }
 
+    /** A route's handler that runs while its window closes can make {@code close} throw, and a second {@code close} then never returns. */
     @AfterEach
     void closeWindows() {
-        windows.forEach(BrowserContext::close);
-        windows.clear();
+        while (!windows.isEmpty()) {
+            BrowserContext window = windows.remove(0);
+            window.pages().forEach(Page::unrouteAll);
+            window.close();
+        }
         assertThat(pageErrors).isEmpty();
     }
 
