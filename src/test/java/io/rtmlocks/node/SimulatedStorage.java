@@ -29,7 +29,7 @@ final class SimulatedStorage implements MemberStorage, ReplicaRecovery.Backups {
     private final ReplicaRecovery recovery;
     private final String node;
     private final DiskSpeed speed;
-    private final ShardStorage nodeStorage;
+    private final ShardStorage testRecords;
 
     SimulatedStorage(SimulatedDataFolder folder, Member self, int shards, NodeClocks clocks) {
         this.folder = folder;
@@ -39,8 +39,8 @@ final class SimulatedStorage implements MemberStorage, ReplicaRecovery.Backups {
         for (int shard = 0; shard < shards; shard++) {
             replicas.put(shard, folder.openReplica(shard));
         }
-        nodeStorage = folder.log().shard(NodeState.STORAGE, Runnable::run);
-        recovery = new ReplicaRecovery(this, self, nodeStorage, replicas);
+        testRecords = folder.log().shard(NodeState.STORAGE + 1, folder::execute);
+        recovery = new ReplicaRecovery(this, self, folder.log().shard(NodeState.STORAGE, Runnable::run), replicas);
     }
 
     @Override
@@ -66,7 +66,7 @@ final class SimulatedStorage implements MemberStorage, ReplicaRecovery.Backups {
 
     @Override
     public Future<Boolean> syncsFast() {
-        return speed.syncsFast(nodeStorage);
+        return speed.syncsFast(testRecords);
     }
 
     @Override

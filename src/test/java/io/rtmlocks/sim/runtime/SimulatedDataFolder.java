@@ -112,6 +112,11 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
         return stalledProbes > 2;
     }
 
+    /** Runs a task in the node's process. If a commit passes it, that happens once the sync has ended. */
+    public void execute(Runnable task) {
+        process.after(0, task);
+    }
+
     public Disk disk() {
         return disk;
     }
@@ -129,15 +134,14 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
         }
     }
 
-    private long durationMillis() {
-        return process.diskLatencyMillis()
-                + random.nextInt(random.nextInt(SLOW_TASK_ONE_IN) == 0 ? SLOW_TASK_MILLIS_MAX : TASK_MILLIS_MAX);
+    private long taskMillis() {
+        return random.nextInt(random.nextInt(SLOW_TASK_ONE_IN) == 0 ? SLOW_TASK_MILLIS_MAX : TASK_MILLIS_MAX);
     }
 
     private void runAt(long millis, Runnable task) {
         Runnable pending = () -> run(task);
         pendingTasks.add(pending);
-        process.after(millis - process.monotonicMillis(), () -> {
+        process.onDiskAt(millis, () -> {
             if (pendingTasks.remove(pending)) {
                 pending.run();
             }
@@ -159,19 +163,24 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
         }
     }
 
+    /** The latency comes after the task, so that a write which arrives during a slow sync has to wait for the next one. */
     @Override
     public void commit(Runnable task) {
-        long millis = durationMillis();
-        commitsUntilMillis = Math.max(commitsUntilMillis, process.monotonicMillis()) + millis;
-        runAt(commitsUntilMillis, () -> {
-            onSync.accept(millis);
-            task.run();
+        long millis = taskMillis();
+        long latencyMillis = process.diskLatencyMillis();
+        long startMillis = Math.max(commitsUntilMillis, process.monotonicMillis()) + millis;
+        commitsUntilMillis = startMillis + latencyMillis;
+        runAt(startMillis, () -> {
+            process.after(latencyMillis, () -> onSync.accept(millis + latencyMillis));
+            process.runBlocking(latencyMillis, task);
         });
     }
 
     @Override
     public void background(Runnable task) {
-        backgroundsUntilMillis = Math.max(backgroundsUntilMillis, process.monotonicMillis()) + durationMillis();
+        backgroundsUntilMillis = Math.max(backgroundsUntilMillis, process.monotonicMillis())
+                + process.diskLatencyMillis()
+                + taskMillis();
         runAt(backgroundsUntilMillis, task);
     }
 

@@ -25,6 +25,7 @@ public final class SimulatedProcess {
     private boolean isDead;
     private LoadFault fault = LoadFault.NONE;
     private int diskLatencyMillis;
+    private long blockedMillis;
     private long writeNanos = 10_000;
     private long cpuNanos;
 
@@ -124,7 +125,32 @@ public final class SimulatedProcess {
     }
 
     public void after(long millis, Runnable task) {
-        scheduler.after(millis, () -> run(task));
+        scheduler.after(blockedMillis + millis, () -> run(task));
+    }
+
+    /**
+     * Runs a task of the disk, undelayed by {@link #runBlocking}. A slow disk does not wait for busy event loops as well, because the
+     * results of its task do.
+     */
+    void onDiskAt(long monotonicMillis, Runnable task) {
+        scheduler.after(monotonicMillis - monotonicMillis(), () -> {
+            if (isBusy && !isDead && diskLatencyMillis > 0) {
+                task.run();
+            } else {
+                run(task);
+            }
+        });
+    }
+
+    /** Runs a task of another thread that blocks for this long. What the task schedules is delayed by that time. */
+    void runBlocking(long millis, Runnable task) {
+        long before = blockedMillis;
+        blockedMillis = millis;
+        try {
+            task.run();
+        } finally {
+            blockedMillis = before;
+        }
     }
 
     public void every(long millis, Runnable task) {
