@@ -668,8 +668,8 @@ components:
       summary: Identifies the client. It must be the first request on every connection.
       description: |
         Send `token` if the service requires one, and `resumeToken` to resume a session of the same user. An unknown or outdated
-        `resumeToken` is not an error, and starts a new session. Without a successful login within `loginWithinMs` (10 s by default), the
-        connection is closed with 4408.
+        `resumeToken` is not an error, and counts as absent. Without a login within `loginWithinMs` (10 s by default), the connection is
+        closed with 4408.
 
         After these failures, the connection stays open:
 
@@ -687,11 +687,10 @@ components:
         - -14009, immediately: The node is cut off from the majority of its cluster and lacks the session or one of its shards. Log in at
           another node.
         - -14009 `OVERLOADED`: Many sessions are resuming at once, and the login has waited 5 s for its turn.
-        - -14009 `OUTDATED_LOGIN`: The session has already had a login with the same `resumeToken` and a higher `attempt`.
+        - -14009 `OUTDATED_LOGIN`: The session has already had a login with a higher `attempt`.
 
-        Suppose that Alice tries to resume her session at a slow node, and closes the connection before the login reply. She might be
-        resuming at another node, and still need her locks. Even if her close code means that she leaves, the service therefore sometimes
-        treats her as offline and keeps her locks.
+        A client that leaves before the reply might be resuming at another node, so the service sometimes treats it as offline and keeps its
+        locks.
       payload:
         type: object
         # generated from RequestFields: login
@@ -702,8 +701,10 @@ components:
           userId: {allOf: [{$ref: "#/components/schemas/Name"}], description: "The user."}
           token: {type: string, description: "A login token, if the service requires one. Only the size of a frame limits its length."}
           resumeToken: {type: string, maxLength: 8192, description: "Resumes a session of this `userId`."}
+          sessionKey: {type: string, maxLength: 64,
+            description: "A random secret that resumes the new session if this login's reply is lost."}
           attempt: {type: integer, minimum: 1, maximum: 1000,
-            description: "Numbers the logins that use the same `resumeToken`. A login that arrives after a later attempt is refused."}
+            description: "Numbers the logins since the last reply. A login that arrives after a later attempt is refused."}
           reloadMs: {type: integer, minimum: 0, maximum: 60000,
             description: "How long this client's page needs to come back after it has left. Its locks wait that long, but at most 30 s."}
           announcesLeave: {type: boolean, default: false,

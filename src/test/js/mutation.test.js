@@ -130,6 +130,7 @@ const MUTATIONS = [
     anEventIsSkipped: [receiving(dropping(({ eventType }) => eventType === "ACQUIRED")), "eventsComeInOrderAndOnce"],
     aRequestLacksItsChannel: [sending(without("channel")), "everyFrameIsWellMade"],
     aReloadUsesIdsAgain: [repeatedIds, "noIdIsUsedAgain"],
+    aLoginLacksItsSessionKey: [sending(without("sessionKey")), "aLostLoginReplyOrphansNoLock"],
     aCallNeverSettles: [pingHangs, "everyPromiseSettles"],
     aTimerIsLeft: [timerLeaks, "noTimerIsLeft"],
     aChangeOfHandsGoesUnnoticed: [nobodyInBetween, OVERWRITE, 24],

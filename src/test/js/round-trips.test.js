@@ -5,13 +5,14 @@
  */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { ignore } from "../../main/js/base/promises.js";
 import { claimsOfTicket } from "../../main/js/base/ticket-claims.js";
 import { documentAt, lockHandle } from "../../main/js/handle.js";
 import { LockService } from "../../main/js/testing/index.js";
 import { ROUND_TRIP_MS, afterRoundTrip, distantSocket, roundTripsUntil } from "./support/distance.js";
 import { DOC, sleep } from "./support/in-memory.js";
 import { inWorld } from "./support/page.js";
-import { LOCK, turn } from "./support/scripted-server.js";
+import { LOCK } from "./support/scripted-server.js";
 
 const asOlderNodeReads = (text) => JSON.stringify({ ...JSON.parse(text), afterAcquire: undefined });
 
@@ -145,7 +146,7 @@ scripted("slowButHealthyLogin_doesNotCheckForBlockedWebSockets", async (world) =
   assert.equal(probes, 1);
 });
 
-for (const lasting of [{ keepSeconds: 60 }, { minHoldSeconds: 60 }, { takeOver: {} }, { ttl: 60 }]) {
+for (const lasting of [{ keepSeconds: 60 }, { minHoldSeconds: 60 }, { takeOver: {} }]) {
   scripted(`acquireWith_${Object.keys(lasting)}_andLaterRequests_waitForTheLogin`, async (world) => {
     const rtm = (await world.page()).client();
     rtm.subscribe("c");
@@ -158,34 +159,99 @@ for (const lasting of [{ keepSeconds: 60 }, { minHoldSeconds: 60 }, { takeOver: 
   });
 }
 
-scripted("unansweredFirstLogin_itsSessionIsLeft_andWantedAcquiresAreRepeated", async (world) => {
-  const rtm = (await world.page()).client({ url: ["ws://one/rtm", "ws://two/rtm"] });
-  const controller = new AbortController();
-  const acquired = rtm.lock.acquireLock(LOCK);
-  const aborted = assert.rejects(rtm.lock.acquireLock({ ...LOCK, lockName: "other", signal: controller.signal }));
-  const first = world.last;
-  await first.accept();
-  assert.deepEqual(opsOf(first), ["login", "acquireLock", "acquireLock"]);
-  controller.abort();
-  await aborted;
-  while (world.last === first) await world.time.advance(500);
-  assert.equal(first.closedWith, 4001);
+scripted("runtimeWithoutSecureRandomNumbers_sendsNothingBehindTheLogin", async (world) => {
+  const rtm = (await world.page()).client();
+  const crypto = Object.getOwnPropertyDescriptor(globalThis, "crypto");
+  delete globalThis.crypto;
+  rtm.lock.acquireLock(LOCK);
+  await world.last.accept().finally(() => Object.defineProperty(globalThis, "crypto", crypto));
+  assert.deepEqual(opsOf(world.last), ["login"]);
+});
 
-  await world.last.welcome();
-  await world.last.grant(world.last.expect("acquireLock", LOCK), 7);
-  await turn();
-  assert.equal((await acquired).fencingToken, 7);
-  assert.ok(!opsOf(world.last).includes("acquireLock"));
+/** The service gets the frames that are sent on the first socket, but nothing comes back, and it never hears of a close. */
+const losingFirstReplies = (service) => {
+  let sockets = 0;
+  return class extends distantSocket(service) {
+    #isCut = sockets++ === 0;
+
+    send(text) {
+      if (this.#isCut) this.onmessage = null;
+      super.send(text);
+    }
+
+    close(code) {
+      if (!this.#isCut) super.close(code);
+    }
+  };
+};
+
+const lostReply = (name, story) =>
+  scenario(`lostReplyToTheFirstLogin_${name}`, async ({ world, time, service, user }) => {
+    const bob = await user("bob");
+    bob.lock.setLock({ ...DOC, ttl: 300 });
+    const page = await world.page();
+    const options = { userId: "alice", url: ["ws://one/rtm", "ws://two/rtm"], WebSocket: losingFirstReplies(service) };
+    /** Returns the result of a call, which must come long before the ttl is over. */
+    const soon = async (call) => (await Promise.all([call, time.advance(20_000)]))[0];
+    await time.advance(2000);
+    await story({ time, service, bob, page, options, soon });
+  });
+
+lostReply("theAcquireGetsItsGrant", async ({ page, options, soon }) => {
+  assert.ok((await soon(page.client(options).lock.acquireLock(DOC))).validForMs() > 0);
+});
+
+lostReply("anAbortedAcquireFreesTheLock", async ({ time, bob, page, options, soon }) => {
+  const controller = new AbortController();
+  const aborted = assert.rejects(page.client(options).lock.acquireLock({ ...DOC, signal: controller.signal }));
+  await time.advance(1000);
+  controller.abort();
+  await soon(aborted);
+  await soon(bob.lock.acquireLock(DOC));
+});
+
+lostReply("theNextPageGetsTheLock", async ({ time, page, options, soon }) => {
+  page.client(options).lock.acquireLock(DOC).catch(ignore);
+  await time.advance(1000);
+  await soon((await page.reload()).client(options).lock.acquireLock(DOC));
+});
+
+lostReply("afterTheLoginHasFailed_theNextCallGetsTheLock", async ({ page, options, soon }) => {
+  const { lock } = page.client({ ...options, url: "ws://one/rtm" });
+  await soon(assert.rejects(lock.acquireLock(DOC), { errorCode: -14009 }));
+  await soon(lock.acquireLock(DOC));
+});
+
+lostReply("ofAPageWhoseStoredSessionIsOver", async ({ time, service, page, options, soon }) => {
+  await soon(page.client({ ...options, WebSocket: distantSocket(service) }).login());
+  const next = await page.reload();
+  await time.advance(400_000);
+  await soon(next.client(options).lock.acquireLock(DOC));
 });
 
 scenario("longTtl_ticketIsReusedOnlyForSomeSeconds", async ({ time, user, expect }) => {
   const handle = editor(await user("alice"), { ...DOC, ttl: 60 });
-  await expect([4], isEditable(handle));
+  await expect([3], isEditable(handle));
   await time.advance(6000);
   let ticket;
   handle.state.grant.ticket().then((given) => (ticket = given));
   await expect([1], () => ticket);
 });
+
+for (const [withTicket, trips] of [
+  [true, 0.5],
+  [false, 1],
+]) {
+  scenario(`handleWithoutSave_reusesTickets_${withTicket}`, async ({ time, user, expect }) => {
+    const handle = lockHandle(await user("alice"), { ...DOC, withTicket });
+    await time.advance(1000);
+    for (let i = 0; i < 2; i++) {
+      let ticket;
+      handle.state.grant.ticket().then((given) => (ticket = given));
+      await expect([trips], () => ticket);
+    }
+  });
+}
 
 scripted("refusedLoginAfterAReload_failsTheRequestsBehindItWithItsError", async (world) => {
   const page = await world.page();

@@ -223,6 +223,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     required("userId", name(-10006)),
     optional("token", text()),
     optional("resumeToken", text(8192)),
+    optional("sessionKey", text(64)),
     optional("attempt", integer(1, 1000)),
     optional("reloadMs", integer(0, 60000)),
     optional("announcesLeave", flag, false),

@@ -101,7 +101,7 @@ export function createSession(options, emit) {
   };
   /** @type {ReturnType<typeof createEarlyRequests>} */
   const early = createEarlyRequests(() => requests);
-  const loginHooks = { prepareLogin, loginFrame, onLoginSent, onLogin, early };
+  const loginHooks = { prepareLogin, loginFrame, onLoginSent, onLogin, onLoginRefused: early.onRefused };
   const connection = createConnection(options, { ...loginHooks, token, isUrgent, stakes, isLoginPartial, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
@@ -184,9 +184,8 @@ export function createSession(options, emit) {
 
   function loginFrame() {
     const id = storedSession.nextId();
-    const resumeToken = storedSession.resumeToken();
-    const urgent = (!!resumeToken && (hasLocks() || storedSession.hadLocks())) || undefined;
-    const resume = { resumeToken, attempt: storedSession.nextAttempt(), urgent };
+    const urgent = (!!storedSession.resumeToken() && (hasLocks() || storedSession.hadLocks())) || undefined;
+    const resume = { ...storedSession.nextLogin(!loginReply), urgent };
     const page = { reloadMs: reloadMs(!loginReply), announcesLeave: true, withHeld: true };
     return { id, op: "login", userId, token: token.forLogin(), ...resume, ...page };
   }
@@ -201,11 +200,12 @@ export function createSession(options, emit) {
   }
 
   /**
-   * Requests must wait for the login's reply if it decides what becomes of them: after a reconnect, or if they may inherit a wait.
+   * Requests must wait for the login's reply if it decides what becomes of them: after a reconnect, or if they may inherit a wait. They
+   * also wait if the client could not resume the session without that reply.
    * @param {(text: string) => boolean} send
    */
   function onLoginSent(send) {
-    if (!loginReply && !isBack && !storedSession.mayInheritWaits()) early.send(send, !storedSession.resumeToken());
+    if (!loginReply && !isBack && storedSession.canResume() && !storedSession.mayInheritWaits()) early.send(send);
   }
 
   /** @param {WireLoginReply} reply @param {number} sentAt */
@@ -290,10 +290,13 @@ export function createSession(options, emit) {
     if (cause === TOO_LARGE) refuseLongest(reason);
     if (connection.isOff() || currentState === "SUSPENDED") {
       const isSessionOver = currentState === "IDLE" || isTakenOver;
-      for (const request of requests.all()) requests.abandon(request, error && !request.sends ? error : reason, isSessionOver);
+      // A request that was sent behind the first login fails like one that has waited for it.
+      for (const request of requests.all())
+        requests.abandon(request, error && !(request.sends && loginReply) ? error : reason, isSessionOver);
     }
     if (connection.isOff()) {
-      if (!storedSession.resumeToken()) forget();
+      // The session key stays, so that a later login can give up what the requests behind an unanswered one have acquired.
+      if (!storedSession.resumeToken()) clear();
       endLoginWait()?.reject(error ?? refusal("login", currentState === "FAILED" ? FAILED : UNAVAILABLE, reason));
     }
     if (previousState === "CONNECTED" && !isEnded) subscriptions.onDisconnect();
@@ -315,10 +318,14 @@ export function createSession(options, emit) {
     if (longest) requests.abandon(longest, refusal(longest.op, FAILED, reason), true);
   };
 
-  /** Clears the local state of the session, because it has ended or another page has taken it over. */
+  /** The session has ended, or another page has taken it over. */
   function forget() {
-    storedSession.remove();
     storedSession.forget();
+    clear();
+  }
+
+  function clear() {
+    storedSession.remove();
     lifecycle.leave();
     inherited.clear();
     grants.retain([]);
@@ -448,8 +455,9 @@ export function createSession(options, emit) {
       storedSession.leaveSlot();
     } else storedSession.remove();
     const reply = isKnown && (await sendLogout());
+    const code = !reply && storedSession.canResume() ? PAGE_LEFT : undefined;
     forget();
-    connection.close({ state: "IDLE", reason: "logged out", code: isPassedOn || (isKnown && !reply) ? PAGE_LEFT : undefined });
+    connection.close({ state: "IDLE", reason: "logged out", code });
     return reply || { errorCode: 0, timestamp: Date.now() };
   };
 

@@ -18,6 +18,7 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
 /**
  * @typedef {object} Stored
  * @property {string} [resumeToken]
+ * @property {string} [sessionKey]
  * @property {number} [attempts]
  * @property {string} [ticket] the one-time transfer code that lets the next page adopt the session
  * @property {number} [savedAt]
@@ -127,20 +128,24 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
   const storage = tryTo(() => sessionStorage);
   /** @type {string | undefined} */
   let resumeToken;
+  /** Resumes the session that an unanswered login may have begun. @type {string | undefined} */
+  let sessionKey;
   /** @type {string | undefined} */
   let ticket;
   let slot = "";
   let nextId = 1;
-  /** The number of logins that this page and earlier ones have sent with this resume token. */
+  /** The number of logins that this page and earlier ones have sent since the last reply. */
   let attempts = 0;
   let isSamePage = true;
   let hadLocks = false;
-  let hadNoWaits = false;
+  let mayInheritWaits = false;
+
+  const canResume = () => !!(resumeToken ?? sessionKey);
 
   const save = () => {
     const locks = { hasLocks: hadLocks || hasLocks(), hasNoWaits: !!ticket && !mayWait(), tokens: ownTokens.save() };
     /** @type {Stored} */
-    const stored = { resumeToken, attempts, ticket, savedAt: Date.now(), nextId, address: pageAddress(), ...locks };
+    const stored = { resumeToken, sessionKey, attempts, ticket, savedAt: Date.now(), nextId, address: pageAddress(), ...locks };
     tryTo(() => slot && storage?.setItem(slot, JSON.stringify(stored)));
   };
 
@@ -161,7 +166,8 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
 
   const adopt = (/** @type {ReturnType<typeof read>} */ stored) => {
     if (!stored || !isLeft(stored) || (stored.ticket && !redeem(stored.ticket))) return;
-    ({ resumeToken, attempts = 0, hasLocks: hadLocks = false, hasNoWaits: hadNoWaits = false } = stored);
+    ({ resumeToken, sessionKey, attempts = 0, hasLocks: hadLocks = false } = stored);
+    mayInheritWaits = canResume() && !stored.hasNoWaits;
     ownTokens.restore(stored.tokens ?? []);
     isSamePage = stored.address === pageAddress();
     nextId = Math.max(Date.now() * IDS_PER_MS, stored.nextId);
@@ -174,13 +180,15 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
 
   return {
     resumeToken: () => resumeToken,
+    /** Whether the service may have a session of this client. */
+    canResume,
     nextId: () => nextId++,
     /** Whether the session comes from a reload of this page, and not from another page of the site. */
     isSamePage: () => isSamePage,
     /** Whether the previous page had or wanted locks. It is reset when a login is answered. */
     hadLocks: () => hadLocks,
     /** Whether this page may inherit a place in a queue. */
-    mayInheritWaits: () => !!resumeToken && !hadNoWaits,
+    mayInheritWaits: () => canResume() && mayInheritWaits,
 
     /** Adopts the session that the previous page has passed on, if there is one. */
     open() {
@@ -190,15 +198,22 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
       save();
     },
 
-    /** Returns the number of the next login attempt. The service uses it to refuse a delayed login that arrives after a newer one. */
-    nextAttempt() {
+    /**
+     * Returns the fields that identify the session in the next login. The service uses `attempt` to refuse a delayed login that arrives
+     * after a newer one.
+     * @param {boolean} isFirst whether no login has been answered yet, so that requests may follow this one at once
+     */
+    nextLogin(isFirst) {
+      // Node 18 and React Native have no secure random numbers in the global scope.
+      if (isFirst && typeof crypto !== "undefined") sessionKey ??= randomId();
       attempts = Math.min(attempts + 1, ATTEMPTS_MAX);
       save();
-      return attempts;
+      return { resumeToken, sessionKey, attempt: attempts };
     },
 
     keep(/** @type {string} */ token) {
       resumeToken = token;
+      sessionKey = undefined;
       attempts = 0;
       hadLocks = false;
       save();
@@ -213,7 +228,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
     /** Takes the session back when the page runs again, unless another page has adopted it meanwhile. */
     takeBack() {
       if (ticket && !redeem(ticket)) {
-        resumeToken = undefined;
+        resumeToken = sessionKey = undefined;
         onOtherPage();
       }
       ticket = undefined;
@@ -232,12 +247,12 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
     async adoptAgain() {
       if (!slot) takeSlot();
       const ownTicket = ticket;
-      resumeToken = ticket = undefined;
-      for (let waitedMs = 0; read() && !resumeToken && waitedMs < LEAVING_MS_MAX; waitedMs += LEAVING_MS) {
+      resumeToken = sessionKey = ticket = undefined;
+      for (let waitedMs = 0; read() && !canResume() && waitedMs < LEAVING_MS_MAX; waitedMs += LEAVING_MS) {
         adopt(read());
-        if (!resumeToken) await new Promise((resolve) => startTimer(resolve, LEAVING_MS, undefined));
+        if (!canResume()) await new Promise((resolve) => startTimer(resolve, LEAVING_MS, undefined));
       }
-      if (!resumeToken || read()?.ticket !== ownTicket) onOtherPage();
+      if (!canResume() || read()?.ticket !== ownTicket) onOtherPage();
       save();
     },
 
@@ -247,9 +262,9 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
       leaveSlot();
     },
 
-    /** Drops the resume token, so that the next login begins a new session. */
+    /** Drops the resume token and the session key, so that the next login begins a new session. */
     forget() {
-      resumeToken = ticket = undefined;
+      resumeToken = sessionKey = ticket = undefined;
     },
   };
 }

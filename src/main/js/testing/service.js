@@ -285,18 +285,23 @@ export class Service {
   // Sessions
 
   login(/** @type {Connection} */ connection, /** @type {any} */ request) {
-    const { id, userId, resumeToken: used, attempt = 0, reloadMs = 0, announcesLeave, withHeld } = request;
+    const { id, userId, sessionKey, attempt = 0, reloadMs = 0, announcesLeave, withHeld } = request;
     const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
-    const found = this.sessions.get(used);
-    if (used && !found && this.stoppedUsers.has(userId)) return this.close(connection, TAKEN_OVER);
-    const resumed = found?.userId === userId;
-    const session = resumed && found ? found : this.newSession(userId);
+    const owner = this.sessions.get(request.resumeToken)?.userId;
+    if (request.resumeToken && !owner && this.stoppedUsers.has(userId)) return this.close(connection, TAKEN_OVER);
+    // The session key serves as the resume token of a session's first login.
+    const used = owner === userId ? request.resumeToken : sessionKey && `${userId}\n${sessionKey}`;
+    const resumed = this.sessions.has(used);
+    const session = this.sessions.get(used) ?? this.newSession(userId);
     if (attempt && used === session.resumedBy.token && attempt < session.resumedBy.attempt) {
       const reason = "a newer login attempt has taken over this session: use that connection";
       this.refuseFrame(connection, request, new Refusal(-14009, reason, { cause: "OUTDATED_LOGIN" }));
       return this.close(connection, TRY_AGAIN);
     }
-    if (resumed) session.resumedBy = { token: used, attempt };
+    if (used) {
+      session.resumedBy = { token: used, attempt };
+      this.sessions.set(used, session);
+    }
     const former = session.connection;
     session.connection = connection;
     session.subscriptions.clear();

@@ -89,7 +89,7 @@ let SubstituteSocket;
  *   so that fetching another at once would not help
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
  * @property {import("./failover.js").Stakes} stakes
- * @property {{ mayOrphanLocks: () => boolean, onRefused: () => void }} early the requests that were sent behind an unanswered login
+ * @property {() => void} onLoginRefused
  * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
  * @property {(message: Json) => void} onMessage called for each frame after the login reply
  * @property {(current: State, previous: State, reason: string, cause?: Cause) => void} onState
@@ -192,8 +192,7 @@ export function createConnection(options, hooks) {
     socket = undefined;
     timer = undefined;
     isLoggedIn = isYielding = false;
-    // Nobody can resume a session whose first login is unanswered, so it must not keep the locks that it may have been granted.
-    previousSocket?.close(hooks.early.mayOrphanLocks() ? PAGE_LEFT : code);
+    previousSocket?.close(code);
     closeSpare(code);
     failover.stop();
     setState(next, reason, cause);
@@ -470,7 +469,7 @@ export function createConnection(options, hooks) {
     if (code === TOKEN_EXPIRED && hooks.token.discard()) error.retryable = true;
     // Log the refusal, because `watchOwners` and the hooks keep retrying, so there may be no caller who sees the error.
     if (hooks.token.isFresh() && lastRefusal !== error.reason) console.warn(`rtm-locks: ${(lastRefusal = error.reason)}`);
-    hooks.early.onRefused();
+    hooks.onLoginRefused();
     lose(code, error.reason, error);
     if (code !== TOKEN_EXPIRED || !hooks.token.isFresh()) return;
     if (tokenRefusal) for (const listener of refusalListeners) listener(tokenRefusal);

@@ -8,6 +8,7 @@
  * With `checksCoverage`, the run also fails if a field was never sent or an event never seen.
  */
 import { readFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { LockService } from "../../../main/js/testing/index.js";
 import { RandomRequests, USERS } from "./random-requests.mjs";
 
@@ -25,6 +26,8 @@ const TIMED_EVENTS = ["heartbeat", "QUEUE", "WAITING", "LOCK_WANTED"];
 const WANTED_EVENTS = ["DEADLOCK", "LOCK_ENDING", "LOCK_KEPT", "LOCK_LOST"];
 /** The ids of the requests that only observe. */
 const FIRST_PROBE_ID = 1_000_000;
+/** How long to wait for a ticket that the service in memory has given. */
+const TICKET_MS_MAX = 10_000;
 
 const missing = new Set([...fields, ...WANTED_EVENTS]);
 
@@ -32,9 +35,12 @@ const missing = new Set([...fields, ...WANTED_EVENTS]);
 class Client {
   frames = [];
   #waits = new Map();
-  /** The lock names of the unanswered acquires, by id. */
-  #acquires = new Map();
-  /** The resume token of the last login reply, and the one that this login used. */
+  /** The ids of the requests for a ticket that may be held back until a later step. */
+  #ticketIds = new Set();
+  /** The replies to them in this step. A node has to sign them first, so they have no place in the order of the other frames. */
+  tickets = [];
+  ticketCount = 0;
+  /** The resume token of the last login reply, and the token or the session key that this login used. */
   #resumeTokens = {};
 
   constructor(side, userId) {
@@ -45,9 +51,10 @@ class Client {
   async perform(request) {
     if (request.op === "login") return this.#login({ ...request, userId: this.userId });
     if (request.op === "close") return this.#close(request.code);
-    if (request.op === "acquireLock") this.#acquires.set(request.id, request.lockName);
-    // The reply is awaited below, so it must not be held back until a later step.
-    if (request.afterAcquire && [...this.#acquires.values()].includes(request.lockName)) request = { ...request, afterAcquire: false };
+    if (request.afterAcquire) {
+      this.#ticketIds.add(request.id);
+      return this.#send(request, this.socket);
+    }
     // To sign or verify a ticket takes a moment, so these replies may come after later ones.
     if (!["logout", "getTicket", "renewToken"].includes(request.op) && !request.ticket) return this.#send(request, this.socket);
     const { ticket } = await this.ask(request);
@@ -73,9 +80,17 @@ class Client {
 
   #onFrame(frame) {
     this.#waits.get(frame.id)?.(frame);
-    this.#acquires.delete(frame.id);
-    if (!TIMED_EVENTS.includes(frame.type ?? frame.eventType ?? frame.event)) this.frames.push(frame);
+    if (this.#ticketIds.has(frame.id)) this.tickets.push(frame);
+    else if (!TIMED_EVENTS.includes(frame.type ?? frame.eventType ?? frame.event)) this.frames.push(frame);
     missing.delete(frame.type);
+  }
+
+  /** Waits for so many replies with tickets, and appends them to the frames. */
+  async collectTickets(count) {
+    const endsAt = Date.now() + TICKET_MS_MAX;
+    while (this.tickets.length < count && Date.now() < endsAt) await sleep(1);
+    this.ticketCount = this.tickets.length;
+    this.frames.push(...this.tickets.splice(0).sort((a, b) => a.id - b.id));
   }
 
   /** On a new connection. The former one stays if the login is refused. */
@@ -83,9 +98,13 @@ class Client {
     const socket = new this.side.WebSocket(url, "rtm-locks.v1");
     socket.onmessage = ({ data }) => this.#onFrame(JSON.parse(data));
     await new Promise((resolve) => (socket.onopen = resolve));
-    const reply = await this.ask(request, socket);
+    const usedKey = request.resumeToken === "used" ? this.#resumeTokens.key : undefined;
+    const sessionKey = usedKey ?? (request.sessionKey && `key-${request.id}`);
+    const reply = await this.ask({ ...request, sessionKey }, socket);
     if (reply.errorCode) return socket.close();
-    this.#resumeTokens = { latest: reply.resumeToken, used: reply.resumed ? this.#resumeTokens[request.resumeToken] : reply.resumeToken };
+    const key = reply.resumed ? usedKey : sessionKey;
+    const used = reply.resumed ? this.#resumeTokens[request.resumeToken] : reply.resumeToken;
+    this.#resumeTokens = { latest: reply.resumeToken, ...(key ? { key } : { used }) };
     this.socket = socket;
     if (reply.resumed) return;
     this.beacon = { channel: `${this.side.channel}-${request.id}`, lockName: "online" };
@@ -126,12 +145,16 @@ class Side {
     return this.#probeId++;
   }
 
-  /** The frames of each client since the last call, when the shard has answered all of them: first `sender`, who may be overtaken. */
-  async collect(sender) {
+  /**
+   * The frames of each client since the last call, when the shard has answered all of them: first `sender`, who may be overtaken.
+   * @param {Side} [model] has done this step already, and shows which tickets are no longer held back
+   */
+  async collect(sender, model) {
     const probeOf = (client) => (client === this.observer ? { op: "getLock", withQueue: true } : { op: "getChannelMetadata" });
     const look = (client) => client.socket && client.ask({ id: this.nextProbeId(), channel: this.channel, ...probeOf(client) });
     await look(sender);
     await Promise.all(this.clients.filter((client) => client !== sender).map(look));
+    await Promise.all(this.clients.map((client, i) => client.collectTickets(model?.clients[i].ticketCount ?? 0)));
     const lists = this.clients.map(({ frames }) => frames.splice(0));
     this.#noteTokens(lists);
     return lists.map((frames) => frames.map((frame) => JSON.stringify(this.#comparable(frame))));
@@ -182,10 +205,12 @@ const playRound = async (roundSeed) => {
 
   const step = async (who, request) => {
     sent.push({ who, request });
-    const [memory, node] = await Promise.all(sides.map(async (side) => {
+    const play = async (side, model) => {
       await side.clients[who].perform(request);
-      return side.collect(side.clients[who]);
-    }));
+      return side.collect(side.clients[who], model);
+    };
+    const memory = await play(sides[0]);
+    const node = await play(sides[1], sides[0]);
     const other = memory.findIndex((frames, i) => frames.join() !== node[i].join());
     if (other < 0) return undefined;
     const story = sent.map((each) => `${each.who}: ${JSON.stringify(each.request)}`);

@@ -70,7 +70,7 @@ const keepSeconds = (random) => random.mostly([800, 900], [0, 86_401]);
 const item = (random) =>
   ({ key: random.mostly(["k", "l", "m"], ["é"]), value: random.pick(["1", "ü"]), ...random.options("data", ["revision"]) });
 
-/** How each field is drawn. `comparison.mjs` puts in what a service has made: fencing tokens, tickets, resume tokens. */
+/** How each field is drawn. `comparison.mjs` puts in what a service has made: fencing tokens, tickets, resume tokens, session keys. */
 const VALUES = {
   acquireId: (random, { acquireIds }) => random.mostly([1, ...acquireIds.slice(-4)], [0]),
   announcesLeave: flag,
@@ -106,6 +106,7 @@ const VALUES = {
   resumeToken: (random) => random.pick(["latest", "used"]),
   retry: flag,
   revision: (random) => random.below(4) - 1,
+  sessionKey: () => "new",
   storage: (random) => VALUES.data(random),
   then: (random) => random.mostly(["release", "remove"], ["keep"]),
   takeOver: (random) => random.mostly([random.options("takeOver", ["noticeSeconds", "reason", "own"])], [7, []]),
@@ -134,7 +135,7 @@ const WRITE_OPTIONS = ["lockName", "fencingToken", "mode", "ticket", "majorRevis
 
 /** The fields that each operation needs (one of each pair), and its options. `close` is no request: it ends the connection. */
 const OPERATIONS = {
-  login: { needs: ["resumeToken"], options: ["token", "reloadMs", "attempt", "announcesLeave", "withHeld", "urgent"] },
+  login: { needs: ["resumeToken"], options: ["token", "sessionKey", "reloadMs", "attempt", "announcesLeave", "withHeld", "urgent"] },
   logout: {},
   close: { needs: ["code"] },
   renewToken: { options: ["token"] },

@@ -17,6 +17,8 @@ class ModelSession extends Session {
   ids = new Map();
   /** When its latest sign of life arrived. */
   activeAt = 0;
+  /** The page that has begun the session, as long as it has had no reply to a login. */
+  unheardBy = undefined;
 
   noteId({ id, op, channel, lockName }) {
     const what = [op, channel, lockName].join();
@@ -32,10 +34,19 @@ class ModelSession extends Session {
       this.service.world.broken("watchingNeverAffectsHolding", `${this.userId} ${this.id} unsubscribes where it has locks`);
   }
 
+  /** An acquire that a page repeats in another session would be blocked by the grant of the first. */
+  #checkSameSession({ id }) {
+    const { service, connection } = this;
+    for (const other of service.sessions.values())
+      if (other !== this && other.unheardBy && other.unheardBy === connection.page && other.ids.has(id))
+        service.world.broken("aLostLoginReplyOrphansNoLock", `${this.id} repeats the acquire ${id} of ${other.id}`);
+  }
+
   onRequest(request) {
     const { service, connection } = this;
     const { world } = service;
     this.noteId(request);
+    if (request.op === "acquireLock") this.#checkSameSession(request);
     if (request.op === "unsubscribe" && !request.isByApp) this.#checkUnused(service.channel(request));
     if (!connection.node.hasQuorum) throw new GatewayRefusal(-14009, "no shard answers");
     const known = this.requests.get(request.id);
@@ -176,10 +187,15 @@ export class ModelServer extends Service {
       this.refuseFrame(connection, request, new GatewayRefusal(-14009, "no shard answers"));
       return this.close(connection, 1013);
     }
+    // The requests behind the login still arrive, but nothing gets back to the page.
+    const losesReply = isTroubled();
+    if (losesReply) connection.deliver = () => {};
     super.login(connection, request);
     if (!connection.session) return;
     connection.session.activeAt = this.now;
     connection.session.noteId(request);
+    const isUnheard = losesReply && (connection.session.ids.size === 1 || connection.session.unheardBy);
+    connection.session.unheardBy = isUnheard ? connection.page : undefined;
     // The first heartbeat may come at any time.
     connection.timer.cancel();
     connection.timer = this.after(this.world.between(0, this.settings["session.heartbeatMs"]), () => this.tick(connection));

@@ -11,7 +11,7 @@ import { QUICK_TEXT, SimulatedProxy } from "./simulated-proxy.js";
 const QUESTION_MS = 2600;
 const GLOBALS = [
   "globalThis", "setTimeout", "clearTimeout", "setInterval", "clearInterval", "performance", "Date", "Math",
-  "sessionStorage", "localStorage", "console", "fetch", "WebSocket", "queueMicrotask", ...Object.keys(QUICK_TEXT),
+  "sessionStorage", "localStorage", "console", "fetch", "WebSocket", "queueMicrotask", "crypto", ...Object.keys(QUICK_TEXT),
 ];
 /** The modules that an app imports. */
 const ENTRIES = ["rtm-locks.js", "handle.js", "several.js", "using.js", "hooks/lock-stores.js", "http.js"];
@@ -208,6 +208,7 @@ export class SimulatedPage {
       fetch: proxy.fetch,
       WebSocket: global.WebSocket,
       queueMicrotask,
+      crypto: { getRandomValues: (array) => array.fill(++world.secrets) },
       ...QUICK_TEXT,
     });
     // A subclass for each page would keep the compiler from optimizing whatever handles connections.

@@ -56,6 +56,8 @@ export class Simulation {
   boxes = [];
   /** Of the wall's clocks, of which no reload sees one go back. */
   clockRate;
+  /** How many secrets the pages have drawn. */
+  secrets = 0;
   #queue = [];
   #pages = 0;
 

@@ -35,6 +35,7 @@ import io.rtmlocks.wire.LoginOptions;
 import io.rtmlocks.wire.RequestFrame;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles one login, from the client's request to the reply. A login with a valid resume token resumes that token's session, which may have
- * to be fetched from another gateway. Any other login starts a new session. The gateway does not read from the connection meanwhile.
+ * to be fetched from another gateway. Any other login continues with its session key, or starts a new session. The gateway does not read from the connection meanwhile.
  *
  * <p>A session is resumed when all shards that know it have reported what it holds and waits for. Shards that are down are left out,
  * because waiting for them could make the session lose its locks in the other shards.
@@ -71,7 +72,7 @@ final class Login implements PendingLogin {
     private final ClientConnection connection;
     private final long requestId;
     private final @Nullable String token;
-    private final String resumeToken;
+    private final String sessionKey;
     private final int attempt;
     private final LoginOptions options;
     private final boolean isUrgent;
@@ -81,6 +82,9 @@ final class Login implements PendingLogin {
 
     /** At first the id that the client claims. Once the token has been accepted, the id that the token gives the user. */
     private String userId;
+
+    /** At first the client's resume token. If that resumes nothing, the token of its session key. */
+    private String resumeToken;
 
     private Access access;
     private @Nullable ClientSession resumedSession;
@@ -99,6 +103,7 @@ final class Login implements PendingLogin {
         userId = frame.userId();
         token = frame.token();
         resumeToken = Objects.requireNonNullElse(frame.resumeToken(), "");
+        sessionKey = frame.sessionKey();
         attempt = frame.loginAttempt();
         options = frame.loginOptions();
         isUrgent = frame.isUrgent();
@@ -203,10 +208,15 @@ final class Login implements PendingLogin {
             return;
         }
         Claims claims = gateway.sessions().findElsewhere(resumeToken, userId);
-        if (claims != null) {
-            transferHere(claims);
-        } else {
+        if (claims == null) {
             startNewSession();
+        } else if (attempt == 1 && claims.gatewayAddress().isEmpty()) {
+            // No earlier login has used this session key, so there is nothing to search for.
+            ClientSession session = newSession(claims.sessionId());
+            gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
+            connectNew(session);
+        } else {
+            transferHere(claims);
         }
     }
 
@@ -241,8 +251,35 @@ final class Login implements PendingLogin {
         if (!isAdmitted(null) || !connection.takePlace(access, Priority.ORDINARY)) {
             return;
         }
-        ClientSession session = newSession(gateway.sessions().newRandomId());
-        gateway.sessions().add(session);
+        if (sessionKey.isEmpty() || isUsingKey()) {
+            ClientSession session = newSession(gateway.sessions().newRandomId());
+            gateway.sessions().add(session);
+            connectNew(session);
+        } else {
+            continueWithKey();
+        }
+    }
+
+    private boolean isUsingKey() {
+        return resumeToken.equals(SessionRegistry.tokenOfKey(sessionKey, userId));
+    }
+
+    /** Starts over with the session key as the resume token, because an earlier attempt may have begun a session and acquired locks. */
+    private void continueWithKey() {
+        resumeToken = SessionRegistry.tokenOfKey(sessionKey, userId);
+        List.of(held, waiting, askedAgainShards).forEach(Collection::clear);
+        isTransfer = false;
+        isKnown = false;
+        isSuperseded = false;
+        if (attempt == 1) {
+            findSession();
+        } else {
+            gateway.logins().onFinished(this);
+            gateway.logins().add(this, isUrgent);
+        }
+    }
+
+    private void connectNew(ClientSession session) {
         session.connect(connection.socket());
         session.setOptions(options);
         connection.logIn(session);
@@ -441,7 +478,8 @@ final class Login implements PendingLogin {
 
     /**
      * Finishes the login. It begins a new session instead of resuming if no shard knows the former one, if a later login has superseded
-     * this one, or if a shard has lost its state and with it a lock of the session.
+     * this one, or if a shard has lost its state and with it a lock of the session. The session of a key keeps its id even if no shard
+     * knows it, because the requests behind an earlier attempt may still arrive.
      */
     private void onShardsReplied(ClientSession session) {
         session.setPendingLogin(null);
@@ -450,8 +488,8 @@ final class Login implements PendingLogin {
             if (session.shards().haveAllConfirmed()) {
                 gateway.presence().applyLastClosure(session);
             }
-        } else if (mayBeKnown && !isSuperseded && !session.shards().hasLostState()) {
-            reply(session, LoginResult.RESUMED);
+        } else if ((mayBeKnown || isUsingKey()) && !isSuperseded && !session.shards().hasLostState()) {
+            reply(session, mayBeKnown ? LoginResult.RESUMED : LoginResult.NEW);
         } else {
             gateway.presence().abandon(session, isSuperseded);
             startNewSession();

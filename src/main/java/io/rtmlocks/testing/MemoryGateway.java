@@ -140,13 +140,12 @@ final class MemoryGateway implements Transport {
 
     private void logIn(MemorySocket socket, RequestFrame frame) throws BadFrameException {
         String userId = frame.userId();
-        String token = frame.resumeToken();
+        String resumeToken = frame.resumeToken();
+        String key = frame.sessionKey().isEmpty() ? null : "key:" + frame.sessionKey();
         int attempt = frame.loginAttempt();
         LoginOptions options = frame.loginOptions();
-        MemorySession known = sessions.values().stream()
-                .filter(each -> token != null && each.userId.equals(userId) && each.isResumedBy(token))
-                .findAny()
-                .orElse(null);
+        String token = sessionOf(userId, resumeToken) == null ? key : resumeToken;
+        MemorySession known = sessionOf(userId, token);
         if (disconnectedUsers.contains(userId)) {
             breakConnection(socket);
         } else if (known != null && known.isOutdated(token, attempt)) {
@@ -163,8 +162,15 @@ final class MemoryGateway implements Transport {
             MemorySession session = known == null ? new MemorySession("session-" + ++lastSession, userId) : known;
             session.options = options;
             connect(socket, session);
-            welcome(session, frame.id(), session.onLogin(known == null ? null : token, attempt), known != null);
+            welcome(session, frame.id(), session.onLogin(token, attempt), known != null);
         }
+    }
+
+    private @Nullable MemorySession sessionOf(String userId, @Nullable String token) {
+        return sessions.values().stream()
+                .filter(each -> token != null && each.userId.equals(userId) && each.isResumedBy(token))
+                .findAny()
+                .orElse(null);
     }
 
     private void connect(MemorySocket socket, MemorySession session) {

@@ -64,7 +64,7 @@ final class MemorySession {
     /**
      * Accepts a login, and returns the token for the next one.
      *
-     * @param token null for the first login
+     * @param token null for a first login without a session key
      */
     String onLogin(@Nullable String token, int attempt) {
         usedToken = token;

@@ -69,8 +69,11 @@ public final class RequestFields {
                     + " limits its length.");
     static final Field RESUME_TOKEN = text("resumeToken", TOKEN_LENGTH_MAX)
             .means("[Resumes](protocol/sessions.md#resume-a-session) a session of this `userId`.");
+    static final Field SESSION_KEY = text("sessionKey", 64)
+            .means("A random secret that [resumes the new session](protocol/sessions.md#if-the-first-reply-is-lost) if"
+                    + " this login's reply is lost.");
     static final Field ATTEMPT = integer("attempt", 1, LOGIN_ATTEMPT_MAX)
-            .means("[Numbers the logins](protocol/sessions.md#delayed-logins) that use the same `resumeToken`. A"
+            .means("[Numbers the logins](protocol/sessions.md#delayed-logins) since the last reply. A"
                     + " login that arrives after a later attempt is refused.");
     static final Field RELOAD_MS = integer("reloadMs", 0, 60_000)
             .means("How long this client's page needs to come back after it has"
@@ -333,7 +336,7 @@ public final class RequestFields {
 
     private static List<Check> define(Operation operation) {
         return switch (operation) {
-            case LOGIN -> List.of(USER_ID, TOKEN, RESUME_TOKEN, ATTEMPT, RELOAD_MS, ANNOUNCES_LEAVE, WITH_HELD, URGENT);
+            case LOGIN -> List.of(USER_ID, TOKEN, RESUME_TOKEN, SESSION_KEY, ATTEMPT, RELOAD_MS, ANNOUNCES_LEAVE, WITH_HELD, URGENT);
             case LOGOUT, PING -> List.of();
             case RENEW_TOKEN -> List.of(TOKEN);
             case HEARTBEAT -> List.of(VISIBLE, HEARTBEAT_NUMBER);

@@ -38,6 +38,7 @@ import static io.rtmlocks.wire.RequestFields.RENEWABLE;
 import static io.rtmlocks.wire.RequestFields.RESUME_TOKEN;
 import static io.rtmlocks.wire.RequestFields.RETRY;
 import static io.rtmlocks.wire.RequestFields.REVISION;
+import static io.rtmlocks.wire.RequestFields.SESSION_KEY;
 import static io.rtmlocks.wire.RequestFields.STORAGE;
 import static io.rtmlocks.wire.RequestFields.TAKE_OVER;
 import static io.rtmlocks.wire.RequestFields.TEMPORARY;
@@ -70,6 +71,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,6 +138,11 @@ public final class RequestFrame {
     /** @return the token of the session to resume; null if there is none */
     public @Nullable String resumeToken() throws BadFrameException {
         return fields.check(RESUME_TOKEN).textOrNull(RESUME_TOKEN);
+    }
+
+    /** @return the client's secret for the session that this login may begin; empty if there is none */
+    public String sessionKey() throws BadFrameException {
+        return Objects.requireNonNullElse(fields.check(SESSION_KEY).textOrNull(SESSION_KEY), "");
     }
 
     /** @return how many logins the client has sent with this resume token, 0 if it does not say */

@@ -106,6 +106,17 @@ class MemoryGatewayTest {
     }
 
     @Test
+    void sessionKey_resumesTheSessionOfItsUserOnly() {
+        acquire(logIn("alice", ", 'sessionKey': 'k', 'attempt': 1"), "a");
+
+        JsonObject ofBob = logIn("bob", ", 'sessionKey': 'k', 'attempt': 2").last();
+        JsonObject ofAlice = logIn("alice", ", 'sessionKey': 'k', 'attempt': 2").frames.get(0);
+
+        assertThat(ofBob.getBoolean("resumed")).isFalse();
+        assertThat(ofAlice.getJsonArray("held")).hasSize(1);
+    }
+
+    @Test
     void sessionThatLoggedOut_isNotResumed() {
         RawConnection alice = logIn("alice", "");
         String token = alice.last().getString("resumeToken");

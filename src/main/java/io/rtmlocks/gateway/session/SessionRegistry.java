@@ -2,7 +2,9 @@
 package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.support.text.Sha256;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The sessions of this gateway, by id and by resume token. The tokens are signed, so that a client can resume its session on any node.
  *
  * <p>Each login reply contains a new resume token. The token with which the client logged in stays valid as well, because the reply may be
- * lost. A session therefore has up to two valid tokens.
+ * lost. A session therefore has up to two valid tokens. The client's session key serves as the token of a session's first login.
  */
 public final class SessionRegistry {
 
@@ -35,7 +37,8 @@ public final class SessionRegistry {
      * What a resume token says of a session.
      *
      * @param loginCount the number of the session's logins, including the one that issued the token
-     * @param gatewayAddress the gateway that issued the token, or the one to which the session is known to have moved since
+     * @param gatewayAddress the gateway that issued the token, or the one to which the session is known to have moved since. Empty for a
+     *     session key that this node has not seen
      * @param hasMovedOn whether this node issued the token, and the session has since moved to {@code gatewayAddress}
      */
     public record Claims(String sessionId, String userId, long loginCount, String gatewayAddress, boolean hasMovedOn) {}
@@ -90,13 +93,23 @@ public final class SessionRegistry {
         return BASE64.encodeToString(bytes);
     }
 
+    /** Turns a session key into a resume token, which only this user can use and which no issued token equals. */
+    public static String tokenOfKey(String sessionKey, String userId) {
+        return userId + SEPARATOR + sessionKey;
+    }
+
+    /** All nodes derive the same session id from a key. The id does not reveal the key. */
+    private static Claims claimsOfKey(String token, String userId) {
+        return new Claims(BASE64.encodeToString(Arrays.copyOf(Sha256.of(token), SECRET_BYTES)), userId, 0, "", false);
+    }
+
     /** Adds a session, and issues its resume token. */
     public void add(ClientSession session) {
         byId.put(session.id(), session);
         issueResumeToken(session);
     }
 
-    /** Adds a session that comes from another gateway with this token, which stays valid. */
+    /** Adds a session that comes from another gateway, or begins, with this token, which stays valid. */
     public void addTransferred(ClientSession session, Claims claims, String usedToken, int attempt) {
         session.logins().onTransferred(claims.loginCount + 1, usedToken, attempt);
         addToken(usedToken, session);
@@ -126,7 +139,8 @@ public final class SessionRegistry {
      * @return where the session of the token was; null when the token is not valid for this user, or the session is over
      */
     public @Nullable Claims findElsewhere(String resumeToken, String userId) {
-        Claims claims = verify(resumeToken, userId);
+        boolean isKey = resumeToken.startsWith(tokenOfKey("", userId));
+        Claims claims = isKey ? claimsOfKey(resumeToken, userId) : verify(resumeToken, userId);
         if (claims == null) {
             return null;
         }

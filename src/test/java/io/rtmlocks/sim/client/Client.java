@@ -411,7 +411,8 @@ public final class Client implements SimulatedConnection.ClientHandler {
         stableSinceMillis = scheduler.nowMillis();
         String formerSessionId = sessionId;
         sessionId = reply.getString("sessionId");
-        if (reply.getBoolean("resumed")) {
+        // A session that was resumed by its key is new to the client.
+        if (reply.getBoolean("resumed") && sessionId.equals(formerSessionId)) {
             onResumed(reply);
         } else {
             simulation.count("sessions begun");

@@ -50,6 +50,7 @@ public final class ClientLogins {
     private String token = ALL_RIGHTS;
     private boolean isRenewalRefused;
     private @Nullable String resumeToken;
+    private @Nullable String sessionKey;
     private long issuedUtcMillis = 1;
     private int attempt;
     private final Set<String> lateResumeTokens = new HashSet<>();
@@ -133,6 +134,7 @@ public final class ClientLogins {
     void setResumeToken(@Nullable String newResumeToken) {
         formerResumeToken = resumeToken;
         resumeToken = newResumeToken;
+        sessionKey = null;
         attempt = 0;
     }
 
@@ -153,7 +155,13 @@ public final class ClientLogins {
         if (resumeToken != null) {
             login.put("resumeToken", resumeToken);
         }
-        if (resumeToken != null && countsAttempts) {
+        if (countsAttempts && sessionKey == null && random.nextBoolean()) {
+            sessionKey = Long.toHexString(random.nextLong());
+        }
+        if (sessionKey != null) {
+            login.put("sessionKey", sessionKey);
+        }
+        if (countsAttempts) {
             login.put("attempt", ++attempt);
         }
         if (random.nextBoolean()) {
