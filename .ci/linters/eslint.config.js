@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import js from "@eslint/js";
 import globals from "globals";
+import { readFileSync, readdirSync } from "node:fs";
 
 const SDK = "src/main/js";
 
@@ -25,6 +26,11 @@ const LAYERS = [
   ["bar/", "bar.js", "react-bar.js", "vue-bar.js"],
   ["testing/"],
 ];
+
+/** The modules of the SDK that Prettier formats. */
+const FORMATTED = readdirSync(SDK, { recursive: true })
+  .map((name) => `${SDK}/${name}`)
+  .filter((file) => file.endsWith(".js") && /[*].* @format\b/.test(readFileSync(file, "utf8")));
 
 /** Forbids the imports of everything that is not in the layer of `part` or below it, so a part that is missing above cannot be used. */
 function restrictImports(part, level) {
@@ -56,5 +62,6 @@ export default [
   },
   { files: ["src/test/resources/site/**"], languageOptions: { globals: { NODE_URLS: "readonly" } } },
   { files: ["src/test/**", "src/build/**", "src/examples/{node,next-js,*/server}/**"], languageOptions: { globals: globals.node } },
+  { files: FORMATTED, rules: { "no-nested-ternary": "error" } },
   ...LAYERS.flatMap((parts, level) => parts.map((part) => restrictImports(part, level))),
 ];

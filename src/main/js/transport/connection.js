@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The WebSocket of a client, which reconnects by itself. To move to another node, the client opens a second socket, the *spare*, while the
- * first is still open. failover.js decides when.
+ * first is still open. failover.js decides when. reconnect-policy.js decides when and where to reconnect, and fallback.js whether to use
+ * HTTP instead.
  *
  * | state                   | what happens                                             | next state                        |
  * |-------------------------|----------------------------------------------------------|-----------------------------------|
@@ -11,71 +12,37 @@
  * | CONNECTED               | the service answers the login of the spare               | DISCONNECTED, and on to CONNECTED |
  * | CONNECTING              | WebSockets are blocked, but HTTP works                   | DISCONNECTED, then over HTTP      |
  * | CONNECTING, CONNECTED   | `pause`                                                  | DISCONNECTED, until `open`        |
- * | DISCONNECTED, SUSPENDED | the delay is over, or `open`                             | CONNECTING, at another URL        |
- * | CONNECTED               | close 1013: a shard that was down at the login is back   | CONNECTING, at the same URL       |
+ * | DISCONNECTED, SUSPENDED | the delay is over, or `open`                             | CONNECTING                        |
  * | any                     | `suspendAfterMs` without a connection                    | SUSPENDED at the next failure     |
- * | any                     | a permanent refusal: close 4400, 4403, 4409, or 4401 without `getToken` | FAILED |
+ * | any                     | a permanent refusal                                      | FAILED                            |
  * | any                     | `close`                                                  | IDLE or FAILED                    |
- *
- * When a node dies, its clients spread over the other URLs. Clients with locks or pending calls reconnect at once, and the others a little
- * later.
  *
  * A proxy can close with 1000 or 1001, so only `PAGE_LEFT` tells the service that the client has left. A client that intends to reconnect
  * closes with `COMES_BACK`.
+ * @format
  */
-import { latestJump, now, since, startTimer } from "../base/clock.js";
-import {
-  BAD_FRAMES, BROKEN, COMES_BACK, GOING_AWAY, NORMAL, ORIGIN_REFUSED, OVERLOADED, PAGE_LEFT, RATE_IGNORED, TAKEN_OVER, TOKEN_EXPIRED,
-} from "./close-codes.js";
-import { FAILED, RtmError, TOKEN_REFUSED, UNAVAILABLE, refusal } from "../base/errors.js";
+import { latestJump, now, startTimer } from "../base/clock.js";
+import { BAD_FRAMES, BROKEN, COMES_BACK, NORMAL, ORIGIN_REFUSED, PAGE_LEFT, TAKEN_OVER, TOKEN_EXPIRED } from "./close-codes.js";
+import { FAILED, RtmError, TOKEN_REFUSED, refusal } from "../base/errors.js";
 import { safely } from "../base/events.js";
 import { ignore } from "../base/promises.js";
 import { toHttp } from "../base/urls.js";
 import { warnOnce } from "../base/warnings.js";
 import { createFailover } from "./failover.js";
+import { createFallback } from "./fallback.js";
 import { toForm } from "./http-form.js";
+import { createLoginFailures } from "./login-failures.js";
 import { unpack } from "./packed.js";
+import { afterDisconnect, afterLogin, afterLoss, afterOpen, atNextUrl, atSpareUrl, emptyHistory, isFinal } from "./reconnect-policy.js";
 import { OPEN, openSocket } from "./sockets.js";
-/** @import { Json, Settings, Socket, SocketClass, Timer, WireLoginReply } from "../base/internal.js" */
+/** @import { Json, Settings, Socket, Timer, WireLoginReply } from "../base/internal.js" */
 
 const MOVING = "moving to another node";
 
-const FINAL = [BAD_FRAMES, ORIGIN_REFUSED, TAKEN_OVER];
-
-/** The upper bound of the random pause between attempts. It starts at `RETRY_MS`, and doubles with each failure up to `RETRY_MS_MAX`. */
-const RETRY_MS = 500;
-const RETRY_MS_MAX = 10_000;
-/** The maximum while the client has locks or pending calls. It is lower because the service keeps the locks only for their ttl. */
-const URGENT_RETRY_MS_MAX = 2000;
-/**
- * If a connection breaks after it has lasted this long, the client assumes that the node has died, and tries another one without the usual
- * backoff.
- */
-const STEADY_MS = 1000;
-/**
- * When its node may have died, a client without locks or pending calls lets the others reconnect first: it waits between half of this time
- * and all of it. A node with many clients may have announced a longer time (`spreadMs`), which then applies instead.
- */
-const YIELD_MS = 1000;
-/** After this long without a connection, no pause is shorter than `OUTAGE_RETRY_MS_MIN`. */
-const OUTAGE_MS = 5000;
-const OUTAGE_RETRY_MS_MIN = 1000;
 /** If the first socket takes this long to open, or its login to be answered, the client checks whether WebSockets get through at all. */
 const SILENT_MS = 1500;
-/**
- * Added to the page's estimated reload time while it uses HTTP, because after a reload it may spend this long trying a WebSocket first.
- * Firefox delays the retry of a failed WebSocket.
- */
-const SEARCH_MS_MAX = 3000;
-/** While WebSockets fail to open, the client diagnoses the cause (see `explore`) once in this many attempts. */
-const ATTEMPTS_PER_CAUSE = 4;
 /** The time allowed for reading the frames that arrived while the page was paused. */
 const BACKLOG_MS = 1000;
-/** For the backoff, a refusal by an overloaded node counts as this many additional failures. */
-const FAILURES_OF_OVERLOAD = 4;
-
-/** The socket class that all clients of the page use while WebSockets are blocked. @type {SocketClass | undefined} */
-let SubstituteSocket;
 
 /**
  * @typedef {import("../rtm-locks.js").LinkState} State
@@ -101,8 +68,6 @@ let SubstituteSocket;
  */
 export function createConnection(options, hooks) {
   const { urls, onFrame, connectTimeoutMs, suspendAfterMs } = options;
-  /** Whether the app has passed its own `WebSocket`. */
-  const isChosen = "WebSocket" in options;
   /** @type {State} */
   let state = "IDLE";
   /** @type {Socket | undefined} */
@@ -111,43 +76,13 @@ export function createConnection(options, hooks) {
   let spare;
   /** @type {Timer} */
   let timer;
-  let isLoggedIn = false;
-  let loggedInAt = 0;
+  let history = emptyHistory(now());
   /** Whether this client is delaying its reconnect, so that clients with locks can go first. */
   let isYielding = false;
   let offlineAfterMs = Infinity;
-  let disconnectedAt = now();
   /** The time limit of one attempt. The first login fails after `connectTimeoutMs`, so that time is divided among the URLs. */
   let attemptMs = connectTimeoutMs / urls.length;
   let attemptEndsAt = 0;
-  let attempts = 0;
-  let urlIndex = 0;
-  let failures = 0;
-  /** The time of the first failure since the latest login. `open` does not reset it, because `keepLock` calls `login` repeatedly. */
-  let failingSince = Infinity;
-  /** The URL of the latest successful login. */
-  let latestUrl = "";
-  /** Why no WebSocket gets through, as far as it is known. */
-  let knownCause = "";
-  let lastRefusal = "";
-  /** Set if the latest attempt to connect failed because `getToken` threw. @type {RtmError | undefined} */
-  let tokenError;
-  /**
-   * The error with which the service first refused a token that had just come from `getToken`. A successful login clears it.
-   * @type {RtmError | undefined}
-   */
-  let tokenRefusal;
-  /**
-   * The first refusal of the page's origin since the latest login. It is reused, so that listeners can ignore repeats.
-   * @type {RtmError | undefined}
-   */
-  let originRefusal;
-  /**
-   * These listeners learn of login failures that retries are unlikely to fix: the service has repeatedly refused new tokens from `getToken`
-   * (`tokenRefusal`), or refuses the page's origin (`originRefusal`).
-   * @type {Set<(error: RtmError) => void>}
-   */
-  const refusalListeners = new Set();
 
   /**
    * The state changes to report. If a listener causes another change, that is reported after the current one.
@@ -160,7 +95,16 @@ export function createConnection(options, hooks) {
     timer = startTimer(run, delayMs);
   };
 
-  const failover = createFailover(hooks.stakes, { urls, isLoggedIn: () => isLoggedIn, openSpare, closeSpare });
+  const isLoggedIn = () => history.loggedInAt !== undefined;
+  const setting = () => ({ urls, suspendAfterMs, now: now(), random: Math.random });
+
+  const failover = createFailover(hooks.stakes, { urls, isLoggedIn, openSpare, closeSpare });
+  const failures = createLoginFailures(hooks.token);
+  const fallback = createFallback(options, (cause) => {
+    // End any WebSocket attempt in progress, even one that began during the diagnosis. If another is scheduled, make it now.
+    if (socket && !isLoggedIn()) lose(COMES_BACK, cause);
+    if (!socket && timer) connect();
+  });
 
   const transmit = (/** @type {string} */ text, over = socket) => {
     try {
@@ -191,7 +135,8 @@ export function createConnection(options, hooks) {
     clearTimeout(timer);
     socket = undefined;
     timer = undefined;
-    isLoggedIn = isYielding = false;
+    isYielding = false;
+    history = afterDisconnect(history, now());
     previousSocket?.close(code);
     closeSpare(code);
     failover.stop();
@@ -203,60 +148,38 @@ export function createConnection(options, hooks) {
     // The session was taken over by this client's own login on the second socket that it opened for failover, so treat the close as a move
     // to another node.
     if (code === TAKEN_OVER && failover.isCommitted()) [code, reason, cause] = [BROKEN, MOVING, BROKEN];
-    if (spare?.hasSentLogin && !FINAL.includes(code)) return switchToSpare(reason || MOVING, cause);
-    if (isLoggedIn) disconnectedAt = now();
-    failingSince = Math.min(failingSince, now());
-    const hasLostNode = isLoggedIn && code === BROKEN && since(loggedInAt) > STEADY_MS;
-    const yields = hasLostNode && !hooks.isUrgent();
-    const isShardBack = isLoggedIn && code === OVERLOADED && hooks.isLoginPartial();
-    const yieldMs = Math.max(YIELD_MS, failover.spreadMs());
-    const delayMs = yields ? yieldMs * (1 + Math.random()) / 2 : hasLostNode || isShardBack ? 0 : retryMs(code);
-    attempts++;
-    urlIndex = isShardBack ? Math.max(0, urls.indexOf(latestUrl)) : isLoggedIn ? otherUrlIndex() : (urlIndex + 1) % urls.length;
-    const away = since(disconnectedAt) < suspendAfterMs ? "DISCONNECTED" : "SUSPENDED";
-    stop(delayMs === Infinity ? "FAILED" : away, reason || `closed: ${code}`, cause);
+    if (spare?.hasSentLogin && !isFinal(code)) return switchToSpare(reason || MOVING, cause);
+    const token = code === TOKEN_EXPIRED ? discardToken() : undefined;
+    const loss = { code, token, isUrgent: hooks.isUrgent(), isLoginPartial: hooks.isLoginPartial(), spreadMs: failover.spreadMs() };
+    const next = afterLoss(history, loss, setting());
+    history = next.history;
+    fallback.onAttemptEnded();
+    stop(next.state, reason || `closed: ${code}`, cause);
     // A listener may have called login or logout meanwhile.
-    if (socket || state !== away) return;
-    setTimer(delayMs, connect);
-    isYielding = yields;
+    if (socket || state !== next.state || state === "FAILED") return;
+    setTimer(next.delayMs, connect);
+    isYielding = next.yields;
   };
 
-  /**
-   * The index of a random URL other than the latest one. The list can have duplicates, because the service may announce a URL that the app
-   * has given too.
-   */
-  const otherUrlIndex = () => {
-    const inTurn = urls.map((_, i) => urls[(urlIndex + i) % urls.length]);
-    const others = [...new Set(inTurn)].filter((url) => url !== latestUrl);
-    return Math.max(0, urls.indexOf(others[Math.max(0, Math.ceil(Math.random() * others.length) - 1)]));
+  /** @returns {import("./reconnect-policy.js").Loss["token"]} */
+  const discardToken = () => {
+    if (!hooks.token.discard()) return "none";
+    return hooks.token.isFresh() ? "fresh" : "old";
   };
-
-  /** How long to wait before the next attempt; `Infinity` if a retry cannot help. */
-  const retryMs = (/** @type {number} */ code) => {
-    if (FINAL.includes(code) || (code === TOKEN_EXPIRED && !hooks.token.discard())) return Infinity;
-    if (code === TOKEN_EXPIRED ? !hooks.token.isFresh() : code === GOING_AWAY && isLoggedIn) return 0;
-    if (code === OVERLOADED || code === RATE_IGNORED) failures += FAILURES_OF_OVERLOAD;
-    const isUrgent = code !== RATE_IGNORED && hooks.isUrgent();
-    // Pick a random delay between zero and the backoff limit, so that the clients of a failed node do not all reconnect at once.
-    const ms = Math.random() * Math.min(isUrgent ? URGENT_RETRY_MS_MAX : RETRY_MS_MAX, RETRY_MS * 2 ** failures++);
-    return since(failingSince) > OUTAGE_MS ? Math.max(OUTAGE_RETRY_MS_MIN, ms) : ms;
-  };
-
-  const socketClass = () => /** @type {SocketClass} */ (isChosen ? options.WebSocket : (SubstituteSocket ?? globalThis.WebSocket));
 
   const limitAttempt = () => setTimer(attemptEndsAt - now(), () => lose(COMES_BACK, "no answer"));
 
   /** Waits for the socket to open, or for the reply to its login. @param {string} url */
   const awaitAnswer = (url) =>
     setTimer(Math.min(offlineAfterMs === Infinity ? SILENT_MS : Infinity, attemptEndsAt - now()), () => {
-      explore(url);
+      fallback.explore(url);
       limitAttempt();
     });
 
   /** @param {number} [refusedUrls] how many URLs the browser has just refused to open, as it does with `ws:` in a secure page */
   const connect = (refusedUrls = 0) => {
-    const url = urls[urlIndex];
-    const WebSocket = socketClass();
+    const url = urls[history.urlIndex];
+    const WebSocket = fallback.socketClass();
     isYielding = false;
     attemptEndsAt = now() + attemptMs;
     awaitAnswer(url);
@@ -264,7 +187,7 @@ export function createConnection(options, hooks) {
       socket = openSocket(WebSocket, url);
     } catch (error) {
       if (refusedUrls + 1 < urls.length) {
-        urlIndex = (urlIndex + 1) % urls.length;
+        history = atNextUrl(history, setting());
         return void connect(refusedUrls + 1);
       }
       const reason = WebSocket ? `cannot connect to ${url}: ${error}` : "this runtime has no WebSocket: pass one in the WebSocket option";
@@ -281,14 +204,15 @@ export function createConnection(options, hooks) {
    */
   function openSpare() {
     closeSpare();
-    urlIndex = urls[urlIndex] === latestUrl ? otherUrlIndex() : (urlIndex + 1) % urls.length;
+    history = atSpareUrl(history, setting());
+    const url = urls[history.urlIndex];
     failover.onAttempt();
     try {
-      spare = { socket: openSocket(socketClass(), urls[urlIndex]) };
+      spare = { socket: openSocket(fallback.socketClass(), url) };
     } catch {
       return failover.onSpareFailed();
     }
-    listen(spare.socket, now(), urls[urlIndex]);
+    listen(spare.socket, now(), url);
   }
 
   function closeSpare(code = COMES_BACK) {
@@ -305,8 +229,8 @@ export function createConnection(options, hooks) {
   /** @param {string} reason @param {Cause} [cause] */
   const switchToSpare = (reason, cause) => {
     const [previous, next] = [socket, spare?.socket];
-    if (isLoggedIn) disconnectedAt = now();
-    [socket, spare, isLoggedIn] = [next, undefined, false];
+    history = afterDisconnect(history, now());
+    [socket, spare] = [next, undefined];
     previous?.close(COMES_BACK);
     attemptEndsAt = now() + attemptMs;
     limitAttempt();
@@ -315,25 +239,9 @@ export function createConnection(options, hooks) {
     if (socket === next) setState("CONNECTING", "connecting");
   };
 
-  /** Finds out why no WebSocket gets through, and whether HTTP does. */
-  const explore = async (/** @type {string} */ url) => {
-    if (SubstituteSocket) return;
-    const module = await import("./no-websocket.js").catch((error) =>
-      warnOnce(`cannot connect to ${url} with a WebSocket, and could not load the fallback to HTTP: ${error}`));
-    const cause = await module?.explore(url, isChosen);
-    if (!module || !cause) return;
-    knownCause = `: ${cause}`;
-    if (isChosen || SubstituteSocket || cause !== module.ONLY_HTTP) return;
-    SubstituteSocket = /** @type {SocketClass} */ (/** @type {unknown} */ (module.SubstituteSocket));
-    // Switch to HTTP now: end any WebSocket attempt in progress, even one that began while `explore` was running.
-    if (socket && !isLoggedIn) lose(COMES_BACK, cause);
-    // If another attempt is scheduled, make it now.
-    if (!socket && timer) connect();
-  };
-
   const loginText = () => {
     const frame = hooks.loginFrame();
-    if (SubstituteSocket && frame.reloadMs) frame.reloadMs += SEARCH_MS_MAX;
+    if (frame.reloadMs) frame.reloadMs += fallback.extraReloadMs();
     return JSON.stringify(frame);
   };
 
@@ -352,7 +260,7 @@ export function createConnection(options, hooks) {
     failover.onLoginSent();
     transmit(loginText(), spare.socket);
     // If the main socket has not logged in yet, abandon it, because the login on the spare supersedes its login.
-    if (spare && !isLoggedIn) switchToSpare("no answer");
+    if (spare && !isLoggedIn()) switchToSpare("no answer");
   };
 
   const listen = (/** @type {Socket} */ mine, /** @type {number} */ sentAt, /** @type {string} */ url) => {
@@ -363,7 +271,7 @@ export function createConnection(options, hooks) {
       if (mine === socket || mine === spare?.socket) run(event);
     };
     const onToken = ifCurrent(() => {
-      tokenError = undefined;
+      failures.clearTokenError();
       if (mine === socket) sendLogin(url);
       else failover.onSpareReady(sendSpareLogin);
     });
@@ -371,7 +279,7 @@ export function createConnection(options, hooks) {
       const reason = `could not get a login token: ${error}`;
       warnOnce(reason);
       if (mine !== socket) return loseSpare();
-      if (tokenError?.reason !== reason) tokenError = Object.assign(refusal("login", UNAVAILABLE, reason, "NO_TOKEN"), { cause: error });
+      failures.onTokenError(reason, error);
       lose(COMES_BACK, reason);
     });
     // The token is fetched while the socket opens. A failure counts only once it is open, so that it does not hide an outage.
@@ -389,13 +297,12 @@ export function createConnection(options, hooks) {
     const onClose = ifCurrent((/** @type {{ code?: number, reason?: string }} */ { code = BROKEN, reason = "" }) => {
       if (mine !== socket) return loseSpare();
       if (!isOpen) {
-        tokenError = undefined;
-        reason = `cannot connect to ${url}${knownCause}`;
-        if (attempts % ATTEMPTS_PER_CAUSE === 0) explore(url);
+        failures.clearTokenError();
+        reason = fallback.onNotOpened(url);
       }
-      if (code === COMES_BACK) SubstituteSocket = undefined;
+      if (code === COMES_BACK) fallback.useWebSocketsAgain();
       lose(code, reason);
-      if (code === ORIGIN_REFUSED) reportOrigin(url);
+      if (code === ORIGIN_REFUSED) failures.onOriginRefused(url);
     });
     mine.onclose = onClose;
     // Node's built-in WebSocket fires no close event after it has failed to connect.
@@ -404,7 +311,7 @@ export function createConnection(options, hooks) {
       const frame = JSON.parse(data);
       if (mine !== socket) onSpareReply(frame);
       if (mine !== socket) return;
-      if (!isLoggedIn) return onLoginReply(frame, sentAt, url);
+      if (!isLoggedIn()) return onLoginReply(frame, sentAt, url);
       listenForSilence();
       failover.onFrame(frame);
       // If the client has sent a login to another node, the session may have moved without this node knowing. Keep only the number of this
@@ -416,17 +323,6 @@ export function createConnection(options, hooks) {
       safely(() => onFrame?.("in", data));
       onText(data);
     });
-  };
-
-  /**
-   * Reports a refused origin. Handles and watchers keep waiting for a login, so there may be no caller who sees the error.
-   * @param {string} url
-   */
-  const reportOrigin = (url) => {
-    const reason = `${url} refuses pages from ${globalThis.location?.origin}: add this origin to http.allowedOrigins on the nodes`;
-    warnOnce(reason);
-    originRefusal ??= refusal("login", FAILED, reason);
-    for (const listener of refusalListeners) listener(originRefusal);
   };
 
   const onSpareReply = (/** @type {Json} */ reply) => {
@@ -448,46 +344,32 @@ export function createConnection(options, hooks) {
   const onLoginReply = (/** @type {Json} */ reply, /** @type {number} */ sentAt, /** @type {string} */ url) => {
     if (reply.errorCode) return onLoginRefused(new RtmError(reply));
     offlineAfterMs = reply.offlineAfterMs;
-    latestUrl = url;
-    urlIndex = Math.max(0, urls.indexOf(url));
     closeSpare();
     failover.onLogin(reply, sentAt);
-    loggedInAt = now();
     listenForSilence();
-    isLoggedIn = true;
-    failures = 0;
-    failingSince = Infinity;
-    tokenRefusal = originRefusal = undefined;
+    history = afterLogin(history, url, setting());
+    failures.onLogin();
     attemptMs = connectTimeoutMs;
     hooks.onLogin(reply, sentAt);
-    if (isLoggedIn) setState("CONNECTED", "logged in");
+    if (isLoggedIn()) setState("CONNECTED", "logged in");
   };
 
   const onLoginRefused = (/** @type {RtmError} */ error) => {
-    const code = TOKEN_REFUSED.includes(error.code) ? TOKEN_EXPIRED : error.retryable ? COMES_BACK : BAD_FRAMES;
-    // The login may succeed with a different token, if one is available.
-    if (code === TOKEN_EXPIRED && hooks.token.discard()) error.retryable = true;
-    // Log the refusal, because `watchOwners` and the hooks keep retrying, so there may be no caller who sees the error.
-    if (hooks.token.isFresh() && lastRefusal !== error.reason) console.warn(`rtm-locks: ${(lastRefusal = error.reason)}`);
     hooks.onLoginRefused();
-    lose(code, error.reason, error);
-    if (code !== TOKEN_EXPIRED || !hooks.token.isFresh()) return;
-    if (tokenRefusal) for (const listener of refusalListeners) listener(tokenRefusal);
-    tokenRefusal ??= error;
+    failures.onRefused(error, (code) => lose(code, error.reason, error));
   };
 
   return {
-    refusalListeners,
-    tokenError: () => tokenError,
+    refusalListeners: failures.listeners,
+    tokenError: failures.tokenError,
     state: () => state,
-    isLoggedIn: () => isLoggedIn,
+    isLoggedIn,
     isOff: () => state === "IDLE" || state === "FAILED",
 
     /** Connects now, unless connected or about to be. */
     open() {
       if (socket) return;
-      failures = 0;
-      disconnectedAt = now();
+      history = afterOpen(history, now());
       connect();
     },
 
@@ -497,11 +379,11 @@ export function createConnection(options, hooks) {
      */
     hurry() {
       if (isYielding) connect();
-      if (isLoggedIn) failover.reviewSoon();
+      if (isLoggedIn()) failover.reviewSoon();
     },
 
     /** Sends a frame, and returns whether it did. Nothing is sent before the login is answered. */
-    send: (/** @type {string} */ text) => isLoggedIn && transmit(text),
+    send: (/** @type {string} */ text) => isLoggedIn() && transmit(text),
 
     /** Drops the connection as a network failure would. The client then reconnects. */
     drop: (reason = "dropped") => socket && lose(COMES_BACK, reason),
@@ -519,11 +401,11 @@ export function createConnection(options, hooks) {
     leave(mayResume) {
       // A beacon is needed if the socket has closed, or the client is still connecting (`timer` is set). A frozen page has no timer and
       // sends none, because its session may already belong to another page.
-      const isUnheard = isLoggedIn ? socket?.readyState !== OPEN : !!timer;
+      const isUnheard = isLoggedIn() ? socket?.readyState !== OPEN : !!timer;
       // Send the beacon first. Firefox may abort this script when it ends the page's process, and closing a socket that
       // is still connecting is slow.
       if (isUnheard && mayResume)
-        globalThis.navigator?.sendBeacon?.(toHttp(latestUrl), toForm(`{"received":0,"close":${PAGE_LEFT}}\n${loginText()}`));
+        globalThis.navigator?.sendBeacon?.(toHttp(history.latestUrl), toForm(`{"received":0,"close":${PAGE_LEFT}}\n${loginText()}`));
       stop("DISCONNECTED", "the page is hidden", undefined, PAGE_LEFT);
     },
 

@@ -189,7 +189,7 @@ class ConnectionTest {
         assertPauses(1006, 250, 1_000, 2_000, 4_000, 5_000, 5_000);
     }
 
-    /** What reference/errors.md asks of clients. A new code needs a decision here, and in {@code connection.js}. */
+    /** What reference/errors.md asks of clients. A new code needs a decision here, and in {@code reconnect-policy.js}. */
     @ParameterizedTest
     @EnumSource
     void close_isFollowedByWhatItsCodeAsksFor(CloseCode code) {
