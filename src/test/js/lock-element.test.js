@@ -2,6 +2,7 @@
 /** The whole `<rtm-lock>` in a small imitation of the DOM, which has no events and no native fields. LockElementTest uses a browser. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { RTM } from "../../main/js/rtm-locks.js";
 import { LockService } from "../../main/js/testing/index.js";
 import { ROUND_TRIP_MS, afterRoundTrip, distantSocket, roundTripsUntil } from "./support/distance.js";
 import { TabStorage } from "./support/page.js";
@@ -13,9 +14,10 @@ const TOKEN = `e30.${Buffer.from('{"sub":"bob"}').toString("base64url")}.`;
 // A page cannot have its own version of these, because a module of the SDK declares the same names.
 Object.assign(globalThis, { addEventListener() {}, removeEventListener() {} });
 
-/** Understands lists of selectors such as `form`, `.CodeMirror` and `[token-url]`. Any other selector matches nothing. */
+/** Understands lists of selectors such as `form`, `input[name=a]`, `.CodeMirror` and `[token-url]`. Any other matches nothing. */
 function matches({ localName, attributes }, selectors) {
-  const own = [localName, `.${attributes.class}`, ...Object.keys(attributes).map((name) => `[${name}]`)];
+  const own = [localName, `${localName}[name=${attributes.name}]`, `.${attributes.class}`];
+  own.push(...Object.keys(attributes).map((name) => `[${name}]`));
   return selectors.split(",").some((selector) => own.includes(selector.trim()));
 }
 
@@ -62,7 +64,7 @@ class HTMLFormElement extends Element {
 }
 
 /** Opens a page with an element around an empty form. With `WebSocket`, the user is far away. Without it or `rtm`, she is signed out. */
-function openPage({ rtm, attributes, navigationType = "navigate", WebSocket }) {
+function openPage({ rtm, attributes, navigationType = "navigate", WebSocket, hasVersion }) {
   const loads = [];
   let onMutations;
   const createElement = (localName) => Object.assign(new Element(), { localName });
@@ -104,6 +106,7 @@ function openPage({ rtm, attributes, navigationType = "navigate", WebSocket }) {
   const host = Object.assign(document.appendChild(new RtmLockElement()), { localName: "rtm-lock", ownerDocument: document });
   host.attributes = { channel: LOCK.channel, name: LOCK.lockName, "token-url": "/lock-token", ...attributes };
   const form = host.appendChild(new HTMLFormElement());
+  if (hasVersion) form.appendChild(Object.assign(new Element(), { localName: "input", attributes: { name: "lock_version", value: "1" } }));
   host.connectedCallback();
   return {
     host,
@@ -203,7 +206,7 @@ test("editorThatIsIgnoredLater_isUnlocked", async (context) => {
   assert.equal(isReadOnly(), false);
 });
 
-const openDistantPage = (service) => openPage({ WebSocket: distantSocket(service), attributes: { url: "ws://one/rtm" } });
+const openDistantPage = (service, more) => openPage({ WebSocket: distantSocket(service), attributes: { url: "ws://one/rtm" }, ...more });
 
 test("distantUser_editsThreeRoundTripsAfterTheScript_andAsksForAFreshTicket", async (context) => {
   const service = serviceIn(context);
@@ -221,3 +224,18 @@ test("distantUser_seesATakenFormTwoRoundTripsAfterTheScript", async (context) =>
   const { host } = openDistantPage(service);
   assert.deepEqual(await roundTripsUntil(service, () => host.state === "waiting"), [2]);
 });
+
+for (const hasVersion of [true, false]) {
+  test(`handOver_${hasVersion ? "unchangedFormIsEditable" : "formWithoutAVersionReloads"}_afterFewRoundTrips`, async (context) => {
+    const service = serviceIn(context);
+    const alice = new RTM({ url: "ws://one/rtm", userId: "alice", WebSocket: distantSocket(service) });
+    await Promise.all([alice.lock.acquireLock({ ...LOCK, create: true }), service.advance(1000)]);
+    const { host, loads } = openDistantPage(service, { hasVersion });
+    await service.advance(18_000);
+    assert.equal(host.state, "waiting");
+
+    alice.lock.releaseLock(LOCK);
+    const counts = await roundTripsUntil(service, () => host.state === "editing", () => loads.length);
+    assert.deepEqual(counts, hasVersion ? [3, Infinity] : [Infinity, 2]);
+  });
+}
