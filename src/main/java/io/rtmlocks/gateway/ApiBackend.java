@@ -97,7 +97,7 @@ record ApiBackend(
         return calls.call(id, userId, request, admission.begin(user, request, cost))
                 .onComplete(outcome -> {
                     if (isOnCredit && (outcome.failed() || outcome.result().rejection() != null)) {
-                        accountOf(access).credit().onUnconfirmedClaim();
+                        accountOf(access).credit().charge(1);
                     }
                 });
     }

@@ -13,8 +13,10 @@ import io.rtmlocks.gateway.fanout.Subscriptions;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
+import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.socket.ClientRefusalLog;
 import io.rtmlocks.gateway.socket.ClientSocket;
+import io.rtmlocks.gateway.upstream.ShardSender;
 import io.rtmlocks.lock.model.Demand;
 import io.rtmlocks.lock.model.Described;
 import io.rtmlocks.lock.model.Operation;
@@ -46,14 +48,20 @@ final class ClientConnection implements ClientSocket.Listener {
             ErrorCause.TOO_MANY_BYTES,
             0);
 
-    /** The parts of a gateway that its connections share. */
+    /** The parts of a gateway that its connections and their logins share. */
     record Services(
             Config config,
-            Login.Services login,
+            int deliveryTimeoutMs,
             Authenticator authenticator,
             Admission admission,
-            RequestHandler requests,
+            SignOuts signOuts,
+            LoginQueue logins,
+            SessionRegistry sessions,
+            SessionLocator locator,
             Presence presence,
+            ShardSender shardSender,
+            PublicUrls publicUrls,
+            RequestHandler requests,
             Heartbeats heartbeats,
             Subscriptions subscriptions,
             ClientRefusalLog refusalLog,
@@ -176,7 +184,7 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     private void onLogin(RequestFrame frame, int length) throws BadFrameException {
-        Login login = new Login(gateway.login(), this, frame);
+        Login login = new Login(gateway, this, frame);
         if (admitLogin(frame, login, frame.userId())) {
             login.start(userId -> admitLogin(frame, login, userId))
                     .onComplete(access -> admission.chargeToken(access.userId(), Cost.LOGIN, length), refused -> {});

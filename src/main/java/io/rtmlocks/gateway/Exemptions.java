@@ -2,7 +2,7 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.gateway.budget.Account;
-import io.rtmlocks.gateway.budget.Credit;
+import io.rtmlocks.gateway.budget.SharedLimit;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.upstream.ShardSender;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Usually the gateway can check that the sender has the grant or wait, because it tracks those of its sessions. In two cases only the
  * shard knows: for a lease, and for a grant in a shard that was down when the session logged in (a {@code partial} login). The gateway then
- * believes the client as long as the user has {@link Credit} left. Each claim that proves wrong or cannot be checked uses up credit. After
- * 2,000 such claims, the node believes only 100 per second.
+ * believes the client as long as the user has credit left. Each claim that proves wrong or cannot be checked uses up credit. After 2,000
+ * such claims, the node believes only 100 per second.
  *
  * <p>Confined to the gateway's context.
  */
@@ -76,7 +76,7 @@ final class Exemptions {
 
     /**
      * Uses an exemption for a request of the HTTP API. Only the shard knows whether the lease exists, so the caller must charge the user's
-     * {@link Credit} if the request fails.
+     * {@link Account#credit} if the request fails.
      */
     Demand demandOf(Account user, Request request) {
         return Demand.of(request, new Demand.Holdings() {
@@ -115,11 +115,11 @@ final class Exemptions {
         }
 
         private @Nullable GrantRef onCredit(ChannelKey channel, String lockName) {
-            Credit credit = session.account().credit();
+            SharedLimit credit = session.account().credit();
             if (!credit.isLeft()) {
                 return null;
             }
-            credit.onUnconfirmedClaim();
+            credit.charge(1);
             return new GrantRef(channel, lockName, 0);
         }
 

@@ -6,11 +6,9 @@ import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.UserBlock;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
 
 /** Lets operators and backends inspect, disconnect and sign out users through one gateway. Can be called on any thread. */
 public final class GatewayUsers {
@@ -21,17 +19,17 @@ public final class GatewayUsers {
     private final SessionRegistry sessions;
     private final Presence presence;
     private final SignOuts signOuts;
-    private final Context context;
+    private final GatewayVerticle gateway;
 
-    GatewayUsers(SessionRegistry sessions, Presence presence, SignOuts signOuts, Context context) {
+    GatewayUsers(SessionRegistry sessions, Presence presence, SignOuts signOuts, GatewayVerticle gateway) {
         this.sessions = sessions;
         this.presence = presence;
         this.signOuts = signOuts;
-        this.context = context;
+        this.gateway = gateway;
     }
 
     public Future<UserSessions> sessionsOf(String userId) {
-        return onContext(() -> {
+        return gateway.onContext(() -> {
             List<ClientSession> ofUser = sessions.ofUser(userId);
             SignOut.SeenTokens tokens = ofUser.stream()
                     .map(ClientSession::seenTokens)
@@ -47,7 +45,7 @@ public final class GatewayUsers {
      * @return the number of sessions
      */
     public Future<Integer> disconnect(BiPredicate<String, String> filter) {
-        return onContext(() -> {
+        return gateway.onContext(() -> {
             List<ClientSession> matching = sessions.all().stream()
                     .filter(session -> !session.shards().isAwaitingLogout())
                     .filter(session -> filter.test(session.userId(), session.id()))
@@ -63,20 +61,16 @@ public final class GatewayUsers {
 
     /** Signs a user out in the whole cluster, see {@link SignOuts}. Completes within seconds. */
     public Future<BlockResult> signOut(SignOut request) {
-        return onContext(() -> signOuts.signOut(request));
+        return gateway.onContext(() -> signOuts.signOut(request));
     }
 
     /** Lifts the block of a user in the whole cluster. Completes within seconds. */
     public Future<BlockResult> lift(String userId) {
-        return onContext(() -> signOuts.lift(userId));
+        return gateway.onContext(() -> signOuts.lift(userId));
     }
 
     /** Lists the users who are currently blocked, ordered by user id. Fails if this gateway has not received the list from a shard yet. */
     public Future<List<UserBlock>> blocks() {
-        return onContext(() -> signOuts.inForce());
-    }
-
-    private <T> Future<T> onContext(Supplier<Future<T>> task) {
-        return Future.future(done -> context.runOnContext(v -> task.get().onComplete(done)));
+        return gateway.onContext(() -> signOuts.inForce());
     }
 }

@@ -3,8 +3,16 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.TicketSigner;
+import io.rtmlocks.bus.BlockList;
+import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.ConnectionMemory;
+import io.rtmlocks.bus.EffectBatch;
+import io.rtmlocks.bus.ForwardedRequest;
+import io.rtmlocks.bus.GatewayMessage.GatewayEndpoint;
+import io.rtmlocks.bus.LeaderAnnouncement;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.bus.NodeUrl;
+import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.bus.SharedNodeState;
 import io.rtmlocks.config.Config;
@@ -31,8 +39,10 @@ import io.rtmlocks.gateway.socket.SocketMeters;
 import io.rtmlocks.gateway.upstream.RequestTimeouts;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.gateway.upstream.ShardSender;
+import io.rtmlocks.gateway.upstream.ShardStream;
 import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.gateway.web.StaticFiles;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.support.time.AlignedTimers;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.time.Slices;
@@ -51,6 +61,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -222,10 +233,7 @@ public final class GatewayVerticle extends VerticleBase {
         createParts(shared.settings, shared.clocks);
         effects = createEffectHandler();
         server = createServer();
-        bus.registerGateway(
-                context,
-                new ShardMessageHandler(
-                        bus, timers, shardSender, effects, signOuts, locator, publicUrls, requestForwarder));
+        bus.registerGateway(context, new Endpoint());
         AlignedTimers sweeps = new AlignedTimers(vertx, shared.clocks.nanos());
         sweeps.scheduleMeasured(SWEEP_MILLIS, this::sweep);
         if (bus.isFirstGateway()) {
@@ -301,8 +309,9 @@ public final class GatewayVerticle extends VerticleBase {
                 signOutService,
                 timers,
                 metadataBytesMax);
-        Login.Services login = new Login.Services(
-                shared.settings,
+        ClientConnection.Services services = new ClientConnection.Services(
+                config,
+                shared.settings.deliveryTimeoutMs(),
                 authenticator,
                 admission,
                 signOuts,
@@ -312,15 +321,7 @@ public final class GatewayVerticle extends VerticleBase {
                 presence,
                 shardSender,
                 publicUrls,
-                timers,
-                meters);
-        ClientConnection.Services services = new ClientConnection.Services(
-                config,
-                login,
-                authenticator,
-                admission,
                 requests,
-                presence,
                 heartbeats,
                 subscriptions,
                 shared.socketMeters.refusalLog(),
@@ -388,7 +389,7 @@ public final class GatewayVerticle extends VerticleBase {
         });
     }
 
-    private <T> Future<T> onContext(Supplier<Future<T>> task) {
+    <T> Future<T> onContext(Supplier<Future<T>> task) {
         return Future.future(done -> context.runOnContext(
                 v -> Future.succeededFuture().compose(none -> task.get()).onComplete(done)));
     }
@@ -466,7 +467,7 @@ public final class GatewayVerticle extends VerticleBase {
 
     /** The operations on this gateway's users. Call this only after the verticle has started. */
     public GatewayUsers users() {
-        return new GatewayUsers(sessions, presence, signOuts, context);
+        return new GatewayUsers(sessions, presence, signOuts, this);
     }
 
     /** Closes all connections with 1001, and new ones as well, so that clients reconnect to another node. */
@@ -487,5 +488,80 @@ public final class GatewayVerticle extends VerticleBase {
     @Override
     public Future<?> stop() {
         return closeAll();
+    }
+
+    /** Passes each message from a shard or another gateway to the part of this gateway that it concerns. */
+    private final class Endpoint implements GatewayEndpoint {
+
+        /** Handles a message of a shard. A failure ends the stream with that shard. */
+        private void inStream(int shard, Consumer<ShardStream> step) {
+            if (shardSender.hasShard(shard)) {
+                ShardStream stream = shardSender.stream(shard);
+                stream.run(() -> step.accept(stream));
+            }
+        }
+
+        @Override
+        public void onEffects(EffectBatch batch) {
+            inStream(batch.shard(), stream -> {
+                if (stream.acceptNext(batch)) {
+                    effects.handle(batch, stream);
+                }
+            });
+        }
+
+        @Override
+        public void onRefused(CommandBatch.Refused refused) {
+            inStream(refused.shard(), stream -> stream.onRefused(refused));
+        }
+
+        @Override
+        public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
+            bus.shared().onVersionUsed(announcement.version());
+            // Ignore a shard whose format is too old. A leader of the previous release announces itself even before it
+            // has
+            // raised the format.
+            if (announcement.version() >= FormatVersion.PREVIOUS) {
+                inStream(announcement.shard(), stream -> {
+                    stream.onLeaderAnnouncement(announcement, timers.millis());
+                    signOuts.onAnnouncement(announcement);
+                });
+            }
+        }
+
+        @Override
+        public void onBlocks(BlockList blocks) {
+            inStream(blocks.shard(), stream -> signOuts.onBlocks(blocks));
+        }
+
+        @Override
+        public void onNodeUrl(NodeUrl node) {
+            publicUrls.onNodeUrl(node);
+        }
+
+        @Override
+        public void onForwardedRequest(ForwardedRequest request) {
+            requestForwarder.serve(request);
+        }
+
+        @Override
+        public void onForwardedResponse(ForwardedRequest.Response response) {
+            requestForwarder.onResponse(response);
+        }
+
+        @Override
+        public void onSessionTransfer(SessionTransfer transfer) {
+            locator.onTransfer(transfer);
+        }
+
+        @Override
+        public void onNodeGone(String node) {
+            locator.onNodeGone(node);
+        }
+
+        @Override
+        public void onTransferConfirmed(SessionTransfer.Confirmed confirmed) {
+            locator.onConfirmed(confirmed);
+        }
     }
 }

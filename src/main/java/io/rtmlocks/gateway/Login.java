@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
-import io.rtmlocks.auth.Authenticator;
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.bus.ConnectionMemory.Priority;
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.gateway.ClientConnection.Services;
 import io.rtmlocks.gateway.budget.Cost;
 import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
-import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.gateway.session.PendingLogin;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.session.SessionRegistry;
@@ -24,7 +23,6 @@ import io.rtmlocks.lock.model.LockView.QueuedRequest;
 import io.rtmlocks.lock.model.Mode;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.telemetry.Label.LoginResult;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.wire.BadFrameException;
@@ -46,27 +44,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles one login, from the client's request to the reply. A login with a valid resume token resumes that token's session, which may have
- * to be fetched from another gateway. Any other login continues with its session key, or starts a new session. The gateway does not read from the connection meanwhile.
+ * to be fetched from another gateway. Any other login continues with its session key, or starts a new session. The gateway does not read
+ * from the connection meanwhile.
  *
  * <p>A session is resumed when all shards that know it have reported what it holds and waits for. Shards that are down are left out,
  * because waiting for them could make the session lose its locks in the other shards.
  */
 final class Login implements PendingLogin {
-
-    /** The parts of a gateway that its logins share. */
-    record Services(
-            GatewaySettings settings,
-            Authenticator authenticator,
-            Admission admission,
-            SignOuts signOuts,
-            LoginQueue logins,
-            SessionRegistry sessions,
-            SessionLocator locator,
-            Presence presence,
-            ShardSender shardSender,
-            PublicUrls publicUrls,
-            TimerWheel timers,
-            GatewayMeters meters) {}
 
     private final Services gateway;
     private final ClientConnection connection;
@@ -212,7 +196,7 @@ final class Login implements PendingLogin {
             startNewSession();
         } else if (attempt == 1 && claims.gatewayAddress().isEmpty()) {
             // No earlier login has used this session key, so there is nothing to search for.
-            ClientSession session = newSession(claims.sessionId());
+            ClientSession session = new ClientSession(claims.sessionId(), userId, access);
             gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
             connectNew(session);
         } else {
@@ -252,7 +236,7 @@ final class Login implements PendingLogin {
             return;
         }
         if (sessionKey.isEmpty() || isUsingKey()) {
-            ClientSession session = newSession(gateway.sessions().newRandomId());
+            ClientSession session = new ClientSession(gateway.sessions().newRandomId(), userId, access);
             gateway.sessions().add(session);
             connectNew(session);
         } else {
@@ -286,10 +270,6 @@ final class Login implements PendingLogin {
         reply(session, LoginResult.NEW);
     }
 
-    private ClientSession newSession(String id) {
-        return new ClientSession(id, userId, access);
-    }
-
     /** Resumes a session of another gateway. */
     private void transferHere(Claims claims) {
         isTransfer = true;
@@ -297,10 +277,10 @@ final class Login implements PendingLogin {
         if (stale != null) {
             gateway.presence().onTransferredElsewhere(stale, "");
         }
-        ClientSession session = newSession(claims.sessionId());
+        ClientSession session = new ClientSession(claims.sessionId(), userId, access);
         // The move is recorded first. If this login fails, the next one finds the session here, and must still
         // search for its shards.
-        long rememberedMs = gateway.settings().config().session().rememberedMs();
+        long rememberedMs = gateway.config().session().rememberedMs();
         session.shards().onMoved(gateway.timers().monotonicMillis() + rememberedMs);
         gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
         resume(session, claims);
@@ -315,8 +295,7 @@ final class Login implements PendingLogin {
         connection.logIn(session);
         ClientSocket socket = connection.socket();
         // The timer starts first, so that no failure can leave a login pending without a timeout.
-        long timeoutMillis = gateway.settings().deliveryTimeoutMs();
-        gateway.timers().after(timeoutMillis, () -> socket.runOrClose(() -> onTimeout(session)));
+        gateway.timers().after(gateway.deliveryTimeoutMs(), () -> socket.runOrClose(() -> onTimeout(session)));
         session.setPendingLogin(this);
         gateway.presence().resume(session, socket);
         GatewayLoad.Work reports = gateway.admission().beginResume(session);
@@ -488,7 +467,9 @@ final class Login implements PendingLogin {
             if (session.shards().haveAllConfirmed()) {
                 gateway.presence().applyLastClosure(session);
             }
-        } else if ((mayBeKnown || isUsingKey()) && !isSuperseded && !session.shards().hasLostState()) {
+        } else if ((mayBeKnown || isUsingKey())
+                && !isSuperseded
+                && !session.shards().hasLostState()) {
             reply(session, mayBeKnown ? LoginResult.RESUMED : LoginResult.NEW);
         } else {
             gateway.presence().abandon(session, isSuperseded);
@@ -498,7 +479,7 @@ final class Login implements PendingLogin {
 
     private void reply(ClientSession session, LoginResult result) {
         gateway.meters().login(result);
-        Config config = gateway.settings().config();
+        Config config = gateway.config();
         connection.succeed(requestId, Operation.LOGIN, out -> {
             out.text("userId", session.userId())
                     .text("sessionId", session.id())

@@ -90,11 +90,6 @@ final class Presence {
         shardSender.announceOnline(session);
     }
 
-    /** Logs the session out without a request of its client, and closes the connection with this code. */
-    void disconnect(ClientSession session, CloseCode code) {
-        logout(session, code, () -> {});
-    }
-
     /** Ends the session for an operator, unless it is logging out already. A login that is resuming it has to be repeated. */
     void evict(ClientSession session, Revocation revocation) {
         ClientSocket socket = session.delivery().socket();

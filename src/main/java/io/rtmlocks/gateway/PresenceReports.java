@@ -35,7 +35,7 @@ record PresenceReports(
         if (session.pendingLogin() != null) {
             session.pendingLogin().onShardResumed(session, shard, effect);
         } else if (!session.shards().isAwaiting() && session.shards().hasLostState()) {
-            presence.disconnect(session, CloseCode.OVERLOADED);
+            presence.logout(session, CloseCode.OVERLOADED, () -> {});
         } else if (!session.shards().isAwaiting() && isNewsToClient && socket != null) {
             // The client has to log in again, because only the login reply can tell it about these locks and waits.
             socket.close(CloseCode.OVERLOADED);

@@ -21,7 +21,7 @@
  *
  * <ul>
  *   <li>Who handles a frame? {@link ClientConnection} and {@link Login} if it concerns no channel, and otherwise {@link RequestHandler}
- *   <li>Who handles what a shard sends? {@link ShardMessageHandler} checks the order of the stream, and {@link EffectHandler} passes each
+ *   <li>Who handles what a shard sends? {@link GatewayVerticle} checks the order of the stream, and {@link EffectHandler} passes each
  *       effect on
  *   <li>When is a request refused for its cost? {@link Admission}
  *   <li>Which requests must every guard let through? {@link Exemptions}, {@code lock.model.Demand}

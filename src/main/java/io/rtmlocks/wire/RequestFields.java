@@ -336,7 +336,17 @@ public final class RequestFields {
 
     private static List<Check> define(Operation operation) {
         return switch (operation) {
-            case LOGIN -> List.of(USER_ID, TOKEN, RESUME_TOKEN, SESSION_KEY, ATTEMPT, RELOAD_MS, ANNOUNCES_LEAVE, WITH_HELD, URGENT);
+            case LOGIN ->
+                List.of(
+                        USER_ID,
+                        TOKEN,
+                        RESUME_TOKEN,
+                        SESSION_KEY,
+                        ATTEMPT,
+                        RELOAD_MS,
+                        ANNOUNCES_LEAVE,
+                        WITH_HELD,
+                        URGENT);
             case LOGOUT, PING -> List.of();
             case RENEW_TOKEN -> List.of(TOKEN);
             case HEARTBEAT -> List.of(VISIBLE, HEARTBEAT_NUMBER);

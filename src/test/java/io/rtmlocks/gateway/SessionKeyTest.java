@@ -25,7 +25,8 @@ class SessionKeyTest {
     }
 
     private static JsonObject acquire(TestClient client) {
-        return client.lockRequest("acquireLock", "l", "create", true, "ttl", 300).put("id", ACQUIRE_ID);
+        return client.lockRequest("acquireLock", "l", "create", true, "ttl", 300)
+                .put("id", ACQUIRE_ID);
     }
 
     private static long fencingTokenOf(TestClient client) {

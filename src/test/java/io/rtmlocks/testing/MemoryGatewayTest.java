@@ -110,7 +110,8 @@ class MemoryGatewayTest {
         acquire(logIn("alice", ", 'sessionKey': 'k', 'attempt': 1"), "a");
 
         JsonObject ofBob = logIn("bob", ", 'sessionKey': 'k', 'attempt': 2").last();
-        JsonObject ofAlice = logIn("alice", ", 'sessionKey': 'k', 'attempt': 2").frames.get(0);
+        JsonObject ofAlice =
+                logIn("alice", ", 'sessionKey': 'k', 'attempt': 2").frames.get(0);
 
         assertThat(ofBob.getBoolean("resumed")).isFalse();
         assertThat(ofAlice.getJsonArray("held")).hasSize(1);

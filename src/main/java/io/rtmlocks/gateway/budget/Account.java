@@ -8,12 +8,12 @@ public final class Account {
 
     private final String userId;
     private final Allowance allowance;
-    private final SharedFloodLimit floodLimit;
-    private final Credit credit;
+    private final SharedLimit floodLimit;
+    private final SharedLimit credit;
     private final AtomicInteger sessions = new AtomicInteger();
     private final AtomicInteger subscriptions = new AtomicInteger();
 
-    Account(String userId, Allowance allowance, SharedFloodLimit floodLimit, Credit credit) {
+    Account(String userId, Allowance allowance, SharedLimit floodLimit, SharedLimit credit) {
         this.userId = userId;
         this.allowance = allowance;
         this.floodLimit = floodLimit;
@@ -28,11 +28,12 @@ public final class Account {
         return allowance;
     }
 
-    public SharedFloodLimit floodLimit() {
+    public SharedLimit floodLimit() {
         return floodLimit;
     }
 
-    public Credit credit() {
+    /** Limits how often the node takes the user's word for having a lease or a grant. Only claims that no shard confirms are charged. */
+    public SharedLimit credit() {
         return credit;
     }
 

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Account} of each user at this node, and the {@link SharedFloodLimit} of each address. Unused ones are removed. Thread-safe.
+ * The {@link Account} of each user at this node, and the {@link SharedLimit} of each address. Unused ones are removed. Thread-safe.
  */
 public final class Accounts {
 
@@ -34,7 +34,7 @@ public final class Accounts {
     private final GatewayLimits limits;
     private final LongSupplier monotonicMillis;
     private final ConcurrentMap<String, Account> users = new ConcurrentHashMap<>();
-    private final ConcurrentMap<String, SharedFloodLimit> addresses = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, SharedLimit> addresses = new ConcurrentHashMap<>();
 
     public Accounts(GatewayLimits limits, LongSupplier monotonicMillis) {
         this.limits = limits;
@@ -51,8 +51,8 @@ public final class Accounts {
         return new Account(
                 userId,
                 new Allowance(perSecond, limits.requestBurst() * UNITS_PER_BURST_REQUEST, monotonicMillis),
-                new SharedFloodLimit(perSecond, monotonicMillis),
-                new Credit(monotonicMillis));
+                SharedLimit.ofFloods(perSecond, monotonicMillis),
+                SharedLimit.ofClaims(monotonicMillis));
     }
 
     /** Creates no account, so it is safe for an unauthenticated user id. Returns null if the user has not been active recently. */
@@ -61,10 +61,10 @@ public final class Accounts {
     }
 
     /** The limit for traffic without a login. Do not keep the result, because it can be removed at any time. */
-    public SharedFloodLimit floodLimitOf(String address) {
+    public SharedLimit floodLimitOf(String address) {
         return addresses.computeIfAbsent(
                 networkOf(address),
-                key -> new SharedFloodLimit(limits.handshakesPerSecondPerAddress(), monotonicMillis));
+                key -> SharedLimit.ofFloods(limits.handshakesPerSecondPerAddress(), monotonicMillis));
     }
 
     /** Counts a connected session of the user. The account is not removed before {@link Account#onDisconnected} is called. */
@@ -94,7 +94,7 @@ public final class Accounts {
         for (String userId : users.keySet()) {
             users.computeIfPresent(userId, (same, account) -> account.isUnused() ? null : account);
         }
-        addresses.values().removeIf(SharedFloodLimit::hasRecovered);
+        addresses.values().removeIf(SharedLimit::hasRecovered);
     }
 
     int size() {

@@ -6,7 +6,7 @@ import io.rtmlocks.config.AuthSettings;
 import io.rtmlocks.lock.model.Operation;
 
 /**
- * The costs that are charged to an {@link Allowance} or a {@link SharedFloodLimit}. One unit is the work for a release, which takes some
+ * The costs that are charged to an {@link Allowance} or a {@link SharedLimit}. One unit is the work for a release, which takes some
  * tens of microseconds.
  */
 public final class Cost {

@@ -5,7 +5,7 @@ package io.rtmlocks.gateway.budget;
  * Slows down a connection that floods the node with traffic that refusals cannot stop: requests that have already been refused, requests
  * without a login, and frames that are never refused, such as heartbeats and WebSocket pings.
  *
- * <p>Reading from a connection is paused only while both its own small limit and its {@link SharedFloodLimit} are used up. A connection
+ * <p>Reading from a connection is paused only while both its own small limit and its {@link SharedLimit} are used up. A connection
  * with little such traffic is therefore never paused, whatever the other connections of its user or address do.
  *
  * <p>The limit counts refused and invalid requests, pings, heartbeats, WebSocket fragments, all traffic without a login, and renewals that
@@ -32,13 +32,13 @@ public final class FloodLimit {
     }
 
     /** @param cost in units of {@link Cost} */
-    public void charge(int cost, SharedFloodLimit share, long nowMillis) {
+    public void charge(int cost, SharedLimit share, long nowMillis) {
         own.take(cost, DEBT_SECONDS_MAX, nowMillis);
         share.charge(cost);
     }
 
     /** @return how long to pause reading from the connection; 0 to keep reading */
-    public long delayMillis(SharedFloodLimit share, long nowMillis) {
+    public long delayMillis(SharedLimit share, long nowMillis) {
         long waitMillis = Math.min(own.waitMillis(nowMillis), share.waitMillis());
         return waitMillis == 0 ? 0 : Math.max(DELAY_MILLIS_MIN, waitMillis);
     }

@@ -9,7 +9,7 @@
  * <ul>
  *   <li>When is a gateway overloaded, and which users are then held to their {@link Allowance}? {@link GatewayLoad}
  *   <li>How large may a reply be? {@link GatewayLoad} counts a user's reads of whole channels, and {@code gateway.Admission} sets the limit
- *   <li>When does the node stop reading from a connection that floods it? {@link FloodLimit}, {@link SharedFloodLimit}
+ *   <li>When does the node stop reading from a connection that floods it? {@link FloodLimit}, {@link SharedLimit}
  *   <li>When is a connection paused or closed because of its buffers? {@link BufferBudget}, {@link ConnectionBuffers},
  *       {@link HttpRequestGate}
  *   <li>How many connections and closed sessions fit into the heap? {@code bus.ConnectionMemory}

@@ -7,7 +7,7 @@ import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.gateway.budget.Cost;
 import io.rtmlocks.gateway.budget.FloodLimit;
 import io.rtmlocks.gateway.budget.RateLimit;
-import io.rtmlocks.gateway.budget.SharedFloodLimit;
+import io.rtmlocks.gateway.budget.SharedLimit;
 import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.support.time.TimerWheel.Timer;
 import io.rtmlocks.telemetry.FailureScope;
@@ -182,7 +182,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
      */
     public void chargeFloodLimit(int cost) {
         long nowMillis = timers.monotonicMillis();
-        SharedFloodLimit share = user == null ? accounts.floodLimitOf(remoteAddress()) : user.floodLimit();
+        SharedLimit share = user == null ? accounts.floodLimitOf(remoteAddress()) : user.floodLimit();
         floodLimit.charge(cost, share, nowMillis);
         long delayMillis = isThrottled || isClosed ? 0 : floodLimit.delayMillis(share, nowMillis);
         if (delayMillis > 0) {

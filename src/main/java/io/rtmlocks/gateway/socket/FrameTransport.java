@@ -63,8 +63,8 @@ interface FrameTransport {
     /** Whether the transport has stopped reading, because the client goes on sending and does not read. */
     boolean isJammed();
 
-    /** Flushes this connection ahead of the others at the end of this turn of the event loop. */
-    void flushFirst();
+    /** Flushes this connection ahead of the others at the end of this turn of the event loop, if the transport can. */
+    default void flushFirst() {}
 
     /** From now on the connection is among the last that the buffer budget closes. */
     void onLoggedIn();
@@ -72,8 +72,8 @@ interface FrameTransport {
     /** @param bytes the memory of a pending request, for the buffer budget; negative when the request has been answered */
     void addRequestBytes(long bytes);
 
-    /** Sends a ping, if the transport has pings. The answer arrives in {@link Receiver#onPong}. */
-    void ping();
+    /** Sends a ping, if the transport has pings. Over HTTP, clients send {@linkplain Receiver#onPong pongs} on their own. */
+    default void ping() {}
 
     /** Stops reading. Further input waits at the client or in the network until {@link #resumeReading}. */
     void pauseReading();

@@ -312,14 +312,6 @@ final class HttpTransport implements FrameTransport {
         return false;
     }
 
-    /** Does nothing, because only WebSockets can be flushed with priority. */
-    @Override
-    public void flushFirst() {}
-
-    /** HTTP has no pings. Clients send pongs on their own. */
-    @Override
-    public void ping() {}
-
     @Override
     public void pauseReading() {
         isPaused = true;

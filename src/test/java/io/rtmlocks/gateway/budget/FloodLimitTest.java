@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class FloodLimitTest {
 
     private long nowMillis;
-    private final SharedFloodLimit share = new SharedFloodLimit(1, () -> nowMillis);
+    private final SharedLimit share = SharedLimit.ofFloods(1, () -> nowMillis);
 
     /** @return how many units the connection has got through */
     private int flood(FloodLimit brake, long millis) {
