@@ -202,7 +202,7 @@ class CompatibilitySuite {
         plant(code.resolve("rendering.js"), "rtm-lock-fetch", "rtm-lock-other");
         plant(code.resolve("read-only.js"), "data-rtm-locked", "data-rtm-other");
         plant(code.resolve("bar.js"), "part: \"countdown\"", "part: \"other\"");
-        plant(code.resolve("bar.js"), "[\"warning\",", "[\"other\",");
+        plant(code.resolve("bar.js"), "inPart(\"warning\"", "inPart(\"other\"");
         plant(code.resolve("bar.js"), "--rtm-lock-accent", "--rtm-lock-other");
         plant(code.resolve("texts.js"), "handOver:", "other:");
 
