@@ -1280,7 +1280,7 @@ export interface HandleOptions<Value = any>
   extends LockRef, Omit<KeepOptions, "onWaiting" | "onWanted" | "withWaiters" | "takeOver" | "renew"> {
   /**
    * Asks for a ticket together with the lock, which saves a round trip if `load` calls `grant.ticket()`. `documentAt` sets it. A handle
-   * with this option also fetches tickets in advance while the user edits, and reuses each for a few seconds.
+   * with this option reuses each ticket for a few seconds. With `save`, it also fetches them in advance while the user edits.
    */
   withTicket?: boolean;
   /**

@@ -236,6 +236,6 @@ for (const hasVersion of [true, false]) {
 
     alice.lock.releaseLock(LOCK);
     const counts = await roundTripsUntil(service, () => host.state === "editing", () => loads.length);
-    assert.deepEqual(counts, hasVersion ? [3, Infinity] : [Infinity, 2]);
+    assert.deepEqual(counts, hasVersion ? [2, Infinity] : [Infinity, 1]);
   });
 }

@@ -5,6 +5,7 @@
  */
 import { warnOnce } from "../base/warnings.js";
 import { clearingListeners, createDrafts } from "../handle/drafts.js";
+import { freshTicket } from "../handle/tickets.js";
 import { lockHandle } from "../handle.js";
 import { arrive, returnTo } from "./arrival.js";
 import { createBar } from "./bar.js";
@@ -146,7 +147,7 @@ export class RtmLockElement extends BaseElement {
     if (!this.#view.acceptsInput) throw new Error(format(this, { text: "notSaved" }));
     const grant = this.#lock?.handle.state.grant;
     if (!grant || this.#news.outage) throw unconfirmed;
-    return inTime(grant.ticket(), TICKET_MS, unconfirmed);
+    return inTime(freshTicket(grant.ticket), TICKET_MS, unconfirmed);
   }
 
   /** Asks for the lock. Resolves when the service has answered, when it cannot be reached, or when the form has become read-only. */
@@ -241,7 +242,8 @@ export class RtmLockElement extends BaseElement {
     const idleSeconds = this.#seconds("idle-seconds", IDLE_SECONDS);
     const { lockOnEdit, warnOnly } = this.#modes;
     const idleMs = idleSeconds ? idleSeconds * 1000 : undefined;
-    const handle = lockHandle(rtm, { ...lock, idleMs, manual: lockOnEdit, ...(warnOnly && { mode: "shared" }) });
+    // The ticket is never used. It confirms the grant after a wait or a reload, which would otherwise take a round trip of its own.
+    const handle = lockHandle(rtm, { ...lock, idleMs, manual: lockOnEdit, withTicket: true, ...(warnOnly && { mode: "shared" }) });
     const owner = rtm.lock.owner(lock);
     /** @type {(() => void)[]} */
     const ends = [];

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. With `withTicket`, a handle reuses its
- * latest ticket while enough of its time is left, and renews it in the background while the user edits. The service cannot be asked while
- * the page is being left, or in the last seconds of a grant, so every handle that saves then uses its latest ticket, whatever its age.
+ * latest ticket while enough of its time is left. A handle with `save` renews it in the background while the user edits. The service
+ * cannot be asked while the page is being left, or in the last seconds of a grant, so such a handle then uses its latest ticket, whatever
+ * its age.
  *
  * An app that passes no `save` may make its last save by itself while the handle closes. If it asks for a ticket, the handle delays the
  * release by a short grace period, so that the app can still use the ticket.
@@ -51,14 +52,11 @@ export function createTickets({ now, grants }, { saves, onChange }) {
     /** The `resolve` functions of the `ticket()` calls that are waiting for the service. @type {Set<(ticket: string) => void>} */
     const waiting = new Set();
 
-    const keepsLatest = () => saves() || !!first;
-
     /** @param {AskedTicket} asked */
     const receive = async ({ askedAt, promise }) => {
       renewsAt = askedAt + RENEWAL_MS;
       const ticket = await promise;
-      if (keepsLatest()) latest = ticket;
-      reusedUntil = askedAt + Math.min(REUSED_MS_MAX, REUSED_PART * lifetimeMsOf(ticket));
+      [latest, reusedUntil] = [ticket, askedAt + Math.min(REUSED_MS_MAX, REUSED_PART * lifetimeMsOf(ticket))];
       renewsAt = Math.max(renewsAt, reusedUntil - RENEWAL_MS);
       return ticket;
     };
@@ -72,13 +70,14 @@ export function createTickets({ now, grants }, { saves, onChange }) {
         .then(() => (renewal = undefined));
     };
 
-    const isReusable = () => !!latest && (isLeaving || (now() < reusedUntil && !grant.signal.aborted));
+    const hasSpare = () => !!latest && saves();
+    const isReusable = () => (isLeaving && hasSpare()) || (now() < reusedUntil && !grant.signal.aborted);
     const isEnding = () => !grant.signal.aborted && (grants.endOf(grant)?.at ?? Infinity) - now() < NO_TICKET_MS;
 
     const reuseOrAsk = async (/** @type {boolean} */ mayReuse) => {
       if (!mayReuse) reusedUntil = -Infinity;
       else if (renewal && !isReusable()) await renewal;
-      return isReusable() ? latest : receive(ask()).catch((error) => (latest && isEnding() ? latest : Promise.reject(error)));
+      return isReusable() ? latest : receive(ask()).catch((error) => (hasSpare() && isEnding() ? latest : Promise.reject(error)));
     };
 
     if (first) receiveInBackground(first);
@@ -107,12 +106,12 @@ export function createTickets({ now, grants }, { saves, onChange }) {
        */
       renew(isNeeded = areUsed() || !!first) {
         const canAsk = grant.mode !== "shared" && !grant.signal.reason;
-        if (keepsLatest() && isNeeded && canAsk && !renewal && now() > renewsAt) receiveInBackground(ask());
+        if (saves() && isNeeded && canAsk && !renewal && now() > renewsAt) receiveInBackground(ask());
       },
 
       onLeaving() {
         isLeaving = true;
-        if (latest) for (const resolve of waiting) resolve(latest);
+        if (hasSpare()) for (const resolve of waiting) resolve(latest);
       },
     };
   };
