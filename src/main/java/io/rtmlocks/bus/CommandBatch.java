@@ -9,6 +9,7 @@ import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.lock.version.Since;
+import io.rtmlocks.memory.StateBudget;
 import io.rtmlocks.wire.binary.BinaryCodec;
 import io.rtmlocks.wire.binary.BinaryCodecs;
 import java.util.List;

@@ -2,6 +2,7 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.auth.Rights;
+import io.rtmlocks.memory.ConnectionMemory;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

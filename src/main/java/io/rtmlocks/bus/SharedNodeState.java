@@ -2,6 +2,8 @@
 package io.rtmlocks.bus;
 
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.memory.ConnectionMemory;
+import io.rtmlocks.memory.StateBudget;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

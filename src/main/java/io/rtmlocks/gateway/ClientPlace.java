@@ -2,10 +2,10 @@
 package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
-import io.rtmlocks.bus.ConnectionMemory;
-import io.rtmlocks.bus.ConnectionMemory.Priority;
 import io.rtmlocks.gateway.session.SessionBytes;
 import io.rtmlocks.gateway.socket.ConnectionLimits;
+import io.rtmlocks.memory.ConnectionMemory;
+import io.rtmlocks.memory.ConnectionMemory.Priority;
 import io.rtmlocks.telemetry.Limit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;

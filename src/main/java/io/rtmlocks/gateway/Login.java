@@ -3,7 +3,6 @@ package io.rtmlocks.gateway;
 
 import io.rtmlocks.auth.Authenticator.Access;
 import io.rtmlocks.auth.LoginRefusedException;
-import io.rtmlocks.bus.ConnectionMemory.Priority;
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.ClientConnection.Services;
@@ -23,6 +22,7 @@ import io.rtmlocks.lock.model.LockView.QueuedRequest;
 import io.rtmlocks.lock.model.Mode;
 import io.rtmlocks.lock.model.Operation;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.memory.ConnectionMemory.Priority;
 import io.rtmlocks.telemetry.Label.LoginResult;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.wire.BadFrameException;

@@ -25,8 +25,8 @@ import io.rtmlocks.lock.version.FormatVersion;
  * VersionRaised, SkipsConfirmed | the command itself, because a table cannot continue without it
  * </pre>
  *
- * <p>Formats before {@value FormatVersion#RECORDED_SKIPS} cannot record that a command was skipped. In those formats, the error reply has no cause
- * and is not cached, and a skipped tick changes nothing.
+ * <p>Formats before {@value FormatVersion#RECORDED_SKIPS} cannot record that a command was skipped. In those formats, the error reply has
+ * no cause and is not cached, and a skipped tick changes nothing.
  */
 final class SkipHandler implements Command.Visitor {
 

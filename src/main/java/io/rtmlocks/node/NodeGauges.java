@@ -2,13 +2,13 @@
 package io.rtmlocks.node;
 
 import io.micrometer.core.instrument.Timer;
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.gateway.GatewayVerticle.Counts;
 import io.rtmlocks.lock.OperatorView.UserBytes;
 import io.rtmlocks.lock.model.Call;
+import io.rtmlocks.memory.ConnectionMemory;
+import io.rtmlocks.memory.StateBudget;
 import io.rtmlocks.shard.ShardCounts;
 import io.rtmlocks.shard.ShardVerticle;
 import io.rtmlocks.telemetry.FailureScope;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.StateBytes;
 import io.rtmlocks.lock.StateLedger;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.memory.StateBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.LockView;
+import io.rtmlocks.memory.ConnectionMemory;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;

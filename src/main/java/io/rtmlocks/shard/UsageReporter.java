@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.lock.LockTable;
+import io.rtmlocks.memory.StateBudget;
 
 /** Reports the size of a replica's table to the {@link StateBudget} of its node. Confined to the shard's context. */
 final class UsageReporter {

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class PlainFrameReader {
 
     /** Most frames contain these strings. Reusing the constants avoids copying them and computing their hash codes for each frame. */
-    private static final String[] COMMON = {"id", "op", "channel", "lockName", "acquireLock", "releaseLock", "channelType", "MESSAGE", "create"};
+    private static final String[] COMMON = {
+        "id", "op", "channel", "lockName", "acquireLock", "releaseLock", "channelType", "MESSAGE", "create"
+    };
 
     /** A number with this many digits always fits a {@code long}. */
     private static final int DIGITS_MAX = 18;

@@ -3,8 +3,8 @@ package io.rtmlocks.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.config.HeapShares;
+import io.rtmlocks.memory.StateBudget;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -45,7 +45,8 @@ public final class OpenApi {
             JsonObject methods = paths.getJsonObject(path);
             methods.fieldNames().stream()
                     .filter(method -> !method.equals("parameters"))
-                    .forEach(method -> operations.put(method.toUpperCase(Locale.ROOT) + " " + path, methods.getJsonObject(method)));
+                    .forEach(method -> operations.put(
+                            method.toUpperCase(Locale.ROOT) + " " + path, methods.getJsonObject(method)));
         }
     }
 
@@ -92,11 +93,15 @@ public final class OpenApi {
 
     public void assertValid(JsonObject schema, JsonObject body) {
         OutputUnit result = validate(schema, body);
-        assertThat(result.getValid()).as("%s as %s: %s", body, schema, result.getErrors()).isTrue();
+        assertThat(result.getValid())
+                .as("%s as %s: %s", body, schema, result.getErrors())
+                .isTrue();
     }
 
     private OutputUnit validate(JsonObject schema, JsonObject body) {
-        return validators.computeIfAbsent(schema.encode(), key -> validatorOf(schema)).validate(body);
+        return validators
+                .computeIfAbsent(schema.encode(), key -> validatorOf(schema))
+                .validate(body);
     }
 
     private Validator validatorOf(JsonObject schema) {

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.wire.BadFrameException;
 import io.rtmlocks.wire.RequestFrame;
 import io.vertx.core.Vertx;

@@ -7,7 +7,6 @@ import static io.rtmlocks.lock.TableFiller.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.data.Percentage.withPercentage;
 
-import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.lock.Requests;
 import io.rtmlocks.lock.TableFiller;
 import io.rtmlocks.lock.journal.Journal;
@@ -19,6 +18,7 @@ import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.lock.model.Rejection.Cause;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.memory.StateBudget;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewaySettings;
@@ -15,6 +14,7 @@ import io.rtmlocks.gateway.fanout.FanOutLimits;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
+import io.rtmlocks.memory.StateBudget;
 import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.LocalReplicas;

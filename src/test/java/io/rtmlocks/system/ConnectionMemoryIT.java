@@ -4,12 +4,12 @@ package io.rtmlocks.system;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.json.JsonObject;

@@ -4,10 +4,10 @@ package io.rtmlocks.system;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Rights;
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RawClient;
+import io.rtmlocks.memory.ConnectionMemory;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collections;

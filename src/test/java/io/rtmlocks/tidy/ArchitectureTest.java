@@ -51,6 +51,7 @@ class ArchitectureTest {
             support.time:      lock.model
             client:            support.time
             lock:              lock.journal lock.model lock.version
+            memory:            lock lock.journal
             client.concurrent: client
             client.shedlock:   client
             wire:              lock.journal lock.model lock.version
@@ -66,24 +67,25 @@ class ArchitectureTest {
             support.outbound:  support.reload support.text support.tls telemetry
             auth:              lock.model lock.version support.outbound support.reload support.text support.tls telemetry wire
             shard.webhook:     lock lock.journal lock.model support.outbound support.reload support.text support.time telemetry wire
-            bus:               auth lock lock.journal lock.model lock.version telemetry wire.binary
+            bus:               auth lock lock.journal lock.model lock.version memory telemetry wire.binary
             config:            auth lock.model shard.webhook support.outbound support.reload support.text support.tls telemetry
             gateway.budget:    auth config lock.model telemetry
             cluster:           bus config lock.version shard.log support.reload support.text support.time support.tls telemetry wire.binary
             shard.raft:        bus lock lock.model lock.version shard.log shard.storage support.time telemetry wire.binary
-            shard:             auth bus lock lock.journal lock.model lock.version shard.log shard.webhook support.time telemetry
+            shard:             auth bus lock lock.journal lock.model lock.version memory shard.log shard.webhook support.time telemetry
             gateway.api:       auth gateway.budget lock.model support.text telemetry wire
-            gateway.socket:    bus config gateway.api gateway.budget lock.model support.time telemetry wire
-            gateway.session:   auth bus gateway.budget gateway.socket lock.model lock.version support.text support.time telemetry wire
-            gateway.upstream:  auth bus gateway.session gateway.socket lock.model lock.version support.time telemetry wire
-            gateway.fanout:    auth bus config gateway.budget gateway.session gateway.socket gateway.upstream lock.model support.time
+            gateway.socket:    bus config gateway.api gateway.budget lock.model memory support.time telemetry wire
+            gateway.session:   auth bus gateway.budget gateway.socket lock.model lock.version memory support.text support.time telemetry
+                               wire
+            gateway.upstream:  auth bus gateway.session gateway.socket lock.model lock.version memory support.time telemetry wire
+            gateway.fanout:    auth bus config gateway.budget gateway.session gateway.socket gateway.upstream lock.model memory support.time
                                telemetry wire
             gateway:           auth bus config gateway.api gateway.budget gateway.fanout gateway.session gateway.socket gateway.upstream
-                               gateway.web lock.model lock.version support.time telemetry wire
-            node.admin:        auth bus config gateway gateway.budget lock lock.journal lock.model shard support.text support.time telemetry
-                               wire
+                               gateway.web lock.model lock.version memory support.time telemetry wire
+            node.admin:        auth bus config gateway gateway.budget lock lock.journal lock.model memory shard support.text support.time
+                               telemetry wire
             node:              auth bus cluster config gateway gateway.api gateway.budget gateway.socket gateway.upstream gateway.web lock
-                               lock.journal lock.model lock.version node.admin node.ops shard shard.log shard.raft shard.storage
+                               lock.journal lock.model lock.version memory node.admin node.ops shard shard.log shard.raft shard.storage
                                shard.webhook support.outbound support.reload support.time support.tls telemetry wire.binary
             cli.process:       config support.time
             cli:               auth cli.process client config gateway.web lock.version node node.admin node.ops shard.storage

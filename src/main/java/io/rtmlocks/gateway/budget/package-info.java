@@ -12,7 +12,7 @@
  *   <li>When does the node stop reading from a connection that floods it? {@link FloodLimit}, {@link SharedLimit}
  *   <li>When is a connection paused or closed because of its buffers? {@link BufferBudget}, {@link ConnectionBuffers},
  *       {@link HttpRequestGate}
- *   <li>How many connections and closed sessions fit into the heap? {@code bus.ConnectionMemory}
+ *   <li>How many connections and closed sessions fit into the heap? {@code memory.ConnectionMemory}
  * </ul>
  *
  * <p>The bytes of each TCP connection are counted in its Netty pipeline, below Vert.x, so a new route needs no code for that. An event is

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.LockListSync;
 import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -13,6 +12,7 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.EventKind;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StorageEvent;
+import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.support.time.TimerWheel;
 import io.rtmlocks.support.time.TimerWheel.Timer;
 import io.rtmlocks.wire.FrameWriter;

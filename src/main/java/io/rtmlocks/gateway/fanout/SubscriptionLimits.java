@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.fanout;
 
-import io.rtmlocks.bus.ConnectionMemory;
-import io.rtmlocks.bus.ConnectionMemory.Priority;
 import io.rtmlocks.config.Config.GatewayLimits;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.GatewayMeters;
 import io.rtmlocks.lock.model.ChannelKey;
+import io.rtmlocks.memory.ConnectionMemory;
+import io.rtmlocks.memory.ConnectionMemory.Priority;
 import io.rtmlocks.telemetry.Limit;
 import io.rtmlocks.wire.ErrorCause;
 import io.rtmlocks.wire.ErrorCode;

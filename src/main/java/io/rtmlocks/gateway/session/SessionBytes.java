@@ -2,12 +2,12 @@
 package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.auth.Authenticator.Access;
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Profile;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Revocation;
+import io.rtmlocks.memory.ConnectionMemory;
 
 /** Estimates the heap that the parts of a session take at its gateway. The estimates are on the high side, whatever a client sends. */
 public final class SessionBytes {

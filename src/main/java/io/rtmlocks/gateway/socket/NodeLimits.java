@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.gateway.budget.BufferBudget;
+import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.support.time.NodeClocks;
 import java.util.function.LongSupplier;
 

@@ -3,7 +3,6 @@ package io.rtmlocks.gateway.upstream;
 
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.bus.CommandBatch;
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.gateway.session.ClientSession;
@@ -18,6 +17,7 @@ import io.rtmlocks.lock.model.Revocation;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.model.UserBlock;
 import io.rtmlocks.lock.model.UserBlocks;
+import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.time.Slices;
 import io.vertx.core.Context;

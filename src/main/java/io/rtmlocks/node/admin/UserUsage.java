@@ -4,12 +4,12 @@ package io.rtmlocks.node.admin;
 import static io.rtmlocks.node.admin.NodeQueries.objects;
 
 import io.rtmlocks.auth.SignOut.SeenTokens;
-import io.rtmlocks.bus.StateBudget;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers.UserSessions;
 import io.rtmlocks.gateway.budget.Accounts.Usage;
 import io.rtmlocks.lock.OperatorView;
 import io.rtmlocks.lock.model.Search;
+import io.rtmlocks.memory.StateBudget;
 import io.rtmlocks.node.admin.NodeQueries.Replies;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;

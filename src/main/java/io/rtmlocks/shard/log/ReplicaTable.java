@@ -57,8 +57,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A newly elected replica asks for a copy before it confirms a skip, because the previous leader may have applied that command
- * successfully. Below format version {@value FormatVersion#RECORDED_SKIPS}, skips are not recorded and a table is always settled: each replica
- * skips what throws on it. Confined to the shard's context.
+ * successfully. Below format version {@value FormatVersion#RECORDED_SKIPS}, skips are not recorded and a table is always settled: each
+ * replica skips what throws on it. Confined to the shard's context.
  */
 public final class ReplicaTable {
 

@@ -31,11 +31,15 @@ class AdminTest {
     }
 
     @Test
-    void everyRoute_isDocumentedAndRepliesAsDocumented() throws Exception {
+    void everyRoute_isDocumented() {
         assertThat(AdminClient.DESCRIPTION.operations().keySet())
                 .isEqualTo(Arrays.stream(AdminRoute.values())
                         .map(AdminClient::operationOf)
                         .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void everyRoute_repliesAsDocumented() throws Exception {
         TestClient alice = loginAsOwner("alice", "l");
         TestClient bob = node.login("bob");
         bob.queueFor("l");

@@ -3,12 +3,12 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.bus.ConnectionMemory;
 import io.rtmlocks.gateway.GatewayVerticle.Counts;
 import io.rtmlocks.gateway.MisbehaviourScenario;
 import io.rtmlocks.harness.HttpRequests;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.sim.runtime.SimulatedCall;
 import java.util.Map;

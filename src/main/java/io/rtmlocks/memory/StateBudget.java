@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.bus;
+package io.rtmlocks.memory;
 
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.OperatorView.UserBytes;
@@ -102,7 +102,7 @@ public final class StateBudget {
     }
 
     /**
-     * @return the unused bytes, for {@link CommandBatch#freeStateBytes}. The value 0 is reserved for a node without a budget, so a budget
+     * @return the unused bytes, as a gateway reports them to the leaders. The value 0 is reserved for a node without a budget, so a budget
      *     that is used up or exceeded gives a negative number
      */
     public long freeBytes() {

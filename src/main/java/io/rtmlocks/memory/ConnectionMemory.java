@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.bus;
+package io.rtmlocks.memory;
 
 import java.util.function.Supplier;
 

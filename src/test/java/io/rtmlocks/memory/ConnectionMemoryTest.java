@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.rtmlocks.bus;
+package io.rtmlocks.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.bus.ConnectionMemory.Priority;
 import io.rtmlocks.config.HeapShares;
+import io.rtmlocks.memory.ConnectionMemory.Priority;
 import org.junit.jupiter.api.Test;
 
 class ConnectionMemoryTest {
