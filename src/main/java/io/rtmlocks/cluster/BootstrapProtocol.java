@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +50,10 @@ import org.jspecify.annotations.Nullable;
  * store and report the group of an earlier bootstrap, and only a leader can tell that from a change that it has missed.
  *
  * <p>Two clusters that began separately can meet, for example once a name in {@code cluster.members} has all its addresses. If the table
- * replaces neither bootstrap, the one with fewer nodes, or else the later one, is <em>suspended</em>: its replicas keep their data, but do
- * not serve. That outlasts a restart, a recovery and the disappearance of the other cluster, whose clients may still own locks.
+ * replaces neither bootstrap, the nodes of the one with fewer nodes, or else the later one, are <em>suspended</em>: their replicas keep
+ * their data, but take no part in their Raft group. If that leaves the group without a majority, the bootstrap has <em>given way</em>. Its
+ * other nodes are then suspended too, it replaces no other bootstrap, and new nodes do not adopt it. That outlasts a restart, a recovery
+ * and the disappearance of the other cluster, whose clients may still own locks.
  *
  * <p>Each shard has its own bootstrap, so a shard that loses its replicas does not affect the others.
  *
@@ -154,7 +157,8 @@ final class BootstrapProtocol {
                 bootstrap(),
                 adoption.isVoter(),
                 adoption.replica.isStopped() ? ShardStatus.STOPPED : ownTerm(),
-                bootstrap() == null ? null : adoption.group);
+                bootstrap() == null ? null : adoption.group,
+                adoption.rival);
     }
 
     /** The nodes with a replica of the shard, as far as this node knows. */
@@ -242,6 +246,18 @@ final class BootstrapProtocol {
         return nodes;
     }
 
+    /** The nodes with another bootstrap, on which no replica can start, except voters, which may yet {@linkplain #isExpectedIn join}. */
+    Set<String> foreignNodes() {
+        Set<String> nodes = new HashSet<>();
+        statusByMember.forEach((member, status) -> {
+            if (status.bootstrap() != null && !status.bootstrap().equals(bootstrap())) {
+                nodes.add(member.name());
+            }
+        });
+        adoption.group.voters().forEach(nodes::remove);
+        return nodes;
+    }
+
     void onMembers(List<Member> currentMembers) {
         members = currentMembers.stream()
                 .sorted(Comparator.comparing(Member::name))
@@ -277,23 +293,80 @@ final class BootstrapProtocol {
         return adoption.rival;
     }
 
-    /** A suspension ends if the rival joins this cluster, or if the rest of this cluster was never outranked and goes on serving. */
+    /** A suspension ends if the rival yields, or if the rest of this cluster was never outranked and has a leader. */
     private void updateRival(ShardBootstrap own) {
-        if (!isLeaderless(own)) {
+        if (hasGivenWay(own)) {
+            adoption.rival = Stream.concat(Stream.of(adoption.rival), rivalsOf(own).values().stream())
+                    .filter(each -> !each.isEmpty() && !hasYielded(each, own))
+                    .findFirst()
+                    .orElse("");
+        } else if (!isLeaderless(own) || hasYielded(adoption.rival, own)) {
             adoption.rival = "";
         }
         for (Member member : members) {
             ShardStatus status = statusByMember.get(member);
-            ShardBootstrap other = status == null ? null : status.bootstrap();
-            if (status == null || other == null) {
+            if (status == null || status.term() <= 0 || !haveAllReported()) {
                 continue;
             }
-            if (own.equals(other) && member.name().equals(adoption.rival)) {
-                adoption.rival = "";
-            } else if (status.term() > 0 && haveAllReported() && outranks(other, own)) {
+            ShardBootstrap other = status.bootstrap();
+            if (other != null && outranks(other, own) && !hasGivenWay(other)) {
                 adoption.rival = member.name();
             }
         }
+    }
+
+    /** The suspended nodes of a bootstrap, each with the node to which it has given way. */
+    private Map<String, String> rivalsOf(ShardBootstrap wanted) {
+        Map<String, String> rivals = new TreeMap<>();
+        statusByMember.forEach((member, status) -> {
+            if (!status.rival().isEmpty() && wanted.equals(status.bootstrap())) {
+                rivals.put(member.name(), status.rival());
+            }
+        });
+        if (!adoption.rival.isEmpty() && wanted.equals(bootstrap())) {
+            rivals.put(self.name(), adoption.rival);
+        }
+        return rivals;
+    }
+
+    /** Whether so many voters are suspended that the others are no majority. */
+    private boolean hasGivenWay(ShardBootstrap wanted) {
+        Set<String> suspended = rivalsOf(wanted).keySet();
+        if (suspended.isEmpty()) {
+            return false;
+        }
+        List<String> voters = groupOf(wanted).voters();
+        return 2 * voters.stream().filter(suspended::contains).count() >= voters.size();
+    }
+
+    /** Only a leader shows that the absent voters of a bootstrap with a suspended node are not suspended too. */
+    private boolean mayHaveGivenWay(ShardBootstrap wanted) {
+        return hasGivenWay(wanted) || (!rivalsOf(wanted).isEmpty() && isLeaderless(wanted));
+    }
+
+    /** Whether the rival has joined this cluster and left none behind, or both gave way at once and this cluster is the older one. */
+    private boolean hasYielded(String rival, ShardBootstrap own) {
+        for (Map.Entry<Member, ShardStatus> each : statusByMember.entrySet()) {
+            ShardBootstrap other = each.getValue().bootstrap();
+            if (other != null && each.getKey().name().equals(rival)) {
+                return own.equals(other)
+                        ? isOnlyBootstrap(own)
+                        : ShardBootstrap.OLDEST_FIRST.compare(own, other) < 0
+                                && isNodeOf(own, each.getValue().rival());
+            }
+        }
+        return false;
+    }
+
+    private boolean isNodeOf(ShardBootstrap own, String node) {
+        return node.equals(self.name())
+                || statusByMember.entrySet().stream()
+                        .anyMatch(each -> each.getKey().name().equals(node)
+                                && own.equals(each.getValue().bootstrap()));
+    }
+
+    private boolean isOnlyBootstrap(ShardBootstrap wanted) {
+        return isEveryMemberKnown() && bootstrapsOfOthers().allMatch(wanted::equals);
     }
 
     private boolean outranks(ShardBootstrap other, ShardBootstrap own) {
@@ -331,12 +404,17 @@ final class BootstrapProtocol {
         return reportedGroupsOf(wanted).reduce(latest, ReplicaGroup::latest);
     }
 
-    /** A bootstrap that one node began and nobody leads may be suspended, so all nodes are heard before it is adopted. */
+    /**
+     * A bootstrap that one node began and nobody leads may be suspended, so all nodes are heard before it is adopted. One that has given
+     * way is adopted only by its rival, whose own cluster is then lost.
+     */
     private @Nullable ShardBootstrap findOrCreate() {
         return bootstrapsOfOthers()
                 .filter(each -> haveAllReported()
                         || !isLeaderless(each)
                         || each.initialMembers().size() > 1)
+                .filter(each ->
+                        !mayHaveGivenWay(each) || (rivalsOf(each).containsValue(self.name()) && isOnlyBootstrap(each)))
                 .filter(each -> !abandonedIds.contains(each.id()) || isActiveAgain(each))
                 .filter(each -> bootstrapsOfOthers().noneMatch(other -> other.supersedes(each)))
                 .min(Comparator.comparing(this::isLeaderless).thenComparing(ShardBootstrap.OLDEST_FIRST))
@@ -384,7 +462,8 @@ final class BootstrapProtocol {
                 bootstrapsOfOthers().filter(each -> !each.equals(current)).toList()) {
             boolean isUsedByMajority =
                     bootstrapsOfOthers().filter(other::equals).count() > conditions.nodeCount() / 2;
-            boolean mayReplace = !current.supersedes(other) && !abandonedIds.contains(other.id());
+            boolean mayReplace =
+                    !current.supersedes(other) && !abandonedIds.contains(other.id()) && !mayHaveGivenWay(other);
             if (other.supersedes(current)
                     ? isOutcomeKnown(other)
                     : mayReplace && (isUsedByMajority || (other.beganAfter(current) && isExpectedIn(other)))) {

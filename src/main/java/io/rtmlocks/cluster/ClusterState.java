@@ -53,8 +53,8 @@ public final class ClusterState {
     private SortedMap<Integer, Set<String>> plan = new TreeMap<>();
 
     /**
-     * @param stopped by shard, the nodes whose replica has stopped. Only shards with a leader are included, because only they are known to
-     *     work without those replicas
+     * @param stopped by shard, the nodes whose replica has stopped or cannot start. Only shards with a leader are included, because only
+     *     they are known to work without those replicas
      */
     private record PlanInput(
             List<ClusterNode> nodes,
@@ -207,7 +207,9 @@ public final class ClusterState {
             Member leader = protocol.leader();
             if (leader != null) {
                 leaders.put(shard, leader.name());
-                stopped.put(shard, protocol.stoppedNodes());
+                Set<String> unusable = new HashSet<>(protocol.stoppedNodes());
+                unusable.addAll(protocol.foreignNodes());
+                stopped.put(shard, unusable);
             }
         }
         roster.onTick(nowMillis, replicaNodes);

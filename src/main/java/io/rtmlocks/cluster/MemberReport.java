@@ -69,12 +69,14 @@ record MemberReport(
      * @param isVoter whether the member has a voting replica of the shard
      * @param term the term in which the member leads the shard, 0 if it does not, or {@link #STOPPED}
      * @param group the latest membership of the shard's Raft group that the member knows, or null
+     * @param rival the node of another cluster because of which the member is suspended; empty for none
      */
     record ShardStatus(
             @Nullable ShardBootstrap bootstrap,
             boolean isVoter,
             int term,
-            @Nullable ReplicaGroup group) {
+            @Nullable ReplicaGroup group,
+            @Since(20) String rival) {
 
         /** Sent instead of a term when the replica has stopped. An older release reads it as a voter that does not lead. */
         static final int STOPPED = -1;
@@ -106,7 +108,8 @@ record MemberReport(
             int bootstrap,
             boolean isVoter,
             int term,
-            @Nullable ReplicaGroup group) {
+            @Nullable ReplicaGroup group,
+            @Since(20) String rival) {
 
         /** @param bootstraps the bootstrap of the status is added to this list if it is missing */
         static ShardChange of(int shard, ShardStatus status, List<ShardBootstrap> bootstraps) {
@@ -114,14 +117,19 @@ record MemberReport(
                 bootstraps.add(status.bootstrap);
             }
             return new ShardChange(
-                    shard, bootstraps.indexOf(status.bootstrap), status.isVoter, status.term, status.group);
+                    shard,
+                    bootstraps.indexOf(status.bootstrap),
+                    status.isVoter,
+                    status.term,
+                    status.group,
+                    status.rival);
         }
 
         ShardStatus toStatus(List<ShardBootstrap> bootstraps) throws BadMessageException {
             if (bootstrap >= bootstraps.size()) {
                 throw new BadMessageException("the report has no bootstrap " + bootstrap);
             }
-            return new ShardStatus(bootstrap < 0 ? null : bootstraps.get(bootstrap), isVoter, term, group);
+            return new ShardStatus(bootstrap < 0 ? null : bootstraps.get(bootstrap), isVoter, term, group, rival);
         }
     }
 

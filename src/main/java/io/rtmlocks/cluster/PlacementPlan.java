@@ -55,7 +55,7 @@ final class PlacementPlan {
 
     /**
      * @param groups the replicas of each shard; their nodes are among the candidates
-     * @param stopped the nodes whose replica has stopped, by shard
+     * @param stopped the nodes whose replica has stopped or cannot start, by shard
      */
     PlacementPlan(
             Collection<ClusterNode> candidates, Map<Integer, ReplicaGroup> groups, Map<Integer, Set<String>> stopped) {

@@ -41,7 +41,7 @@ class BootstrapProtocolTest {
         protocol.onMembers(members("abcde"));
         members("bcde")
                 .forEach(each ->
-                        protocol.onStatus(each, new ShardStatus(bootstrap, "bc".contains(each.name()), 0, stale)));
+                        protocol.onStatus(each, new ShardStatus(bootstrap, "bc".contains(each.name()), 0, stale, "")));
 
         protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
         protocol.onTick(2 * BootstrapProtocol.RECOVERY_MILLIS, ReplicaStatus.NONE, FIVE_NODES);
@@ -56,7 +56,7 @@ class BootstrapProtocolTest {
         ShardBootstrap bootstrap = new ShardBootstrap("first@1", members("abc"));
         BootstrapProtocol protocol = voterOf(bootstrap, group(0, "abc"));
         protocol.onMembers(members("ab"));
-        protocol.onStatus(members("b").get(0), new ShardStatus(bootstrap, true, term, group(40, voters)));
+        protocol.onStatus(members("b").get(0), new ShardStatus(bootstrap, true, term, group(40, voters), ""));
 
         protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
 
@@ -69,12 +69,28 @@ class BootstrapProtocolTest {
         ShardBootstrap bootstrap = new ShardBootstrap("first@1", members("a"));
         BootstrapProtocol protocol = voterOf(bootstrap, group(9, "b"));
         protocol.onMembers(members("ab"));
-        protocol.onStatus(members("b").get(0), new ShardStatus(bootstrap, true, 2, group(9, "b")));
+        protocol.onStatus(members("b").get(0), new ShardStatus(bootstrap, true, 2, group(9, "b"), ""));
 
         protocol.onTick(
                 0, new ReplicaStatus(bootstrap.id(), false, false, true, 0, group(0, "a"), List.of()), FIVE_NODES);
 
         assertThat(protocol.mayChangeGroup()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"own@1, a, ''", "own@3, a, b", "own@1, c, b"})
+    void rivalIsSuspendedToo_onlyTheOlderOfTwoThatGaveWayToEachOtherResumes(
+            String ownId, String rivalOfRival, String rival) {
+        ShardBootstrap own = new ShardBootstrap(ownId, members("a"));
+        ShardBootstrap other = new ShardBootstrap("other@2", members("b"));
+        BootstrapProtocol protocol = new BootstrapProtocol(
+                members("a").get(0), 0, new StoredBootstrap(own, true, group(0, "a"), "b"), () -> "new@9");
+        protocol.onMembers(members("ab"));
+        protocol.onStatus(members("b").get(0), new ShardStatus(other, true, 0, group(0, "b"), rivalOfRival));
+
+        protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
+
+        assertThat(protocol.rivalNode()).isEqualTo(rival);
     }
 
     @ParameterizedTest
@@ -92,7 +108,7 @@ class BootstrapProtocolTest {
         protocol.onMembers(members("abc"));
         members("bc")
                 .forEach(each -> protocol.onStatus(
-                        each, new ShardStatus(other, true, each.name().equals("b") ? 3 : 0, group(0, "abc"))));
+                        each, new ShardStatus(other, true, each.name().equals("b") ? 3 : 0, group(0, "abc"), "")));
 
         protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
 

@@ -117,8 +117,8 @@ public interface ShardLog {
     default void setMayServeAlone(boolean mayServe) {}
 
     /**
-     * Suspends the replica, also across restarts, or ends that. A suspended replica keeps its data, but neither serves clients nor
-     * replicates entries.
+     * Suspends the replica, also across restarts, or ends that. A suspended replica keeps its data, but neither serves clients, nor votes,
+     * nor replicates entries.
      *
      * @param node a node of the cluster to which this one has given way; empty for none
      */

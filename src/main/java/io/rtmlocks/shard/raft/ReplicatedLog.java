@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
  * LEADER   | suspended, or may not serve alone   | FOLLOWER   | as for a later term
  * LEADER   | endTerm                             | FOLLOWER   | after a transfer of leadership, or a second
+ * any      | a message arrives while suspended   | the same   | drops it, so that the replica is part of no majority
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
  * any      | it lacks what it has acknowledged   | (ended)    | onOutdated
@@ -252,7 +253,7 @@ public final class ReplicatedLog {
         try {
             RaftMessage message = RaftMessageCodec.decode(bytes);
             boolean isOfShard = message.getGroupId().equals(raft.node().getGroupId());
-            if (isOfShard) {
+            if (isOfShard && !isSuspended) {
                 liveness.onMessage(message, state == State.LEADER);
                 executor.execute(() -> messageHandler.handle(message));
             }
