@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * CANDIDATE | the election timeout passes, and no voter has refused          | CANDIDATE  | asks again in the same term
  * CANDIDATE | the election timeout passes, and a voter has refused           | CANDIDATE  | starts the next term
  * CANDIDATE | a pre-vote request of a rival with the same log                | CANDIDATE  | the request is dropped
- * CANDIDATE | a vote request in the same term, from a node with a lower name | YIELDING   | the rival can win the next term
+ * CANDIDATE | a rival of this term has a later log, or else a lower name     | YIELDING   | the rival can win the next term
  * any       | this replica votes for another                                 | YIELDING   |
  * YIELDING  | a response to this replica's pre-vote request                  | YIELDING   | it is dropped; MicroRaft asks again later
  * YIELDING  | the heartbeat timeout passes, or a leader is known             | FOLLOWER   |
@@ -169,15 +169,25 @@ final class Candidacy {
         }
         // The rival has voted for itself, which amounts to a refusal.
         ballot.isRefused = true;
-        ReplicaEndpoint rival = (ReplicaEndpoint) request.getSender();
-        ReplicaEndpoint self = (ReplicaEndpoint) raft.node().getLocalEndpoint();
-        boolean losesTie = raft.isCandidate() && rival.node().compareTo(self.node()) < 0;
+        boolean losesTie = raft.isCandidate() && isBetterCandidate(request);
         if (losesTie) {
             raft.toFollower(raft.term());
         }
-        if (losesTie || rival.equals(raft.node().getTerm().getVotedEndpoint())) {
+        if (losesTie || request.getSender().equals(raft.node().getTerm().getVotedEndpoint())) {
             yieldIn(ballotOfTerm());
         }
+    }
+
+    /** A rival with an older log would not get this replica's vote, so yielding to it could elect nobody. */
+    private boolean isBetterCandidate(VoteRequest rival) {
+        if (rival.getLastLogTerm() != raft.lastTerm()) {
+            return rival.getLastLogTerm() > raft.lastTerm();
+        }
+        if (rival.getLastLogIndex() != raft.lastIndex()) {
+            return rival.getLastLogIndex() > raft.lastIndex();
+        }
+        ReplicaEndpoint self = (ReplicaEndpoint) raft.node().getLocalEndpoint();
+        return ((ReplicaEndpoint) rival.getSender()).node().compareTo(self.node()) < 0;
     }
 
     /** Also allows for two syncs of the rival, whose disk is often as slow as this one. */

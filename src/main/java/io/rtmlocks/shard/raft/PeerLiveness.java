@@ -26,7 +26,8 @@ import java.util.Map;
  * </pre>
  *
  * <p>{@code BUSY_REPLICA_MILLIS} is measured in real time, which includes pauses of this process. It bounds how long a leader that has been
- * replaced can go on acknowledging messages of gateways. Confined to the shard's context.
+ * replaced can go on acknowledging messages of gateways. A leader serves no gateway before its first commit, so until then, that time
+ * doubles with each term that has committed nothing. Confined to the shard's context.
  */
 final class PeerLiveness {
 
@@ -39,6 +40,7 @@ final class PeerLiveness {
     /** All followers notice a dead leader at about the same moment. They ask for votes this far apart, to avoid a split vote. */
     private static final long CANDIDACY_STEP_MILLIS = 80;
 
+    private static final int DOUBLINGS_MAX = 4;
     private static final int NO_TERM = -1;
 
     private final RaftInternals raft;
@@ -47,6 +49,8 @@ final class PeerLiveness {
     private final long timeoutMillis;
     private final Map<RaftEndpoint, LastMessage> lastMessages = new HashMap<>();
     private int termOfGoneLeader = NO_TERM;
+    private long latestCommitIndex = -1;
+    private int termOfLatestCommit;
 
     private record LastMessage(int term, long atMillis) {}
 
@@ -78,14 +82,24 @@ final class PeerLiveness {
      */
     void refresh() {
         long nowMillis = ports.monotonicMillis().getAsLong();
-        lastMessages.values().removeIf(last -> nowMillis - last.atMillis >= Times.BUSY_REPLICA_MILLIS);
+        long busyMillis = (long) Times.BUSY_REPLICA_MILLIS << Math.min(DOUBLINGS_MAX, countFailedTerms());
+        lastMessages.values().removeIf(last -> nowMillis - last.atMillis >= busyMillis);
         lastMessages.forEach((peer, last) -> {
-            long overdueMillis = nowMillis - last.atMillis - (Times.BUSY_REPLICA_MILLIS - timeoutMillis);
+            long overdueMillis = nowMillis - last.atMillis - (busyMillis - timeoutMillis);
             long silentMillis = Math.max(overdueMillis, ports.transport().silentMillis((ReplicaEndpoint) peer));
             if (silentMillis < timeoutMillis && last.term == raft.term()) {
                 executor.runBackdated(silentMillis, () -> markHeard(peer));
             }
         });
+    }
+
+    /** Notes the latest commit, and counts the terms between it and the present one. */
+    private int countFailedTerms() {
+        if (raft.commitIndex() != latestCommitIndex) {
+            latestCommitIndex = raft.commitIndex();
+            termOfLatestCommit = raft.term();
+        }
+        return Math.max(0, raft.term() - termOfLatestCommit - 1);
     }
 
     /**

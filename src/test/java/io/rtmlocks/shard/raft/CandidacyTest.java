@@ -29,7 +29,7 @@ class CandidacyTest {
     }
 
     private boolean grantsVote(ReplicaEndpoint candidate, int term) {
-        replica.receive(voteRequest(candidate, term));
+        replica.receive(voteRequest(candidate, term, 0));
         return replica.sent().stream().anyMatch(each -> each instanceof VoteResponse vote && vote.isGranted());
     }
 
@@ -69,6 +69,15 @@ class CandidacyTest {
         replica.runFor(300);
 
         assertThat(replica.log().term()).isEqualTo(2);
+    }
+
+    @Test
+    void splitVoteWithALaterLog_replicaWithdrawsWhateverTheName() {
+        becomeCandidate();
+
+        replica.receive(voteRequest(B, 1, 1));
+
+        assertThat(termAfterPreVoteIn(700)).isEqualTo(1);
     }
 
     @Test

@@ -117,12 +117,17 @@ final class RaftMessages {
     }
 
     static RaftMessage voteRequest(ReplicaEndpoint candidate, int term) {
+        return voteRequest(candidate, term, 1);
+    }
+
+    /** @param entries how long the candidate's log is. All entries are of the first term */
+    static RaftMessage voteRequest(ReplicaEndpoint candidate, int term, int entries) {
         return MODEL.createVoteRequestBuilder()
                 .setGroupId(0)
                 .setSender(candidate)
                 .setTerm(term)
-                .setLastLogTerm(1)
-                .setLastLogIndex(1)
+                .setLastLogTerm(Math.min(1, entries))
+                .setLastLogIndex(entries)
                 .setSticky(false)
                 .build();
     }

@@ -7,8 +7,12 @@ import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.runtime.Latencies;
+import io.rtmlocks.sim.runtime.SimulatedProcess;
+import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shard elects a leader and commits entries while its disks, links and processors stay slow. */
 class SlowGroupSimulationTest {
@@ -20,17 +24,25 @@ class SlowGroupSimulationTest {
 
     @Test
     void eachPartHasItsOwnSpeed_shardMakesProgress() {
-        SEEDS.forEach(seed -> {
-            SplittableRandom random = new SplittableRandom(seed);
-            GroupSimulation group = started(random);
-            checkProgress(
-                    group,
-                    random,
-                    Latencies.drawAny(
-                            random,
-                            group.network(),
-                            group.nodes().stream().map(GroupNode::process).toList()));
-        });
+        SEEDS.forEach(SlowGroupSimulationTest::checkProgressAtAnySpeed);
+    }
+
+    /**
+     * In the first two runs, a new leader's slow processor spaces its requests further apart than its follower usually waits. In the third,
+     * the candidate with the lower name has the older log, and cannot win.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {1254057450, 1254057425, 804439435})
+    void rareSpeeds_shardMakesProgress(long seed) {
+        checkProgressAtAnySpeed(seed);
+    }
+
+    private static void checkProgressAtAnySpeed(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        GroupSimulation group = started(random);
+        List<SimulatedProcess> processes =
+                group.nodes().stream().map(GroupNode::process).toList();
+        checkProgress(group, random, Latencies.drawAny(random, group.network(), processes));
     }
 
     @Test
