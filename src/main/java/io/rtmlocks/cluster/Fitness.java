@@ -6,9 +6,9 @@ import io.rtmlocks.lock.version.Since;
 /** How far the shards can rely on a node. The constants are ordered from best to worst. */
 @Since(20)
 public enum Fitness {
-    /** Only such a node is offered shards for balance, and counts when another node wants to stop. */
+    /** Only such a node is offered shards for balance. */
     FAST,
-    /** Its disk is slow. It takes over only from an unfit leader. */
+    /** Its disk is slow. It takes over only from an unfit leader, and counts only when another slow node wants to stop. */
     SLOW,
     /** It drains or is being removed, or its disk is full or hangs. */
     UNFIT

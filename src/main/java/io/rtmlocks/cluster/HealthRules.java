@@ -41,12 +41,15 @@ final class HealthRules {
     }
 
     /**
-     * Why the cluster cannot do without this node; empty if it can.
+     * Why the cluster cannot do without this node; empty if it can. Slow nodes count only if this one is slow too, so that a cluster whose
+     * disks are all slow can still be restarted.
      *
-     * @param hasSyncedFast a further condition for another node to count
+     * @param hasSyncedFast a further condition for another node to count, unless this one is slow
      */
     String stopProblem(Predicate<String> hasSyncedFast) {
-        Predicate<String> counts = node -> map.fitnessOf(node) == Fitness.FAST && hasSyncedFast.test(node);
+        Predicate<String> counts = map.fitnessOf(self) == Fitness.SLOW
+                ? node -> map.fitnessOf(node) != Fitness.UNFIT
+                : node -> map.fitnessOf(node) == Fitness.FAST && hasSyncedFast.test(node);
         List<String> discounted = byNode.keySet().stream()
                 .filter(node -> !node.equals(self) && !counts.test(node))
                 .sorted()

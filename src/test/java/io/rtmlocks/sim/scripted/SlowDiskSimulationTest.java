@@ -223,4 +223,39 @@ class SlowDiskSimulationTest {
             }
         });
     }
+
+    @Test
+    void allDisksAreALittleSlow_aRollingRestartProceeds() {
+        Service service = new Service(new SplittableRandom(0));
+        service.slowDown(260, 0, 1, 2);
+        service.workFor(60_000);
+        List<Integer> stoppable = service.stoppable();
+
+        service.cluster.drain(1);
+        service.cluster.stop(1);
+        service.workFor(20_000);
+
+        assertThat(service.losses).isEmpty();
+        assertThat(stoppable).as("the nodes that may stop").contains(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"800", "3000", "3600000"})
+    void slowNodeRestarts_itIsOfferedNoShard(int syncMillis) {
+        Service service = new Service(new SplittableRandom(0));
+        service.slowDown(syncMillis, 0);
+        service.workFor(40_000);
+        service.cluster.drain(0);
+        service.cluster.stop(0);
+        service.cluster.launch(0);
+        service.slowDown(syncMillis, 0);
+        List<String> leaders = new ArrayList<>();
+        for (int i = 0; i < 80; i++) {
+            service.workFor(500);
+            leaders.addAll(service.leaders());
+        }
+
+        assertThat(leaders).doesNotContain("n0");
+        assertThat(service.losses).isEmpty();
+    }
 }
