@@ -44,12 +44,14 @@ final class HealthRules {
      * Why the cluster cannot do without this node; empty if it can. Slow nodes count only if this one is slow too, so that a cluster whose
      * disks are all slow can still be restarted.
      *
-     * @param hasSyncedFast a further condition for another node to count, unless this one is slow
+     * @param hasSyncedFast a further condition for a fast node to count
      */
     String stopProblem(Predicate<String> hasSyncedFast) {
-        Predicate<String> counts = map.fitnessOf(self) == Fitness.SLOW
-                ? node -> map.fitnessOf(node) != Fitness.UNFIT
-                : node -> map.fitnessOf(node) == Fitness.FAST && hasSyncedFast.test(node);
+        Predicate<String> counts = node -> switch (map.fitnessOf(node)) {
+            case FAST -> hasSyncedFast.test(node);
+            case SLOW -> map.fitnessOf(self) == Fitness.SLOW;
+            case UNFIT -> false;
+        };
         List<String> discounted = byNode.keySet().stream()
                 .filter(node -> !node.equals(self) && !counts.test(node))
                 .sorted()

@@ -258,4 +258,23 @@ class SlowDiskSimulationTest {
         assertThat(leaders).doesNotContain("n0");
         assertThat(service.losses).isEmpty();
     }
+
+    @ParameterizedTest
+    @CsvSource({"3600000, 0", "5000, 30000"})
+    void oneDiskIsALittleSlow_andAnotherMuchSlower_aStoppableNodeCostsNoLock(int syncMillis, int afterMillis) {
+        Service service = new Service(new SplittableRandom(0));
+        service.slowDown(300, 0);
+        service.workFor(20_000);
+        service.slowDown(syncMillis, 1);
+        service.workFor(afterMillis);
+        assertThat(service.losses).as("before the stop").isEmpty();
+
+        if (service.isStoppable(0)) {
+            service.cluster.drain(0);
+            service.cluster.stop(0);
+        }
+        service.workFor(40_000);
+
+        assertThat(service.losses).isEmpty();
+    }
 }
