@@ -146,7 +146,7 @@ scripted("slowButHealthyLogin_doesNotCheckForBlockedWebSockets", async (world) =
   assert.equal(probes, 1);
 });
 
-for (const lasting of [{ keepSeconds: 60 }, { minHoldSeconds: 60 }, { takeOver: {} }]) {
+for (const lasting of [{ keepSeconds: 60 }, { minHoldSeconds: 60 }, { takeOver: {} }, { ttl: 60 }]) {
   scripted(`acquireWith_${Object.keys(lasting)}_andLaterRequests_waitForTheLogin`, async (world) => {
     const rtm = (await world.page()).client();
     rtm.subscribe("c");
@@ -231,7 +231,7 @@ lostReply("ofAPageWhoseStoredSessionIsOver", async ({ time, service, page, optio
 
 scenario("longTtl_ticketIsReusedOnlyForSomeSeconds", async ({ time, user, expect }) => {
   const handle = editor(await user("alice"), { ...DOC, ttl: 60 });
-  await expect([3], isEditable(handle));
+  await expect([4], isEditable(handle));
   await time.advance(6000);
   let ticket;
   handle.state.grant.ticket().then((given) => (ticket = given));

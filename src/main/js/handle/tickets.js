@@ -29,10 +29,10 @@ const REUSED_MS_MAX = 6000;
 /** An edit renews the ticket this long before its reuse ends. It is also the shortest time between two renewals. */
 const RENEWAL_MS = 2000;
 
-/** @param {string} ticket */
+/** `iat` is rounded down, so up to a second of the stated lifetime is over when the ticket is issued. @param {string} ticket */
 function lifetimeMsOf(ticket) {
   const { iat = 0, exp = 0 } = claimsOfTicket(ticket);
-  return 1000 * (exp - iat);
+  return 1000 * (exp - iat - 1);
 }
 
 /**

@@ -146,7 +146,7 @@ export function createInheritedLocks({ requests, releaseUnclaimed }) {
     inherit(reply, isReload) {
       const { held = [], waiting = [] } = reply;
       clear();
-      const timer = add(held, waiting, isReload ? RELOAD_CLAIM_MS : VISIT_CLAIM_MS);
+      const timer = add(held, waiting.filter(({ requestId }) => !requests.get(requestId)), isReload ? RELOAD_CLAIM_MS : VISIT_CLAIM_MS);
       if (!isReload) return;
       for (const [name, list] of Object.entries({ held, waiting }))
         Object.defineProperty(reply, name, { get: () => (clearTimeout(timer), list), enumerable: true });

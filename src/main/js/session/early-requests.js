@@ -2,16 +2,24 @@
 /**
  * Sends a client's first requests right behind its login, which saves a round trip.
  *
- * If the reply is lost, the next login resumes the session with the same session key, and the requests are resent as usual. But the client
- * may fail to log in at all, and an older node ignores the key. A request therefore leaves early only if its effects end with the session.
- * Any other request waits for the reply, and so do all later ones, to keep their order.
+ * If the reply is lost, the next login resumes the session with the same session key. But the client may fail to log in at all, and an
+ * older node ignores the key. A request therefore leaves early only if its effects end with the session. Any other request waits for the
+ * reply, and so do all later ones, to keep their order.
+ *
+ * For the same reasons, a client that gives up on the reply leaves the session as a page does before a reload. Like the reloaded page, it
+ * then asks again with new ids, because the service may have released a lock and still remember the reply that granted it.
  * @format
  */
 /** @import { Request, Requests } from "../transport/requests.js" */
 
+/** A session that nobody resumes keeps its locks for their ttl, if the node does not hear that the client has left. */
+const TTL_SECONDS_MAX = 10;
+
 /** @param {Request} request */
 const endsWithSession = ({ op, fields }) =>
-  op === "acquireLock" ? !(fields.takeOver || fields.keepSeconds || fields.minHoldSeconds) : /^(get|subscribe)/.test(op);
+  op === "acquireLock"
+    ? !(fields.takeOver || fields.keepSeconds || fields.minHoldSeconds || Object(fields).ttl > TTL_SECONDS_MAX)
+    : /^(get|subscribe)/.test(op);
 
 /** @param {() => Requests} requests */
 export function createEarlyRequests(requests) {
@@ -19,6 +27,8 @@ export function createEarlyRequests(requests) {
   const sent = [];
 
   return {
+    hasAcquire: () => sent.some(({ op }) => op === "acquireLock"),
+
     /** @param {(text: string) => boolean} send */
     send(send) {
       for (const request of requests().all()) {

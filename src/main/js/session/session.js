@@ -101,7 +101,7 @@ export function createSession(options, emit) {
   };
   /** @type {ReturnType<typeof createEarlyRequests>} */
   const early = createEarlyRequests(() => requests);
-  const loginHooks = { prepareLogin, loginFrame, onLoginSent, onLogin, onLoginRefused: early.onRefused };
+  const loginHooks = { prepareLogin, loginFrame, onLoginSent, onLogin, onLoginRefused: early.onRefused, mayOrphanLocks };
   const connection = createConnection(options, { ...loginHooks, token, isUrgent, stakes, isLoginPartial, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
@@ -208,9 +208,21 @@ export function createSession(options, emit) {
     if (!loginReply && !isBack && storedSession.canResume() && !storedSession.mayInheritWaits()) early.send(send);
   }
 
+  /** @returns {boolean} */
+  function mayOrphanLocks() {
+    return !storedSession.resumeToken() && early.hasAcquire();
+  }
+
+  /** Gives new ids to the requests from behind an earlier, unanswered login, and to those after them. @param {Request[]} unanswered */
+  const askAnew = (unanswered) => {
+    if (!unanswered.some(({ sends }) => sends)) return;
+    for (const request of unanswered) if (!request.isAbandoned && !request.mustArrive) requests.renumber(request, storedSession.nextId());
+  };
+
   /** @param {WireLoginReply} reply @param {number} sentAt */
   function onLogin(reply, sentAt) {
     const unanswered = early.onLogin();
+    if (!loginReply) askAnew(unanswered);
     token.onLogin();
     proofs.onLogin(sentAt);
     storedSession.keep(reply.resumeToken);
@@ -231,9 +243,9 @@ export function createSession(options, emit) {
     const isNewPage = !loginReply || isBack;
     reply.held?.forEach(ownTokens.add);
     grants.onResume(reply, sentAt, isNewPage);
+    if (isBack) requests.onNewSession(storedSession.nextId);
     if (isNewPage) inherited.inherit(reply, storedSession.isSamePage());
     else inherited.onResume(reply, (lock) => claims.machine.tokenOf(lock) === lock.fencingToken);
-    if (isBack) requests.onNewSession(storedSession.nextId);
     requests.all().forEach(inheritWait);
     // Report the grants that ended when the page was hidden. If the service has kept their locks, the app can acquire them again.
     for (const lock of lostWhileHidden.splice(0)) tell({ event: "session", type: "LOCK_LOST", cause: "PAGE_HIDDEN", ...lock });
@@ -295,8 +307,8 @@ export function createSession(options, emit) {
         requests.abandon(request, error && !(request.sends && loginReply) ? error : reason, isSessionOver);
     }
     if (connection.isOff()) {
-      // The session key stays, so that a later login can give up what the requests behind an unanswered one have acquired.
-      if (!storedSession.resumeToken()) clear();
+      // An acquire behind an unanswered login may have been granted. The session then stays stored, for a later login or the next page.
+      if (!storedSession.resumeToken() && !requests.all().some(({ sends }) => sends)) clear();
       endLoginWait()?.reject(error ?? refusal("login", currentState === "FAILED" ? FAILED : UNAVAILABLE, reason));
     }
     if (previousState === "CONNECTED" && !isEnded) subscriptions.onDisconnect();

@@ -205,7 +205,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
      */
     nextLogin(isFirst) {
       // Node 18 and React Native have no secure random numbers in the global scope.
-      if (isFirst && typeof crypto !== "undefined") sessionKey ??= randomId();
+      if (isFirst) sessionKey ??= tryTo(randomId);
       attempts = Math.min(attempts + 1, ATTEMPTS_MAX);
       save();
       return { resumeToken, sessionKey, attempt: attempts };
@@ -259,6 +259,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
     /** Deletes the stored session so that nobody adopts it, because it has ended or belongs to another page. */
     remove() {
       tryTo(() => storage?.removeItem(slot));
+      ticket = undefined;
       leaveSlot();
     },
 

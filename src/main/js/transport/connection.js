@@ -18,7 +18,7 @@
  * | any                     | `close`                                                  | IDLE or FAILED                    |
  *
  * A proxy can close with 1000 or 1001, so only `PAGE_LEFT` tells the service that the client has left. A client that intends to reconnect
- * closes with `COMES_BACK`.
+ * closes with `COMES_BACK`, unless that could orphan a lock (early-requests.js).
  * @format
  */
 import { latestJump, now, startTimer } from "../base/clock.js";
@@ -57,6 +57,7 @@ const BACKLOG_MS = 1000;
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
  * @property {import("./failover.js").Stakes} stakes
  * @property {() => void} onLoginRefused
+ * @property {() => boolean} mayOrphanLocks whether the socket may have acquired locks for a session that has no resume token yet
  * @property {() => boolean} isLoginPartial whether a shard was down at the latest login
  * @property {(message: Json) => void} onMessage called for each frame after the login reply
  * @property {(current: State, previous: State, reason: string, cause?: Cause) => void} onState
@@ -129,6 +130,9 @@ export function createConnection(options, hooks) {
     }
   };
 
+  const closeSocket = (/** @type {Socket | undefined} */ previous, code = COMES_BACK) =>
+    previous?.close(hooks.mayOrphanLocks() ? PAGE_LEFT : code);
+
   /** @param {State} next @param {string} reason @param {Cause} [cause] */
   const stop = (next, reason, cause, code = COMES_BACK) => {
     const previousSocket = socket;
@@ -137,7 +141,7 @@ export function createConnection(options, hooks) {
     timer = undefined;
     isYielding = false;
     history = afterDisconnect(history, now());
-    previousSocket?.close(code);
+    closeSocket(previousSocket, code);
     closeSpare(code);
     failover.stop();
     setState(next, reason, cause);
@@ -231,7 +235,7 @@ export function createConnection(options, hooks) {
     const [previous, next] = [socket, spare?.socket];
     history = afterDisconnect(history, now());
     [socket, spare] = [next, undefined];
-    previous?.close(COMES_BACK);
+    closeSocket(previous);
     attemptEndsAt = now() + attemptMs;
     limitAttempt();
     setState("DISCONNECTED", reason, cause);

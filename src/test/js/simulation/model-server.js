@@ -17,8 +17,10 @@ class ModelSession extends Session {
   ids = new Map();
   /** When its latest sign of life arrived. */
   activeAt = 0;
-  /** The page that has begun the session, as long as it has had no reply to a login. */
+  /** The `visit` of the page that has begun the session, as long as it has had no reply to a login. */
   unheardBy = undefined;
+  /** The `attempt` of its latest login. A page may have a second client, whose logins repeat none of the first. */
+  loginAttempt = 0;
 
   noteId({ id, op, channel, lockName }) {
     const what = [op, channel, lockName].join();
@@ -37,9 +39,12 @@ class ModelSession extends Session {
   /** An acquire that a page repeats in another session would be blocked by the grant of the first. */
   #checkSameSession({ id }) {
     const { service, connection } = this;
+    const isRepeatOf = ({ unheardBy, loginAttempt }) =>
+      unheardBy && unheardBy === connection.page?.visit && loginAttempt < this.loginAttempt;
+    const isSame = (what) => what === this.ids.get(id);
     for (const other of service.sessions.values())
-      if (other !== this && other.unheardBy && other.unheardBy === connection.page && other.ids.has(id))
-        service.world.broken("aLostLoginReplyOrphansNoLock", `${this.id} repeats the acquire ${id} of ${other.id}`);
+      if (isRepeatOf(other) && [...other.ids.values()].some(isSame))
+        service.world.broken("aLostLoginReplyOrphansNoLock", `${this.id} repeats as ${id} an acquire of ${other.id}`);
   }
 
   onRequest(request) {
@@ -194,8 +199,9 @@ export class ModelServer extends Service {
     if (!connection.session) return;
     connection.session.activeAt = this.now;
     connection.session.noteId(request);
+    connection.session.loginAttempt = request.attempt;
     const isUnheard = losesReply && (connection.session.ids.size === 1 || connection.session.unheardBy);
-    connection.session.unheardBy = isUnheard ? connection.page : undefined;
+    connection.session.unheardBy = isUnheard ? connection.page?.visit : undefined;
     // The first heartbeat may come at any time.
     connection.timer.cancel();
     connection.timer = this.after(this.world.between(0, this.settings["session.heartbeatMs"]), () => this.tick(connection));

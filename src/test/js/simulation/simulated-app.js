@@ -413,6 +413,7 @@ export class App {
   }
 
   logout() {
+    this.page.visit = Symbol("visit");
     return this.call("logout", () => this.rtm.logout()).then(() => this.channels.clear());
   }
 

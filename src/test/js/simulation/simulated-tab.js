@@ -154,6 +154,8 @@ export class Connection {
 
 /** One page in one tab: its clocks, timers, storage, window and network. */
 export class SimulatedPage {
+  /** Identifies this page until its next logout, after which it may begin another session. */
+  visit = Symbol("visit");
   window = new EventTarget();
   connections = new Set();
   reach = "all";

@@ -278,16 +278,18 @@ final class Login implements PendingLogin {
             gateway.presence().onTransferredElsewhere(stale, "");
         }
         ClientSession session = new ClientSession(claims.sessionId(), userId, access);
-        // The move is recorded first. If this login fails, the next one finds the session here, and must still
-        // search for its shards.
-        long rememberedMs = gateway.config().session().rememberedMs();
-        session.shards().onMoved(gateway.timers().monotonicMillis() + rememberedMs);
         gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
         resume(session, claims);
     }
 
     /** @param origin names the gateway from which the session must be fetched; null if the session is already at this gateway */
     private void resume(ClientSession session, @Nullable Claims origin) {
+        // The move is recorded first. If this login fails, the next one finds the session here, and must still
+        // search for its shards. A session key may have been used at another node without this one being told.
+        if (origin != null || isUsingKey()) {
+            long rememberedMs = gateway.config().session().rememberedMs();
+            session.shards().onMoved(gateway.timers().monotonicMillis() + rememberedMs);
+        }
         resumedSession = session;
         session.renewAccess(access);
         session.setOptions(options);
