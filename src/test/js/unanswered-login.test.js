@@ -155,3 +155,30 @@ scenario("cryptoWithoutGetRandomValues_logsIn", async ({ WebSocket, page, outcom
   const result = await outcome(page.client({ WebSocket }).login()).finally(() => Object.defineProperty(globalThis, "crypto", crypto));
   assert.equal(result, "resolved");
 });
+
+/** The first socket opens, but carries nothing. */
+const losingFirstFrames = (service) => {
+  let sockets = 0;
+  return class extends distantSocket(service) {
+    #isCut = sockets++ === 0;
+
+    send(text) {
+      if (!this.#isCut) super.send(text);
+    }
+  };
+};
+
+for (const [what, socketOf] of Object.entries({ frames: losingFirstFrames, replies: losingFirstReplies }))
+  for (const call of ["cancelAcquire", "releaseLock"])
+    scenario(`lost_${what}_${call}BeforeTheSecondLogin_theLockIsNotKept`, async ({ time, service, page, bob, outcome }) => {
+      const isWait = call === "cancelAcquire";
+      if (isWait) await outcome(bob.lock.acquireLock(DOC), 1000);
+      const { lock } = page.client({ url, WebSocket: socketOf(service), connectTimeoutMs: 40_000, requestTimeoutMs: 60_000 });
+      const acquired = lock.acquireLock({ ...DOC, retry: isWait });
+      await outcome(acquired, 1000);
+      const ended = await outcome(lock[call](DOC));
+      if (isWait) await outcome(bob.lock.releaseLock(DOC), 2000);
+      await time.advance(5000);
+
+      assert.equal(await outcome(bob.lock.acquireLock(DOC), 2000), "resolved", `${call}: ${ended}; acquire: ${await outcome(acquired, 1)}`);
+    });
