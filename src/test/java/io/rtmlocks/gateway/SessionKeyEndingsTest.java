@@ -23,7 +23,8 @@ class SessionKeyEndingsTest {
     }
 
     private static JsonObject acquire(TestClient client, int ttl) {
-        return client.lockRequest("acquireLock", "l", "create", true, "ttl", ttl).put("id", 100);
+        return client.lockRequest("acquireLock", "l", "create", true, "ttl", ttl)
+                .put("id", 100);
     }
 
     private void assertKnowsOfTheLoss(TestClient client) {
