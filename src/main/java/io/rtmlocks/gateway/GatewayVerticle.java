@@ -519,8 +519,7 @@ public final class GatewayVerticle extends VerticleBase {
         public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
             bus.shared().onVersionUsed(announcement.version());
             // Ignore a shard whose format is too old. A leader of the previous release announces itself even before it
-            // has
-            // raised the format.
+            // has raised the format.
             if (announcement.version() >= FormatVersion.PREVIOUS) {
                 inStream(announcement.shard(), stream -> {
                     stream.onLeaderAnnouncement(announcement, timers.millis());
