@@ -188,6 +188,10 @@ final class Login implements PendingLogin {
         ClientSession localSession = gateway.sessions().resume(resumeToken, userId, attempt);
         if (localSession != null) {
             isKnown = true;
+            if (isUsingKey()) {
+                // The key may have been used at another node without this one being told.
+                recordMove(localSession);
+            }
             resume(localSession, null);
             return;
         }
@@ -278,18 +282,19 @@ final class Login implements PendingLogin {
             gateway.presence().onTransferredElsewhere(stale, "");
         }
         ClientSession session = new ClientSession(claims.sessionId(), userId, access);
+        recordMove(session);
         gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
         resume(session, claims);
     }
 
+    /** Comes first: if this login fails, the next one finds the session here, and must still search for its shards. */
+    private void recordMove(ClientSession session) {
+        long rememberedMs = gateway.config().session().rememberedMs();
+        session.shards().onMoved(gateway.timers().monotonicMillis() + rememberedMs);
+    }
+
     /** @param origin names the gateway from which the session must be fetched; null if the session is already at this gateway */
     private void resume(ClientSession session, @Nullable Claims origin) {
-        // The move is recorded first. If this login fails, the next one finds the session here, and must still
-        // search for its shards. A session key may have been used at another node without this one being told.
-        if (origin != null || isUsingKey()) {
-            long rememberedMs = gateway.config().session().rememberedMs();
-            session.shards().onMoved(gateway.timers().monotonicMillis() + rememberedMs);
-        }
         resumedSession = session;
         session.renewAccess(access);
         session.setOptions(options);

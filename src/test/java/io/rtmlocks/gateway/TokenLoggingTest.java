@@ -24,6 +24,10 @@ class TokenLoggingTest {
     @AutoClose
     private final CapturedLog log = CapturedLog.ofAll().at(Level.DEBUG);
 
+    /** A node that an earlier test has started from the command line leaves a level on our own loggers. */
+    @AutoClose
+    private final CapturedLog ownLog = CapturedLog.of("io.rtmlocks").at(Level.DEBUG);
+
     @Test
     void loginsAndRenewals_logNoToken() {
         String good = token("alice", 60);
