@@ -10,6 +10,7 @@ import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.support.time.AlignedTimers;
 import io.rtmlocks.support.time.NodeClocks;
+import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Context;
@@ -348,14 +349,17 @@ public final class Cluster extends VerticleBase {
     }
 
     private void syncAndConfirm(Runnable confirm) {
-        syncsFast.get().onSuccess(isFast -> {
-            if (isFast) {
-                context.runOnContext(v -> {
-                    confirm.run();
-                    broadcastReport();
-                });
-            }
-        });
+        syncsFast
+                .get()
+                .onSuccess(isFast -> {
+                    if (isFast) {
+                        context.runOnContext(v -> {
+                            confirm.run();
+                            broadcastReport();
+                        });
+                    }
+                })
+                .onFailure(FailureScope.TASK::report);
     }
 
     private void tick() {

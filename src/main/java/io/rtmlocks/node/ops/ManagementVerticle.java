@@ -228,7 +228,10 @@ public final class ManagementVerticle extends VerticleBase {
     }
 
     private void respondStoppable(HttpServerRequest request) {
-        stopCheck.get().onSuccess(problem -> context.runOnContext(v -> respondStoppable(request, problem)));
+        stopCheck
+                .get()
+                .onSuccess(problem -> context.runOnContext(v -> respondStoppable(request, problem)))
+                .onFailure(FailureScope.TASK::report);
     }
 
     private void respondStoppable(HttpServerRequest request, String problem) {
