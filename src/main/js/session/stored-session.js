@@ -266,6 +266,7 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
     /** Drops the resume token and the session key, so that the next login begins a new session. */
     forget() {
       resumeToken = sessionKey = ticket = undefined;
+      attempts = 0;
     },
   };
 }
