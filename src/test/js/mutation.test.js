@@ -42,6 +42,11 @@ const pingHangs = inClient((RTM) => class extends RTM {
   ping = () => new Promise(() => {});
 });
 
+const discardDoesNothing = inClient((RTM) => {
+  const { lockHandle } = RTM;
+  return Object.assign(RTM, { lockHandle: (...args) => Object.assign(lockHandle(...args), { discard() {} }) });
+});
+
 const timerLeaks = inClient((RTM, { setInterval }) => {
   setInterval(() => {}, 60_000);
   return RTM;
@@ -152,6 +157,7 @@ const MUTATIONS = [
     aRedirectCountsAsStored: [inFetch(async (send) => ({ ...(await send()), redirected: false })), VISIBLE],
     aFailureIsNotShown: [errorsAreHidden, VISIBLE],
     aSaveEndsWithItsPage: [inFetch((send) => send({ keepalive: false })), LAST_SAVE],
+    aDiscardDoesNothing: [discardDoesNothing, "aDiscardLeavesNothing"],
     theLastSaveWaitsForATicket: [leavingIsNotAnnounced, LAST_SAVE],
   }],
   [ReturnSimulation, RETURN_SEEDS, {

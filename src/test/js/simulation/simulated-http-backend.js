@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The routes of `documentAt` with their usual troubles. A record's `text` consists of words that are typed once and never deleted. */
+/** The routes of `documentAt` with their usual troubles. A record's `text` consists of words that are typed only once. */
 
 const TROUBLES = ["down", "unreachable", "slow", "timesOut", "refuses", "invalid", "signedOut", "redirects", "redirectsBack", "caches"];
 
@@ -25,6 +25,8 @@ export class HttpBackend {
   stored = new Set();
   /** The words of all saves that have left the browser. */
   sent = new Set();
+  /** The words that their author has cancelled, and whether a save with them had already begun. */
+  #cancelled = new Map();
   #rows = new Map();
   #words = 0;
 
@@ -60,9 +62,16 @@ export class HttpBackend {
     this.#write(row, { ...row.record, text: `${row.record.text} ${this.newWord()}` }, "an import");
   }
 
+  /** A save that has begun may still store a cancelled word, and the next one may remove it again. */
+  cancel(word, isBeingSaved) {
+    this.#cancelled.set(word, isBeingSaved || this.sent.has(word));
+  }
+
   #write(row, record, source) {
     const words = wordsOf(record);
-    const erased = wordsOf(row.record).filter((word) => !words.includes(word));
+    const revived = words.filter((word) => this.#cancelled.get(word) === false);
+    if (revived.length) this.world.broken("noCancelledTextIsSaved", `${source} stores ${revived}`);
+    const erased = wordsOf(row.record).filter((word) => !words.includes(word) && !this.#cancelled.has(word));
     if (erased.length) this.world.broken("noStoredTextIsOverwritten", `${source} erases ${erased}`);
     for (const word of words) this.stored.add(word);
     row.record = this.normalize(record, this.world.now);

@@ -17,7 +17,9 @@ const HEALING_MS = 3 * 60_000;
 const DUE_MS = 40_000;
 const DOCUMENTS = ["budget", "minutes"];
 const NETWORK_TROUBLES = ["cut", "hang", "stall", "goodbye", "refuse"];
-const RARE_STEPS = ["open", "open", "closeEditor", "reload", "closeTab", "visit", "signOut", "takeOver", "retry", "settleDraft"];
+const RARE_STEPS = [
+  "open", "open", "closeEditor", "reload", "closeTab", "visit", "signOut", "takeOver", "retry", "settleDraft", "shortenDraft", "cancel",
+];
 
 /** The words of each value, because the same values are checked before every event. */
 const wordSets = new WeakMap();
@@ -29,6 +31,8 @@ class Editor {
   running;
   /** The latest grant under which a request has succeeded, so that the handle has had a ticket. */
   ticketGrant;
+  /** The words typed or restored here that no successful save or load has carried. They may be stored all the same. */
+  unconfirmed = new Set();
 
   constructor(tab, id) {
     const { world, page, rtm } = tab;
@@ -40,6 +44,8 @@ class Editor {
       const running = (this.running = { words: wordsOf(data?.value) });
       const result = await call(grant, data).finally(() => this.running === running && (this.running = undefined));
       this.ticketGrant = grant;
+      const carried = result === "conflict" ? [] : wordsOf((data ?? result).value);
+      for (const word of carried) if (world.http.stored.has(word)) this.unconfirmed.delete(word);
       return result;
     };
     let hasLostLock = false;
@@ -92,11 +98,17 @@ class Tab {
     });
   }
 
+  #noteTyped(word) {
+    const { world, editor } = this;
+    this.unsaved.push({ word, editor, at: world.now });
+    editor.unconfirmed.add(word);
+  }
+
   type() {
     const { world, editor } = this;
     if (!editor?.handle.state.editable) return;
     const [word, { value }] = [world.http.newWord(), editor.handle.state];
-    this.unsaved.push({ word, editor, at: world.now });
+    this.#noteTyped(word);
     editor.handle.edit({ ...value, text: `${value.text} ${word} ` });
     if (!editor.autosave && world.chance(0.2)) editor.handle.save();
   }
@@ -126,10 +138,36 @@ class Tab {
     const fields = fieldsOf(draft, value);
     const restored = editable && fields.every(({ canRestore }) => canRestore) && withFields(value, fields);
     const words = wordsOf(draft.value);
-    const entries = restored ? words.map((word) => ({ word, editor: this.editor, at: this.world.now })) : [];
-    this.unsaved = [...this.unsaved.filter(({ word }) => !words.includes(word)), ...entries];
-    if (restored) this.editor.handle.edit(restored);
+    this.unsaved = this.unsaved.filter(({ word }) => !words.includes(word));
+    if (restored) {
+      for (const word of words) if (!wordsOf(value).includes(word)) this.#noteTyped(word);
+      this.editor.handle.replace(restored);
+    }
     draft.discard();
+  }
+
+  /** Drops the last word of a draft, and keeps the others. */
+  shortenDraft() {
+    const [draft] = this.editor?.handle.state.drafts ?? [];
+    const words = wordsOf(draft?.value);
+    const last = words.pop();
+    if (!last || wordsOf(draft.base).includes(last)) return;
+    this.unsaved = this.unsaved.filter(({ word }) => word !== last);
+    draft.update({ ...draft.value, text: words.join(" ") });
+  }
+
+  /** The Cancel button. It drops the document's drafts, and the words that the backend has not confirmed to this editor. */
+  cancel() {
+    const { world, editor } = this;
+    if (!editor) return;
+    const listed = this.page.RTM.unsavedEdits().find(({ lock }) => lock.lockName === editor.id);
+    const drafted = listed?.drafts.flatMap(({ value }) => wordsOf(value)) ?? [];
+    for (const word of editor.unconfirmed) world.http.cancel(word, !!editor.running?.words.includes(word));
+    editor.unconfirmed.clear();
+    this.unsaved = this.unsaved.filter((entry) => entry.editor !== editor && !drafted.includes(entry.word));
+    editor.handle.discard();
+    const { unsaved, drafts } = editor.handle.state;
+    if (unsaved || drafts.length) world.broken("aDiscardLeavesNothing", `${editor.name} of ${this.page.name}`);
   }
 
   /** Some apps ask first, and their user stays if anything is unsaved. Others just log out. */
