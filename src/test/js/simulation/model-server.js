@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import { Owner } from "../../../main/js/testing/owner.js";
 import { GatewayRefusal } from "../../../main/js/testing/requests.js";
 import { BROKEN, RETURN_MS, Service } from "../../../main/js/testing/service.js";
 import { Session } from "../../../main/js/testing/session.js";
@@ -83,10 +84,10 @@ class ModelSession extends Session {
     super.sendLoss(frame);
   }
 
-  /** The ttl may run from the latest sign of life; the time to return runs from now. */
+  /** A grant's ttl may run from the latest sign of life. That of a wait, and the time to return, run from now. */
   expiryMs(lease) {
     const { world, now } = this.service;
-    const silentMs = !lease.isUnsubscribed && world.chance(0.5) ? now - this.activeAt : 0;
+    const silentMs = !lease.isUnsubscribed && world.chance(0.5) && lease instanceof Owner ? now - this.activeAt : 0;
     const laterMs = world.chance(0.5) ? 0 : world.between(0, LATER_MS);
     return Math.max(0, this.keptUntil - now, super.expiryMs(lease) - silentMs) + laterMs;
   }
