@@ -76,6 +76,23 @@ for (const [name, normalize, write, isOwn] of [
   }));
 }
 
+test("unansweredSave_isRecognized_afterALoadHasShownTheStampOfAnEarlierSave", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open();
+  backend.normalize = (value) => ({ ...value, at: Date.now() });
+  handle.edit({ ...FIRST, body: "one", at: 0 });
+  await handle.save();
+  backend.PUT = () => answer(409, "closed");
+  handle.edit({ ...handle.state.value, body: "one two" });
+  await handle.save();
+  backend.PUT = (serve) => (serve(), answer(504));
+  await advance(100);
+  await handle.save();
+  backend.PUT = undefined;
+  await advance(10_000);
+  const { drafts, unsaved, error } = handle.state;
+  assert.deepEqual([backend.value.body, drafts, unsaved, error], ["one two", [], false, undefined]);
+}));
+
 for (const [name, fail] of Object.entries({ 502: () => answer(502), network: () => Promise.reject(new TypeError("Failed to fetch")) })) {
   for (const [outageMs, isBridged] of [[25_000, true], [40_000, false]]) {
     test(`lastSave_isRetriedFor30Seconds: ${name}, ${outageMs} ms`, withBackend(async ({ advance, backend, open, sdk, ownerNow }) => {
