@@ -41,7 +41,7 @@ class ModelSession extends Session {
   #checkSameSession({ id }) {
     const { service, connection } = this;
     const isRepeatOf = ({ unheardBy, loginAttempt }) =>
-      unheardBy && unheardBy === connection.page?.visit && loginAttempt < this.loginAttempt;
+      unheardBy && unheardBy === connection.visit && loginAttempt < this.loginAttempt;
     const isSame = (what) => what === this.ids.get(id);
     for (const other of service.sessions.values())
       if (isRepeatOf(other) && [...other.ids.values()].some(isSame))
@@ -202,7 +202,7 @@ export class ModelServer extends Service {
     connection.session.noteId(request);
     connection.session.loginAttempt = request.attempt;
     const isUnheard = losesReply && (connection.session.ids.size === 1 || connection.session.unheardBy);
-    connection.session.unheardBy = isUnheard ? connection.page?.visit : undefined;
+    connection.session.unheardBy = isUnheard ? connection.visit : undefined;
     // The first heartbeat may come at any time.
     connection.timer.cancel();
     connection.timer = this.after(this.world.between(0, this.settings["session.heartbeatMs"]), () => this.tick(connection));

@@ -104,7 +104,7 @@ class HttpConnection {
   #isGone = false;
 
   constructor(page, node, connectionId) {
-    Object.assign(this, { page, world: page.world, node, connectionId });
+    Object.assign(this, { page, visit: page.visit, world: page.world, node, connectionId });
     page.connections.add(this);
     if (node.isOpen) this.world.server.accept(this);
     else this.endFromServer(1001);

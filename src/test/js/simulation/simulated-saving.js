@@ -174,6 +174,7 @@ class Tab {
   async signOut() {
     const { page, rtm } = this;
     if (this.world.chance(0.5) && (await page.RTM.saveEdits()).length) return;
+    page.visit = Symbol("visit");
     await rtm.logout();
     if (!page.RTM.unsavedEdits().length) page.RTM.clearDrafts();
     this.world.after(1000, () => page.run(() => rtm.login().catch(() => {})));

@@ -39,6 +39,7 @@ export class Connection {
     this.page = page;
     this.world = world;
     this.node = world.nodeAt(url);
+    this.visit = page.visit;
     page.connections.add(this);
     page.note("connects");
     const { isOpen } = this.node;
