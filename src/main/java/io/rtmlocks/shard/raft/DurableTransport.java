@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * that the replica still knows after a power cut what it has promised.
  *
  * <p>A follower that waits for a slow disk would look dead, and its leader would step down. It therefore repeats its previous response
- * meanwhile. That promises nothing new: to Raft, it is a message that the network has duplicated.
+ * meanwhile. That promises nothing new: to Raft, it is a message that the network has duplicated. Likewise, a leader with a slow event loop
+ * {@linkplain #repeatOverdueRequests repeats its requests} in time.
  *
  * <p>MicroRaft tells each follower of each commit in a request of its own, which doubles the messages of an entry. Here the commit index
  * travels with the next entry or heartbeat. It does no harm that followers learn of commits later: only the leader replies to clients, and
@@ -54,6 +55,9 @@ final class DurableTransport implements Transport {
 
     /** The followers that were sent entries recently, and when. */
     private final Map<RaftEndpoint, Long> entriesSentMillis = new HashMap<>();
+
+    /** When each follower was last sent a request, if that was recently. */
+    private final Map<RaftEndpoint, Long> requestSentMillis = new HashMap<>();
 
     private @Nullable SentResponse lastResponse;
 
@@ -92,6 +96,9 @@ final class DurableTransport implements Transport {
                 && (spare.get().holdsBack(target, request) || canOmit(target, request))) {
             return;
         }
+        if (isReplication) {
+            requestSentMillis.put(target, monotonicMillis.getAsLong());
+        }
         byte[] bytes = RaftMessageCodec.encode(withCommitIndex(message), transport.version());
         Runnable send = () -> transport.send((ReplicaEndpoint) target, bytes);
         if (message instanceof AppendEntriesSuccessResponse || message instanceof AppendEntriesFailureResponse) {
@@ -115,6 +122,23 @@ final class DurableTransport implements Transport {
                 last.send.run();
             }
         }
+    }
+
+    /**
+     * Call it periodically. After a request without a response, MicroRaft sends nothing until a chain of up to eight short timers has run.
+     * Each of them takes at least one turn of the event loop, so with slow turns, the leader and its follower would give each other up.
+     */
+    void repeatOverdueRequests() {
+        long overdueMillis = monotonicMillis.getAsLong() - REPEAT_AFTER_MILLIS;
+        new HashMap<>(requestSentMillis).forEach((target, sentMillis) -> {
+            if (sentMillis <= overdueMillis) {
+                requestSentMillis.remove(target);
+                RaftInternals.Follower follower = raft.get().follower(target);
+                if (follower != null) {
+                    follower.sendEntriesWithoutBackoff();
+                }
+            }
+        });
     }
 
     /**

@@ -117,11 +117,16 @@ public final class ReplicatedLog {
         this.storage = storage;
         this.stateMachine = stateMachine;
         this.host = host;
+        DurableTransport transport =
+                new DurableTransport(ports, this::raft, this::spare, this::whenDurable, this::mayServe);
         this.executor = new ScaledExecutor(
                 ports.executor(),
                 settings.timeScale(),
                 this::flush,
-                () -> liveness().refresh(),
+                () -> {
+                    liveness().refresh();
+                    transport.repeatOverdueRequests();
+                },
                 (nextTerm, timeoutMillis) -> candidacy().onCandidate(nextTerm, timeoutMillis),
                 this::halt);
         RaftStateStore store = storage == null ? null : new RaftStateStore(storage);
@@ -130,7 +135,7 @@ public final class ReplicatedLog {
         this.raft = new RaftInternals(settings.nodeBuilder(self, initialMembers, store, restored)
                 .setGroupId(shard)
                 .setExecutor(executor)
-                .setTransport(new DurableTransport(ports, this::raft, this::spare, this::whenDurable, this::mayServe))
+                .setTransport(transport)
                 .setStateMachine(entries)
                 .setRaftNodeReportListener(report -> executor.runOrHalt(() -> onReport(report)))
                 .setRandom(ports.random())
