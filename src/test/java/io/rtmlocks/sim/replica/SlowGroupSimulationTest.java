@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.sim.Simulation;
 import io.rtmlocks.sim.runtime.Latencies;
 import io.rtmlocks.sim.runtime.SimulatedProcess;
@@ -22,27 +23,30 @@ class SlowGroupSimulationTest {
     /** How many of the slowest steps an election and a commit may take. */
     private static final int SLOW_STEPS_MAX = 30;
 
+    /** Just below the limit that consensus.md explains: two turns of an event loop must be shorter than a replica may be busy. */
+    private static final int TURN_MILLIS_MAX = Times.BUSY_REPLICA_MILLIS / 2 - 10;
+
     @Test
     void eachPartHasItsOwnSpeed_shardMakesProgress() {
-        SEEDS.forEach(SlowGroupSimulationTest::checkProgressAtAnySpeed);
+        SEEDS.forEach(seed -> checkProgressAtAnySpeed(seed, TURN_MILLIS_MAX));
     }
 
     /**
      * In the first two runs, a new leader's slow processor spaces its requests further apart than its follower usually waits. In the third,
-     * the candidate with the lower name has the older log, and cannot win.
+     * the candidate with the lower name has the older log, and cannot win. In the others, slow turns delay the repeat of a request.
      */
     @ParameterizedTest
-    @ValueSource(longs = {1254057450, 1254057425, 804439435})
+    @ValueSource(longs = {1254057450, 1254057425, 804439435, 1147971670, 1147971702, 1147972379, 1147972411})
     void rareSpeeds_shardMakesProgress(long seed) {
-        checkProgressAtAnySpeed(seed);
+        checkProgressAtAnySpeed(seed, 2_000);
     }
 
-    private static void checkProgressAtAnySpeed(long seed) {
+    private static void checkProgressAtAnySpeed(long seed, int turnMillisMax) {
         SplittableRandom random = new SplittableRandom(seed);
         GroupSimulation group = started(random);
         List<SimulatedProcess> processes =
                 group.nodes().stream().map(GroupNode::process).toList();
-        checkProgress(group, random, Latencies.drawAny(random, group.network(), processes));
+        checkProgress(group, random, Latencies.drawAny(random, group.network(), processes, turnMillisMax));
     }
 
     @Test

@@ -17,7 +17,6 @@ public final class Latencies {
 
     private static final int SLOWEST_DISK_MILLIS = 8_000;
     private static final int SLOWEST_LINK_MILLIS = 2_000;
-    private static final int SLOWEST_TURN_MILLIS = 2_000;
 
     private Latencies() {}
 
@@ -29,9 +28,11 @@ public final class Latencies {
     /**
      * Draws a speed for each disk, each processor, and each direction of each link. A cluster must still make progress, if slowly.
      *
+     * @param turnMillisMax the longest time that a turn of an event loop may take
      * @return the longest of the times
      */
-    public static int drawAny(SplittableRandom random, Network network, List<SimulatedProcess> processes) {
+    public static int drawAny(
+            SplittableRandom random, Network network, List<SimulatedProcess> processes, int turnMillisMax) {
         IntSummaryStatistics drawn = new IntSummaryStatistics();
         IntUnaryOperator draw = millisMax -> {
             int millis = anyMillis(random, millisMax);
@@ -40,7 +41,7 @@ public final class Latencies {
         };
         for (SimulatedProcess process : processes) {
             process.setDiskLatency(draw.applyAsInt(SLOWEST_DISK_MILLIS));
-            process.slowDown(draw.applyAsInt(SLOWEST_TURN_MILLIS));
+            process.slowDown(draw.applyAsInt(turnMillisMax));
             processes.stream()
                     .filter(other -> other != process)
                     .forEach(other ->
