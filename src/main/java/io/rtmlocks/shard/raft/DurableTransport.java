@@ -56,7 +56,7 @@ final class DurableTransport implements Transport {
     /** The followers that were sent entries recently, and when. */
     private final Map<RaftEndpoint, Long> entriesSentMillis = new HashMap<>();
 
-    /** When each follower was last sent a request, if that was recently. */
+    /** When each follower was last sent an append request, if that was recently. */
     private final Map<RaftEndpoint, Long> requestSentMillis = new HashMap<>();
 
     private @Nullable SentResponse lastResponse;
@@ -96,8 +96,12 @@ final class DurableTransport implements Transport {
                 && (spare.get().holdsBack(target, request) || canOmit(target, request))) {
             return;
         }
-        if (isReplication) {
+        if (message instanceof AppendEntriesRequest) {
             requestSentMillis.put(target, monotonicMillis.getAsLong());
+        } else if (message instanceof InstallSnapshotRequest) {
+            // MicroRaft ignores the response to all but the latest of these, so an early repeat could stall the
+            // transfer for good.
+            requestSentMillis.remove(target);
         }
         byte[] bytes = RaftMessageCodec.encode(withCommitIndex(message), transport.version());
         Runnable send = () -> transport.send((ReplicaEndpoint) target, bytes);

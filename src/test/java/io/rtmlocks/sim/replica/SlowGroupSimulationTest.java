@@ -60,6 +60,29 @@ class SlowGroupSimulationTest {
         });
     }
 
+    @Test
+    void slowTurns_laggingFollowerGetsItsSnapshot() {
+        GroupSimulation group = new GroupSimulation(1, false);
+        Simulation.NODES.forEach(group::start);
+        group.runFor(5_000);
+        GroupNode leader = group.node(group.leader());
+        GroupNode follower = group.nodes().stream()
+                .filter(each -> each != leader)
+                .findFirst()
+                .orElseThrow();
+        group.isolate(follower.process().name(), 3_000);
+        for (int i = 0; i < 140; i++) {
+            group.append(group.nextCommand());
+            group.runFor(20);
+        }
+        long index = leader.replica().snapshot().header().lastIndex();
+
+        Latencies.set(group.network(), leader.process(), follower.process(), 500, 300);
+        group.runFor(30_000);
+
+        assertThat(follower.replica().snapshot().header().lastIndex()).isGreaterThanOrEqualTo(index);
+    }
+
     private static GroupSimulation started(SplittableRandom random) {
         GroupSimulation group = new GroupSimulation(random.nextLong(), true);
         Simulation.NODES.forEach(group::start);

@@ -50,6 +50,14 @@ public final class Latencies {
         return drawn.getMax();
     }
 
+    /** Gives both processes this time for a turn of their event loops, and their link this latency in each direction. */
+    public static void set(Network network, SimulatedProcess a, SimulatedProcess b, int turnMillis, int linkMillis) {
+        a.slowDown(turnMillis);
+        b.slowDown(turnMillis);
+        network.setLatency(a.name(), b.name(), linkMillis);
+        network.setLatency(b.name(), a.name(), linkMillis);
+    }
+
     /** Draws links and disks with which a cluster must fail over before any owner loses its lock. */
     public static void draw(SplittableRandom random, Network network, Stream<SimulatedProcess> processes) {
         network.setLatency(random.nextInt(NETWORK_MILLIS_MAX + 1));
