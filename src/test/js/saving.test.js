@@ -93,6 +93,22 @@ test("unansweredSave_isRecognized_afterALoadHasShownTheStampOfAnEarlierSave", wi
   assert.deepEqual([backend.value.body, drafts, unsaved, error], ["one two", [], false, undefined]);
 }));
 
+for (const discards of [false, true]) {
+  test(`fieldThatTheBackendHasSet_isKeptOnceALoadHasShownIt: discards ${discards}`, withBackend(async ({ backend, open }) => {
+    const handle = await open({ autosave: false });
+    const save = (body) => (handle.edit({ ...handle.state.value, body }), handle.save());
+    let numbers = 0;
+    backend.normalize = (value) => ({ ...value, number: value.number ?? ++numbers });
+    await save("one");
+    backend.PUT = () => answer(409, "closed");
+    await save("two");
+    backend.PUT = undefined;
+    if (discards) handle.discard();
+    await save("three");
+    assert.deepEqual(backend.value, { ...FIRST, body: "three", number: 1 });
+  }));
+}
+
 for (const [name, fail] of Object.entries({ 502: () => answer(502), network: () => Promise.reject(new TypeError("Failed to fetch")) })) {
   for (const [outageMs, isBridged] of [[25_000, true], [40_000, false]]) {
     test(`lastSave_isRetriedFor30Seconds: ${name}, ${outageMs} ms`, withBackend(async ({ advance, backend, open, sdk, ownerNow }) => {

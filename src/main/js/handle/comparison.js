@@ -155,6 +155,8 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
     return { landed, mine: isClear ? mine : undefined, isStored: landed.every(({ json }) => json === edit.json) };
   }
 
+  if (isConfirmedSave) return { landed, mine: carryOver(base, base.content, content, edit) ?? edit };
+
   // A save may have been stored, and then reverted by somebody else.
   const mayHaveLanded = doubts.some(({ outcome }) => (isAlone ? outcome === "unknown" : outcome !== "refused"));
   const mayBeReverted = mayHaveLanded && (writes > 1 || (!writes && !isSameVersion && !isAlone));

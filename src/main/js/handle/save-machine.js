@@ -328,9 +328,7 @@ function loaded(state, context, { stored, access }) {
     context.emit({ type: "removeDraft", json: state.settling ?? edit.json });
     return answer({ ...withoutEdit(rebase(state, mine)), problem: undefined }, context, true);
   }
-  // Otherwise what the backend has set during her last save, such as a timestamp, would look like a part of the edit.
-  const keepsBase = !landed.length && isSameVersion && version !== undefined && base.content.json;
-  const next = { ...rebase(state, keepsBase ? base.content : content), edit: mine };
+  const next = { ...rebase(state, content), edit: mine };
   if (landed.length) return landed.at(-1) === state.doubts.at(-1) ? answer(next, context, true) : next;
   if (base.disputed?.token !== access.token) return next;
 
