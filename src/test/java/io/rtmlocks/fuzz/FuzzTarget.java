@@ -55,7 +55,7 @@ public enum FuzzTarget {
                     + "\"allow\":[\"c/l*=get,acquire\"],\"atMost\":[\"c=2\"]}")),
 
     /** A resume token, as it is and as the content of one with a valid signature. */
-    RESUME_TOKEN(FuzzTarget::verifyResumeToken, texts("session\na\n1\nnode.n\nrandom", "YQ.YQ")),
+    RESUME_TOKEN(FuzzTarget::verifyResumeToken, texts("session\na\n1\nnode.n\nrandom", "YQ.YQ", "a\nkey")),
 
     /** All that a client sends on one TCP connection, see {@link RawConnections}. */
     CONNECTION(RawConnections::send, RawConnections.examples()),
@@ -162,7 +162,10 @@ public enum FuzzTarget {
     }
 
     private static void verifyResumeToken(byte[] input) {
-        assertThat(SESSIONS.findElsewhere(new String(input, UTF_8), "a")).isNull();
+        String token = new String(input, UTF_8);
+        // A session key needs no signature, but works only for its own user.
+        String stranger = token.startsWith(SessionRegistry.tokenOfKey("", "a")) ? "b" : "a";
+        assertThat(SESSIONS.findElsewhere(token, stranger)).isNull();
         SESSIONS.findElsewhere(base64(input) + "." + SIGNATURES.sign(input), "a");
     }
 
