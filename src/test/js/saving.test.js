@@ -93,19 +93,50 @@ test("unansweredSave_isRecognized_afterALoadHasShownTheStampOfAnEarlierSave", wi
   assert.deepEqual([backend.value.body, drafts, unsaved, error], ["one two", [], false, undefined]);
 }));
 
-for (const discards of [false, true]) {
-  test(`fieldThatTheBackendHasSet_isKeptOnceALoadHasShownIt: discards ${discards}`, withBackend(async ({ backend, open }) => {
-    const handle = await open({ autosave: false });
-    const save = (body) => (handle.edit({ ...handle.state.value, body }), handle.save());
-    let numbers = 0;
-    backend.normalize = (value) => ({ ...value, number: value.number ?? ++numbers });
-    await save("one");
-    backend.PUT = () => answer(409, "closed");
-    await save("two");
-    backend.PUT = undefined;
-    if (discards) handle.discard();
-    await save("three");
-    assert.deepEqual(backend.value, { ...FIRST, body: "three", number: 1 });
+test("discard_showsAFieldThatTheBackendHasSet_onceALoadHasFoundIt", withBackend(async ({ backend, open }) => {
+  const handle = await open({ autosave: false });
+  const save = (body) => (handle.edit({ ...handle.state.value, body }), handle.save());
+  backend.normalize = (value) => ({ number: 1, ...value });
+  await save("one");
+  backend.PUT = () => answer(409, "closed");
+  await save("two");
+  handle.discard();
+  assert.deepEqual(handle.state.value, { ...FIRST, body: "one", number: 1 });
+}));
+
+test("saveThatArrivesAfterALoad_isNoConflict", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open();
+  const type = (body) => handle.edit({ ...handle.state.value, body });
+  backend.normalize = (value) => ({ ...value, at: Date.now() });
+  type("one");
+  await handle.save();
+  backend.PUT = (serveLate) => {
+    backend.PUT = (serve) => ((backend.PUT = undefined), serveLate(), serve());
+    return new Promise(() => {});
+  };
+  type("one two");
+  await advance(5000);
+  type("one two three");
+  await advance(60_000);
+  assert.deepEqual([backend.value.body, handle.state.drafts, handle.state.error], ["one two three", [], undefined]);
+}));
+
+for (const isStored of [false, true]) {
+  test(`fileChosenDuringAnUnansweredSave_isSaved: isStored ${isStored}`, withBackend(async ({ advance, open }) => {
+    const row = { value: FIRST, version: 1 };
+    const write = ({ value }) => ((row.value = { ...value, file: value.file.name ?? value.file }), ++row.version);
+    let serve = write;
+    const save = (_, data) => (data.version === row.version ? serve(data) : "conflict");
+    const handle = await open({ load: () => ({ ...row }), save });
+    const change = (fields) => handle.edit({ ...handle.state.value, ...fields });
+    change({ file: new File([], "first.pdf") });
+    await handle.save();
+    serve = (data) => (isStored && write(data), (serve = write), new Promise(() => {}));
+    change({ body: "one" });
+    await advance(5000);
+    change({ file: new File([], "second.pdf") });
+    await advance(60_000);
+    assert.deepEqual([row.value, handle.state.drafts, handle.state.unsaved], [{ ...FIRST, body: "one", file: "second.pdf" }, [], false]);
   }));
 }
 

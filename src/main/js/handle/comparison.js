@@ -54,6 +54,9 @@ export const isSameContent = (a, b) => a === b || (!!a.json && !a.isOpaque && !b
 /** A version is a string if it comes from a header. @param {Base} base @param {unknown} version */
 export const hasVersion = (base, version) => isSameValue(digitsOf(base.version), digitsOf(version));
 
+/** The JSON of the value that the user has edited. @param {Base} base */
+export const originOf = ({ origin, content }) => origin ?? content.json;
+
 /**
  * Parses values as records. Unless all are records, each becomes a record with one field.
  * @param {(string | undefined)[]} all
@@ -71,7 +74,7 @@ function recordsOf(...all) {
  * @param {string | undefined} storedJson
  */
 function writtenFields(base, sentJson, storedJson) {
-  const [shown, before, sent, now] = recordsOf(base.content.json, base.stored ?? base.content.json, sentJson, storedJson);
+  const [shown, before, sent, now] = recordsOf(originOf(base), base.stored ?? base.content.json, sentJson, storedJson);
   return changedFields(shown, sent)
     .filter((key) => key in sent)
     .map((key) => ({ key, before: before[key], sent: sent[key], now: now[key] }));
@@ -109,9 +112,13 @@ export function provesSave(base, sent, { version, body, hasMoved }) {
 function carryOver(base, { json }, stored, edit) {
   const written = new Set(writtenFields(base, json, stored.json).map(({ key }) => key));
   const [before, sent, now, mine] = recordsOf(base.stored ?? base.content.json, json, stored.json, edit.json);
-  const keys = changedFields(before, now).filter((key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]));
-  if (!keys.length) return edit;
   const [merged, theirs] = [edit.copy(), Object(stored.copy())];
+  // JSON cannot show whether the user has since changed a field such as a `File`.
+  const mayBeEdited = (/** @type {string} */ key) => edit !== base.content && contentOf(Object(merged)[key]).isOpaque;
+  const keys = changedFields(before, now).filter(
+    (key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]) && !mayBeEdited(key),
+  );
+  if (!keys.length) return edit;
   if (!isRecord(merged) || !isRecord(stored.value) || keys.some((key) => !isSameValue(sent[key], mine[key]))) return undefined;
   return contentOf({ ...merged, ...Object.fromEntries(keys.map((key) => [key, theirs[key]])) });
 }
@@ -152,10 +159,8 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
   if (landed.length) {
     const [mine, ...others] = landed.map((doubt) => carryOver(base, doubt, content, edit));
     const isClear = others.every((other) => other?.json === mine?.json);
-    return { landed, mine: isClear ? mine : undefined, isStored: landed.every(({ json }) => json === edit.json) };
+    return { landed, mine: isClear ? mine : undefined, isStored: !edit.isOpaque && landed.every(({ json }) => json === edit.json) };
   }
-
-  if (isConfirmedSave) return { landed, mine: carryOver(base, base.content, content, edit) ?? edit };
 
   // A save may have been stored, and then reverted by somebody else.
   const mayHaveLanded = doubts.some(({ outcome }) => (isAlone ? outcome === "unknown" : outcome !== "refused"));

@@ -23,7 +23,7 @@
  * 5. A user who changes nothing causes no save, draft or warning.
  * @format
  */
-import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, provesSave } from "./comparison.js";
+import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, originOf, provesSave } from "./comparison.js";
 import { contentOf, contentOfJson, isBlank } from "./content.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
@@ -46,6 +46,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @typedef {object} Base what the edit is based on
  * @property {Content} content the stored value as the user knows it
  * @property {string} [stored] its JSON as last read, which differs if the backend has normalized her save
+ * @property {string} [origin] the JSON of `content` before a load during the edit showed what the backend had added, such as a timestamp
  * @property {unknown} [version]
  * @property {boolean} [isUnnumbered] whether it is a save that returned no version
  * @property {boolean} [isGlimpse] whether it is only shown until the first load, and no edit can be based on it
@@ -171,13 +172,13 @@ const openDoubts = (state) => doubtsAfter(state, "unknown").filter(({ outcome })
 
 /** What the next page of the tab needs. A doubt that equals the edit has no `json`. @param {State} state @returns {Backup | undefined} */
 export function backupOf(state) {
-  const { content, stored, version, read } = state.base;
-  const json = state.edit?.json;
+  const { stored, version, read } = state.base;
+  const [json, base] = [state.edit?.json, originOf(state.base)];
   const doubts = openDoubts(state)
     .slice(-BACKUP_DOUBTS_MAX)
     .map((doubt) => (doubt.json === json ? { outcome: doubt.outcome } : doubt));
-  const sent = { doubts, stored: stored === content.json ? undefined : stored, version, token: read?.token };
-  return json ? { json, base: content.json, sent: doubts.length && !state.edit?.hasTypes ? sent : undefined } : undefined;
+  const sent = { doubts, stored: stored === base ? undefined : stored, version, token: read?.token };
+  return json ? { json, base, sent: doubts.length && !state.edit?.hasTypes ? sent : undefined } : undefined;
 }
 
 // Parts of transitions
@@ -328,7 +329,9 @@ function loaded(state, context, { stored, access }) {
     context.emit({ type: "removeDraft", json: state.settling ?? edit.json });
     return answer({ ...withoutEdit(rebase(state, mine)), problem: undefined }, context, true);
   }
-  const next = { ...rebase(state, content), edit: mine };
+  const rebased = rebase(state, content);
+  const origin = !landed.length && isSameVersion && version !== undefined ? originOf(base) : undefined;
+  const next = { ...rebased, base: { ...rebased.base, origin }, edit: mine };
   if (landed.length) return landed.at(-1) === state.doubts.at(-1) ? answer(next, context, true) : next;
   if (base.disputed?.token !== access.token) return next;
 
@@ -380,7 +383,8 @@ function edited(state, context, { content, saveAfterMs = Infinity, replaces, has
   // Rich-text editors report their empty content when they open, before there is a document to edit.
   const isOpening = can.load && !can.check && !hasOwnValue && state.base.read?.token === undefined && !state.edit;
   if (isOpening && content.json && !content.isOpaque && isBlank(JSON.parse(content.json))) return state;
-  const next = { ...state, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
+  const base = state.edit ? state.base : { ...state.base, origin: undefined };
+  const next = { ...state, base, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
   if (state.edit && isSameContent(content, state.edit)) return next;
   const latest = Math.min(state.due.latest, now + LONGEST_WAIT * saveAfterMs);
   const isCorrection = isInvalid(state.problem?.error) && state.retry.at > now;

@@ -283,7 +283,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects }) {
     const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup } = rest;
     const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = rest;
     return JSON.stringify([
-      [base.content.json, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
+      [base.content.json, base.origin, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat],
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup],
       [edits, typed, undone, accepted, seen, asked, invalid, !isReused, !hasCompany, !isAmbiguous, !hasLoadFailed],
