@@ -140,6 +140,37 @@ for (const isStored of [false, true]) {
   }));
 }
 
+test("fileChosenDuringAnOutage_isSaved_thoughAnEarlierSaveLooksTheSame", withBackend(async ({ advance, open }) => {
+  const row = { value: FIRST, version: 1 };
+  const write = ({ value }) => ((row.value = { ...value, file: value.file.name ?? value.file }), ++row.version);
+  let isDown = false;
+  const save = async (_, data) => {
+    const result = data.version === row.version ? write(data) : "conflict";
+    return isDown ? answer(504) : result;
+  };
+  const handle = await open({ load: () => ({ ...row }), save });
+  const change = (fields) => (handle.edit({ ...handle.state.value, ...fields }), handle.save());
+  await change({ file: new File([], "first.pdf") });
+  isDown = true;
+  await change({ body: "one" });
+  await change({ file: new File([], "second.pdf") });
+  isDown = false;
+  await advance(60_000);
+  assert.deepEqual([row.value.file, handle.state.unsaved], ["second.pdf", false]);
+}));
+
+test("redirectedSave_ofAValueWithASet_isSentOnce", withBackend(async ({ advance, open }) => {
+  const row = { value: { ...FIRST, tags: new Set() }, version: 1 };
+  const save = (_, { value }) => {
+    Object.assign(row, { value, version: row.version + 1 });
+    return row.version < 10 ? answer(200, "<h1>Saved</h1>", { redirected: true }) : row.version;
+  };
+  const handle = await open({ load: () => ({ ...row }), save });
+  handle.edit({ ...handle.state.value, body: "one" });
+  await advance(10_000);
+  assert.deepEqual([row.version, handle.state.unsaved], [2, false]);
+}));
+
 for (const [name, fail] of Object.entries({ 502: () => answer(502), network: () => Promise.reject(new TypeError("Failed to fetch")) })) {
   for (const [outageMs, isBridged] of [[25_000, true], [40_000, false]]) {
     test(`lastSave_isRetriedFor30Seconds: ${name}, ${outageMs} ms`, withBackend(async ({ advance, backend, open, sdk, ownerNow }) => {

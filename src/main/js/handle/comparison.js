@@ -5,7 +5,7 @@
  * @format
  */
 import { digitsOf } from "../base/values.js";
-import { contentOf } from "./content.js";
+import { contentOf, opaqueIdOf } from "./content.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Content } from "./content.js" */
 /** @import { Base, Doubt, Stored } from "./save-machine.js" */
@@ -159,7 +159,8 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
   if (landed.length) {
     const [mine, ...others] = landed.map((doubt) => carryOver(base, doubt, content, edit));
     const isClear = others.every((other) => other?.json === mine?.json);
-    return { landed, mine: isClear ? mine : undefined, isStored: !edit.isOpaque && landed.every(({ json }) => json === edit.json) };
+    const isStored = landed.every(({ json, opaqueId }) => json === edit.json && opaqueId === opaqueIdOf(edit));
+    return { landed, mine: isClear ? mine : undefined, isStored };
   }
 
   // A save may have been stored, and then reverted by somebody else.

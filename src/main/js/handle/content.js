@@ -49,6 +49,9 @@ export function contentOf(value) {
   };
 }
 
+/** Identifies an opaque content, which its JSON cannot do. As a function, it is left out of backups. @param {Content} content */
+export const opaqueIdOf = ({ isOpaque, copy }) => (isOpaque ? copy : undefined);
+
 /** @param {string | undefined} json */
 export const contentOfJson = (json) => contentOf(json && JSON.parse(json));
 

@@ -24,7 +24,7 @@
  * @format
  */
 import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, originOf, provesSave } from "./comparison.js";
-import { contentOf, contentOfJson, isBlank } from "./content.js";
+import { contentOf, contentOfJson, isBlank, opaqueIdOf } from "./content.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
 /** @import { SaveResponse } from "./results.js" */
@@ -53,7 +53,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {Partial<Access>} [read] under which it was known to be current
  * @property {{ token?: number, response?: SaveResponse }} [disputed] the answer to a save that only a load can explain
  *
- * @typedef {{ json?: string, outcome: "unknown" | "conflict" | "redirected" | "refused" }} Doubt
+ * @typedef {{ json?: string, opaqueId?: unknown, outcome: "unknown" | "conflict" | "redirected" | "refused" }} Doubt
  * @typedef {{ token: number, previousToken?: number, otherPages: number, stamp: number }} Access a grant, with the counters of writers.js
  *
  * @typedef {object} Situation what the handle and its options say at the moment of an event
@@ -159,13 +159,19 @@ export const momentsOf = (state, situation) => [
 
 /** @param {Doubt[]} doubts @param {Doubt} doubt */
 const withDoubt = (doubts, doubt) => [
-  ...doubts.filter(({ json, outcome }) => outcome !== doubt.outcome || (json !== doubt.json && outcome !== "refused")),
+  ...doubts.filter(
+    ({ json, opaqueId, outcome }) =>
+      outcome !== doubt.outcome || ((json !== doubt.json || opaqueId !== doubt.opaqueId) && outcome !== "refused"),
+  ),
   doubt,
 ];
 
+/** @param {Content} sent @param {Doubt["outcome"]} outcome @returns {Doubt} */
+const doubtOf = (sent, outcome) => ({ json: sent.json, opaqueId: opaqueIdOf(sent), outcome });
+
 /** The doubts, with that of the save that is running. @param {State} state @param {Doubt["outcome"]} outcome */
 const doubtsAfter = ({ doubts, request }, outcome) =>
-  request?.sent && !request.isAbandoned ? withDoubt(doubts, { json: request.sent.json, outcome }) : doubts;
+  request?.sent && !request.isAbandoned ? withDoubt(doubts, doubtOf(request.sent, outcome)) : doubts;
 
 /** The saves that may have been stored, or may yet be. A refused one is only remembered in case a load finds it. @param {State} state */
 const openDoubts = (state) => doubtsAfter(state, "unknown").filter(({ outcome }) => outcome !== "refused");
@@ -469,13 +475,12 @@ const TRANSITIONS = {
   /** The base counts as current under this access, or under none. */
   assumed: (state, _, /** @type {{ access?: Partial<Access> }} */ { access }) => ({ ...state, base: { ...state.base, read: access } }),
   /** The app may be saving the edit by itself. */
-  sentByApp: (state) =>
-    state.edit?.json ? { ...state, doubts: withDoubt(state.doubts, { json: state.edit.json, outcome: "conflict" }) } : state,
+  sentByApp: (state) => (state.edit?.json ? { ...state, doubts: withDoubt(state.doubts, doubtOf(state.edit, "conflict")) } : state),
   /** A save without a version has finished after its time limit, and may have overwritten later ones. */
   overwritten: (state, _, /** @type {{ sent: Content }} */ { sent }) => ({
     ...state,
     edit: state.edit ?? (sent.json ? state.base.content : sent),
-    doubts: withDoubt(state.doubts, { json: sent.json, outcome: "unknown" }),
+    doubts: withDoubt(state.doubts, doubtOf(sent, "unknown")),
     request: state.request && { ...state.request, isOvertaken: true },
     due: AT_ONCE,
   }),
