@@ -20,8 +20,8 @@ class ModelSession extends Session {
   activeAt = 0;
   /** The `visit` of the page that has begun the session, as long as it has had no reply to a login. */
   unheardBy = undefined;
-  /** The `attempt` of its latest login. A page may have a second client, whose logins repeat none of the first. */
-  loginAttempt = 0;
+  /** The `attempt` of the login that has begun it. A page may have a second client, whose logins repeat none of the first. */
+  loginAttempt = undefined;
 
   noteId({ id, op, channel, lockName }) {
     const what = [op, channel, lockName].join();
@@ -200,7 +200,7 @@ export class ModelServer extends Service {
     if (!connection.session) return;
     connection.session.activeAt = this.now;
     connection.session.noteId(request);
-    connection.session.loginAttempt = request.attempt;
+    connection.session.loginAttempt ??= request.attempt;
     const isUnheard = losesReply && (connection.session.ids.size === 1 || connection.session.unheardBy);
     connection.session.unheardBy = isUnheard ? connection.visit : undefined;
     // The first heartbeat may come at any time.
