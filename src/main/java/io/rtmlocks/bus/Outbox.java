@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -88,13 +89,17 @@ final class Outbox {
     }
 
     private void flushAfter(int tasks) {
-        context.runOnContext(v -> {
-            if (tasks > 1) {
-                flushAfter(tasks - 1);
-            } else {
-                flush();
-            }
-        });
+        try {
+            context.runOnContext(v -> {
+                if (tasks > 1) {
+                    flushAfter(tasks - 1);
+                } else {
+                    flush();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The node is stopping, and the event loop of the bus has ended before the sender's.
+        }
     }
 
     private void flush() {

@@ -2,6 +2,7 @@
 package io.rtmlocks.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.sim.runtime.Stub;
@@ -12,6 +13,7 @@ import io.vertx.core.eventbus.EventBus;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 class OutboxTest {
@@ -19,13 +21,14 @@ class OutboxTest {
     private final List<String> sent = new ArrayList<>();
     private final List<String> refused = new ArrayList<>();
     private final List<Handler<?>> scheduledTasks = new ArrayList<>();
+    private boolean hasLoopEnded;
 
     private final Outbox outbox = new Outbox(
             new Stub()
                     .answer("sender", given -> Stub.producer(body -> send((String) given[0])))
                     .as(EventBus.class),
             new Stub()
-                    .run("runOnContext", given -> scheduledTasks.add((Handler<?>) given[0]))
+                    .run("runOnContext", given -> schedule((Handler<?>) given[0]))
                     .as(Context.class),
             receiver -> FormatVersion.CURRENT,
             receiver -> null,
@@ -38,6 +41,13 @@ class OutboxTest {
         }
         sent.add(receiver);
         return receiver.equals("dead") ? Future.failedFuture(new ConnectException()) : Future.succeededFuture();
+    }
+
+    private void schedule(Handler<?> task) {
+        if (hasLoopEnded) {
+            throw new RejectedExecutionException("event executor terminated");
+        }
+        scheduledTasks.add(task);
     }
 
     private void runScheduledTasks() {
@@ -64,6 +74,14 @@ class OutboxTest {
         }
         runScheduledTasks();
         assertThat(sent).containsExactly("a", "a", "b", "a");
+    }
+
+    @Test
+    void eventLoopHasEnded_messageIsDropped() {
+        hasLoopEnded = true;
+
+        assertThatNoException().isThrownBy(() -> outbox.post("a", new MemberMessage(new byte[0])));
+        assertThat(sent).isEmpty();
     }
 
     @Test
