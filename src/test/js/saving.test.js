@@ -171,6 +171,104 @@ test("redirectedSave_ofAValueWithASet_isSentOnce", withBackend(async ({ advance,
   assert.deepEqual([row.version, handle.state.unsaved], [2, false]);
 }));
 
+test("twoLostAnswers_withAFileSavedEarlier_areNoConflict", withBackend(async ({ advance, open }) => {
+  const row = { value: FIRST, version: 1 };
+  const write = ({ value }) => ((row.value = { ...value, file: value.file.name ?? value.file }), ++row.version);
+  let lost = 0;
+  const save = (_, data) => {
+    if (data.version !== row.version) return "conflict";
+    const version = write(data);
+    return lost-- > 0 ? new Promise(() => {}) : version;
+  };
+  const handle = await open({ load: () => ({ ...row }), save });
+  const change = (fields) => handle.edit({ ...handle.state.value, ...fields });
+  change({ file: new File([], "first.pdf") });
+  await handle.save();
+  lost = 2;
+  change({ body: "one" });
+  await advance(5000);
+  change({ body: "one two" });
+  await advance(35_000);
+  assert.equal(row.value.body, "one two");
+  change({ body: "one two three" });
+  await advance(120_000);
+  assert.deepEqual([row.value.body, handle.state.drafts, handle.state.error], ["one two three", [], undefined]);
+}));
+
+test("editBuiltOnTheLastLoadedRecord_isNoConflict", withBackend(async ({ advance, open }) => {
+  const row = { value: { ...FIRST, at: 0 }, version: 1 };
+  let [record, mode] = [];
+  const save = (_, { value, version }) => {
+    if (version !== row.version) return "conflict";
+    if (mode === "hang") return (mode = "lose"), new Promise(() => {});
+    row.value = { ...value, at: ++row.version };
+    return mode === "lose" ? ((mode = undefined), answer(504)) : row.version;
+  };
+  const load = () => ((record = row.value), { ...row });
+  const handle = await open({ load, save, autosave: false });
+  const type = (body) => handle.edit({ ...record, body });
+  type("one");
+  await handle.save();
+  mode = "hang";
+  type("one two");
+  handle.save();
+  await advance(35_000);
+  assert.equal(record.at, 2);
+  type("one two three");
+  await handle.save();
+  type("one two three four");
+  handle.save();
+  await advance(10_000);
+  assert.deepEqual([row.value.body, handle.state.drafts.length, handle.state.error?.message], ["one two three four", 0, undefined]);
+}));
+
+test("backendFieldBesideASet_isNotReverted", withBackend(async ({ advance, open }) => {
+  const row = { value: { ...FIRST, meta: { tags: new Set(["a"]), number: null } }, version: 1 };
+  let next = 100;
+  const save = (_, { value, version }) => {
+    if (version !== row.version) return "conflict";
+    row.value = { ...value, meta: { ...value.meta, number: value.meta.number ?? next++ } };
+    return ++row.version === 2 ? new Promise(() => {}) : row.version;
+  };
+  const handle = await open({ load: () => ({ ...row }), save });
+  handle.edit({ ...handle.state.value, body: "one" });
+  await advance(40_000);
+  handle.edit({ ...handle.state.value, body: "one two" });
+  await advance(10_000);
+  assert.deepEqual([row.value.body, row.value.meta.number], ["one two", 100]);
+}));
+
+test("secondSubmitOfTheSameValueWithASet_leavesNothingUnsaved", withBackend(async ({ advance, open }) => {
+  const row = { value: { ...FIRST, tags: new Set() }, version: 1 };
+  const save = (_, { value, version }) => {
+    if (version !== row.version) return "conflict";
+    row.value = value;
+    return ++row.version === 2 ? answer(504) : row.version;
+  };
+  const handle = await open({ load: () => ({ ...row }), save, autosave: false });
+  const submit = () => (handle.edit({ ...handle.state.value, body: "one" }), handle.save());
+  await submit();
+  const saved = submit();
+  await advance(60_000);
+  assert.deepEqual([await saved, handle.state.unsaved], [true, false]);
+}));
+
+test("draftOfATrimmedField_canBeRestored", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open({ autosave: false });
+  backend.normalize = (value) => ({ ...value, body: value.body.trim() });
+  handle.type("one ");
+  await handle.save();
+  backend.PUT = () => answer(409, "closed");
+  handle.type("one two");
+  await handle.save();
+  backend.PUT = undefined;
+  backend.write({ ...backend.value, title: "Agenda" });
+  await handle.save();
+  await advance(1000);
+  const fields = fieldsOf(handle.state.drafts[0], handle.state.value);
+  assert.deepEqual(fields.map(({ name, canRestore }) => [name, canRestore]), [["body", true]]);
+}));
+
 for (const [name, fail] of Object.entries({ 502: () => answer(502), network: () => Promise.reject(new TypeError("Failed to fetch")) })) {
   for (const [outageMs, isBridged] of [[25_000, true], [40_000, false]]) {
     test(`lastSave_isRetriedFor30Seconds: ${name}, ${outageMs} ms`, withBackend(async ({ advance, backend, open, sdk, ownerNow }) => {

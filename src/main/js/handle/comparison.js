@@ -5,7 +5,7 @@
  * @format
  */
 import { digitsOf } from "../base/values.js";
-import { contentOf, opaqueIdOf } from "./content.js";
+import { contentOf, hasSameHidden } from "./content.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Content } from "./content.js" */
 /** @import { Base, Doubt, Stored } from "./save-machine.js" */
@@ -54,9 +54,6 @@ export const isSameContent = (a, b) => a === b || (!!a.json && !a.isOpaque && !b
 /** A version is a string if it comes from a header. @param {Base} base @param {unknown} version */
 export const hasVersion = (base, version) => isSameValue(digitsOf(base.version), digitsOf(version));
 
-/** The JSON of the value that the user has edited. @param {Base} base */
-export const originOf = ({ origin, content }) => origin ?? content.json;
-
 /**
  * Parses values as records. Unless all are records, each becomes a record with one field.
  * @param {(string | undefined)[]} all
@@ -74,9 +71,10 @@ function recordsOf(...all) {
  * @param {string | undefined} storedJson
  */
 function writtenFields(base, sentJson, storedJson) {
-  const [shown, before, sent, now] = recordsOf(originOf(base), base.stored ?? base.content.json, sentJson, storedJson);
+  const { json } = base.content;
+  const [shown, origin, before, sent, now] = recordsOf(json, base.origin ?? json, base.stored ?? json, sentJson, storedJson);
   return changedFields(shown, sent)
-    .filter((key) => key in sent)
+    .filter((key) => key in sent && !isSameValue(origin[key], sent[key]))
     .map((key) => ({ key, before: before[key], sent: sent[key], now: now[key] }));
 }
 
@@ -104,17 +102,17 @@ export function provesSave(base, sent, { version, body, hasMoved }) {
 /**
  * Copies the fields that the backend has set during a save, such as a timestamp, into the edit, so that the next save does not revert them.
  * @param {Base} base
- * @param {{ json?: string }} sent
+ * @param {{ json?: string, hasOtherHidden?: boolean }} sent
  * @param {Content} stored
  * @param {Content} edit
  * @returns {Content | undefined} nothing if the user has changed one of those fields too
  */
-function carryOver(base, { json }, stored, edit) {
+function carryOver(base, { json, hasOtherHidden }, stored, edit) {
   const written = new Set(writtenFields(base, json, stored.json).map(({ key }) => key));
   const [before, sent, now, mine] = recordsOf(base.stored ?? base.content.json, json, stored.json, edit.json);
   const [merged, theirs] = [edit.copy(), Object(stored.copy())];
-  // JSON cannot show whether the user has since changed a field such as a `File`.
-  const mayBeEdited = (/** @type {string} */ key) => edit !== base.content && contentOf(Object(merged)[key]).isOpaque;
+  // JSON cannot show in which field the user has since changed a part such as a `File`.
+  const mayBeEdited = (/** @type {string} */ key) => hasOtherHidden && contentOf(Object(merged)[key]).isOpaque;
   const keys = changedFields(before, now).filter(
     (key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]) && !mayBeEdited(key),
   );
@@ -157,10 +155,10 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
   const landed = candidates.map((some) => some.filter(hasLanded)).find((some) => some.length) ?? [];
   if (isSameContent(edit, content)) return { landed, mine: edit, isStored: true };
   if (landed.length) {
-    const [mine, ...others] = landed.map((doubt) => carryOver(base, doubt, content, edit));
+    const hasOtherHidden = landed.some((doubt) => !hasSameHidden(doubt, edit));
+    const [mine, ...others] = landed.map(({ json }) => carryOver(base, { json, hasOtherHidden }, content, edit));
     const isClear = others.every((other) => other?.json === mine?.json);
-    const isStored = landed.every(({ json, opaqueId }) => json === edit.json && opaqueId === opaqueIdOf(edit));
-    return { landed, mine: isClear ? mine : undefined, isStored };
+    return { landed, mine: isClear ? mine : undefined, isStored: !hasOtherHidden && landed.every(({ json }) => json === edit.json) };
   }
 
   // A save may have been stored, and then reverted by somebody else.

@@ -12,6 +12,7 @@ import { tryTo } from "../base/storage.js";
  * @property {() => unknown} copy returns the value as it was, with its types
  * @property {boolean} [hasTypes] whether it has objects that JSON cannot bring back, such as a `Date`
  * @property {boolean} [isOpaque] whether it has parts that JSON does not show, such as a `Set` or a `File`
+ * @property {unknown[]} [hidden] those parts, with the elements of each `Map` and `Set` in its place
  */
 
 /** @param {unknown} value @param {object[]} instances collects the objects that are not plain @returns {() => unknown} */
@@ -36,21 +37,25 @@ function snapshot(value, instances) {
   return () => (tryTo(() => JSON.stringify(value)) === json ? value : rebuild());
 }
 
+/** @param {object} value @returns {value is Set<unknown>} */
+const isCollection = (value) => ["Map", "Set"].includes(value.constructor?.name);
+
 /** @param {unknown} [value] @returns {Content} */
 export function contentOf(value) {
   /** @type {object[]} */
   const instances = [];
-  return {
-    value,
-    json: JSON.stringify(value),
-    copy: snapshot(value, instances),
-    hasTypes: instances.length > 0,
-    isOpaque: instances.some((each) => !("toJSON" in each) && !Object.keys(each).length),
-  };
+  const [json, copy] = [JSON.stringify(value), snapshot(value, instances)];
+  const opaque = instances.filter((each) => !("toJSON" in each) && !Object.keys(each).length);
+  const hidden = opaque.flatMap((each) => (isCollection(each) ? [each.size, ...[...each].flat()] : [each]));
+  return { value, json, copy, hasTypes: instances.length > 0, isOpaque: opaque.length > 0, hidden };
 }
 
-/** Identifies an opaque content, which its JSON cannot do. As a function, it is left out of backups. @param {Content} content */
-export const opaqueIdOf = ({ isOpaque, copy }) => (isOpaque ? copy : undefined);
+/**
+ * Whether two values have the very same parts that JSON does not show.
+ * @type {(a: Pick<Content, "hidden">, b: Pick<Content, "hidden">) => boolean}
+ */
+export const hasSameHidden = ({ hidden: a = [] }, { hidden: b = [] }) =>
+  a.length === b.length && a.every((part, i) => Object.is(part, b[i]));
 
 /** @param {string | undefined} json */
 export const contentOfJson = (json) => contentOf(json && JSON.parse(json));

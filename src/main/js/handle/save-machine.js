@@ -23,8 +23,8 @@
  * 5. A user who changes nothing causes no save, draft or warning.
  * @format
  */
-import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, originOf, provesSave } from "./comparison.js";
-import { contentOf, contentOfJson, isBlank, opaqueIdOf } from "./content.js";
+import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, provesSave } from "./comparison.js";
+import { contentOf, contentOfJson, hasSameHidden, isBlank } from "./content.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
 /** @import { SaveResponse } from "./results.js" */
@@ -53,7 +53,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {Partial<Access>} [read] under which it was known to be current
  * @property {{ token?: number, response?: SaveResponse }} [disputed] the answer to a save that only a load can explain
  *
- * @typedef {{ json?: string, opaqueId?: unknown, outcome: "unknown" | "conflict" | "redirected" | "refused" }} Doubt
+ * @typedef {{ json?: string, hidden?: unknown[], outcome: "unknown" | "conflict" | "redirected" | "refused" }} Doubt
  * @typedef {{ token: number, previousToken?: number, otherPages: number, stamp: number }} Access a grant, with the counters of writers.js
  *
  * @typedef {object} Situation what the handle and its options say at the moment of an event
@@ -160,14 +160,13 @@ export const momentsOf = (state, situation) => [
 /** @param {Doubt[]} doubts @param {Doubt} doubt */
 const withDoubt = (doubts, doubt) => [
   ...doubts.filter(
-    ({ json, opaqueId, outcome }) =>
-      outcome !== doubt.outcome || ((json !== doubt.json || opaqueId !== doubt.opaqueId) && outcome !== "refused"),
+    (each) => each.outcome !== doubt.outcome || (each.outcome !== "refused" && !(each.json === doubt.json && hasSameHidden(each, doubt))),
   ),
   doubt,
 ];
 
 /** @param {Content} sent @param {Doubt["outcome"]} outcome @returns {Doubt} */
-const doubtOf = (sent, outcome) => ({ json: sent.json, opaqueId: opaqueIdOf(sent), outcome });
+const doubtOf = ({ json, hidden }, outcome) => ({ json, hidden, outcome });
 
 /** The doubts, with that of the save that is running. @param {State} state @param {Doubt["outcome"]} outcome */
 const doubtsAfter = ({ doubts, request }, outcome) =>
@@ -178,13 +177,13 @@ const openDoubts = (state) => doubtsAfter(state, "unknown").filter(({ outcome })
 
 /** What the next page of the tab needs. A doubt that equals the edit has no `json`. @param {State} state @returns {Backup | undefined} */
 export function backupOf(state) {
-  const { stored, version, read } = state.base;
-  const [json, base] = [state.edit?.json, originOf(state.base)];
+  const { content, stored, version, read } = state.base;
+  const json = state.edit?.json;
   const doubts = openDoubts(state)
     .slice(-BACKUP_DOUBTS_MAX)
-    .map((doubt) => (doubt.json === json ? { outcome: doubt.outcome } : doubt));
-  const sent = { doubts, stored: stored === base ? undefined : stored, version, token: read?.token };
-  return json ? { json, base, sent: doubts.length && !state.edit?.hasTypes ? sent : undefined } : undefined;
+    .map((doubt) => ({ json: doubt.json === json ? undefined : doubt.json, outcome: doubt.outcome }));
+  const sent = { doubts, stored: stored === content.json ? undefined : stored, version, token: read?.token };
+  return json ? { json, base: content.json, sent: doubts.length && !state.edit?.hasTypes ? sent : undefined } : undefined;
 }
 
 // Parts of transitions
@@ -301,7 +300,7 @@ function inherit(state, { can }, { stored, access, backup }) {
   if (!backup?.sent || state.edit || !can.save || !stored.content.json) return state;
   const { doubts, token, ...rest } = backup.sent;
   const base = { ...rest, content: contentOfJson(backup.base), read: { token } };
-  const known = { base, edit: contentOfJson(backup.json), doubts: doubts.map((doubt) => ({ json: backup.json, ...doubt })) };
+  const known = { base, edit: contentOfJson(backup.json), doubts: doubts.map((doubt) => ({ ...doubt, json: doubt.json ?? backup.json })) };
   const { mine, isStored } = compare(known, stored, isAlone(base, access));
   if (!mine || !(isStored || isAlone(base, access) || stored.version !== undefined)) return state;
   const replacements = state.replacements + (isSameContent(mine, state.base.content) ? 0 : 1);
@@ -336,7 +335,7 @@ function loaded(state, context, { stored, access }) {
     return answer({ ...withoutEdit(rebase(state, mine)), problem: undefined }, context, true);
   }
   const rebased = rebase(state, content);
-  const origin = !landed.length && isSameVersion && version !== undefined ? originOf(base) : undefined;
+  const origin = !landed.length && isSameVersion && version !== undefined ? (base.origin ?? base.content.json) : undefined;
   const next = { ...rebased, base: { ...rebased.base, origin }, edit: mine };
   if (landed.length) return landed.at(-1) === state.doubts.at(-1) ? answer(next, context, true) : next;
   if (base.disputed?.token !== access.token) return next;
