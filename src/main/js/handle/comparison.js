@@ -102,21 +102,21 @@ export function provesSave(base, sent, { version, body, hasMoved }) {
 /**
  * Copies the fields that the backend has set during a save, such as a timestamp, into the edit, so that the next save does not revert them.
  * @param {Base} base
- * @param {{ json?: string, hasOtherHidden?: boolean }} sent
+ * @param {{ json?: string }} sent
  * @param {Content} stored
  * @param {Content} edit
+ * @param {boolean} [hasOtherHidden] whether the user has since changed a part such as a `File`. JSON cannot show in which field.
  * @returns {Content | undefined} nothing if the user has changed one of those fields too
  */
-function carryOver(base, { json, hasOtherHidden }, stored, edit) {
+function carryOver(base, { json }, stored, edit, hasOtherHidden) {
   const written = new Set(writtenFields(base, json, stored.json).map(({ key }) => key));
   const [before, sent, now, mine] = recordsOf(base.stored ?? base.content.json, json, stored.json, edit.json);
-  const [merged, theirs] = [edit.copy(), Object(stored.copy())];
-  // JSON cannot show in which field the user has since changed a part such as a `File`.
-  const mayBeEdited = (/** @type {string} */ key) => hasOtherHidden && contentOf(Object(merged)[key]).isOpaque;
+  const mayBeEdited = (/** @type {string} */ key) => hasOtherHidden && contentOf(Object(edit.copy())[key]).isOpaque;
   const keys = changedFields(before, now).filter(
     (key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]) && !mayBeEdited(key),
   );
   if (!keys.length) return edit;
+  const [merged, theirs] = [edit.copy(), Object(stored.copy())];
   if (!isRecord(merged) || !isRecord(stored.value) || keys.some((key) => !isSameValue(sent[key], mine[key]))) return undefined;
   return contentOf({ ...merged, ...Object.fromEntries(keys.map((key) => [key, theirs[key]])) });
 }
@@ -156,7 +156,7 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
   if (isSameContent(edit, content)) return { landed, mine: edit, isStored: true };
   if (landed.length) {
     const hasOtherHidden = landed.some((doubt) => !hasSameHidden(doubt, edit));
-    const [mine, ...others] = landed.map(({ json }) => carryOver(base, { json, hasOtherHidden }, content, edit));
+    const [mine, ...others] = landed.map((doubt) => carryOver(base, doubt, content, edit, hasOtherHidden));
     const isClear = others.every((other) => other?.json === mine?.json);
     return { landed, mine: isClear ? mine : undefined, isStored: !hasOtherHidden && landed.every(({ json }) => json === edit.json) };
   }
