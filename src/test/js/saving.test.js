@@ -171,6 +171,20 @@ test("redirectedSave_ofAValueWithASet_isSentOnce", withBackend(async ({ advance,
   assert.deepEqual([row.version, handle.state.unsaved], [2, false]);
 }));
 
+for (const [name, first, typed] of [["aConflict", "conflict", "a "], ["aLostSave", answer(504), "a"]]) {
+  test(`redirectedSave_thatKeepsTheVersion_isSentOnce: after ${name}`, withBackend(async ({ advance, open }) => {
+    const row = { value: { ...FIRST, body: "a" }, version: 1 };
+    const sent = [];
+    const save = (_, { value }) => (sent.push(value.body) === 1 ? first : answer(200, "<h1>Saved</h1>", { redirected: true }));
+    const handle = await open({ load: () => ({ ...row }), save });
+    handle.type("a b");
+    await advance(1500);
+    handle.type(typed);
+    await advance(30_000);
+    assert.deepEqual([sent, handle.state.unsaved, handle.state.error], [["a b", typed], false, undefined]);
+  }));
+}
+
 test("twoLostAnswers_withAFileSavedEarlier_areNoConflict", withBackend(async ({ advance, open }) => {
   const row = { value: FIRST, version: 1 };
   const write = ({ value }) => ((row.value = { ...value, file: value.file.name ?? value.file }), ++row.version);

@@ -315,11 +315,13 @@ function loaded(state, context, { stored, access }) {
   const isSameVersion = hasVersion(base, version);
   // After a conflict, the fields that were carried over may be somebody else's, so the editor must show them.
   const mayBeForeign = mine !== edit && landed[0]?.outcome === "conflict";
+  // Like any confirmed save, a redirected one ends the earlier doubts. The backend may keep its version, so repeating it would not help.
+  const isConfirmed = landed.some((doubt) => doubt.outcome === "redirected" && doubt === state.doubts.at(-1));
   /** A save can still arrive while the version is the one that it expects. @param {State} from @param {Content} shown @returns {State} */
   const rebase = (from, shown) => ({
     ...confirmed(from, context, { access }),
     base: { content: isSameJson(shown.json, content.json) ? content : shown, stored: content.json, version, read: access },
-    doubts: isSameVersion ? from.doubts.filter((doubt) => !landed.includes(doubt)) : [],
+    doubts: isSameVersion && !isConfirmed ? from.doubts.filter((doubt) => !landed.includes(doubt)) : [],
     retry: isSameVersion ? from.retry : NO_FAILURES,
     replacements: from.replacements + (mayBeForeign ? 1 : 0),
   });
