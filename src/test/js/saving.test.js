@@ -185,6 +185,40 @@ for (const [name, first, typed] of [["aConflict", "conflict", "a "], ["aLostSave
   }));
 }
 
+test("redirectedSaves_ofAFormWithAnOldTimestamp_areNoConflict", withBackend(async ({ backend, open }) => {
+  backend.value = { ...FIRST, at: 0 };
+  backend.normalize = (value) => ({ ...value, at: backend.version });
+  const save = (_, { value }) => (backend.write(value), answer(200, "<h1>Saved</h1>", { redirected: true }));
+  const handle = await open({ autosave: false, save });
+  const form = handle.state.value;
+  const submit = (body) => (handle.edit({ ...form, body }), handle.save());
+  assert.deepEqual([await submit("one"), await submit("two"), await submit("one"), handle.state.drafts], [true, true, true, []]);
+}));
+
+test("changeToASet_thatEndsOnASignInPage_isNotConfirmed", withBackend(async ({ open }) => {
+  const load = () => ({ value: { ...FIRST, tags: new Set() }, version: 1 });
+  const handle = await open({ load, save: () => answer(200, "<h1>Sign in</h1>", { redirected: true }) });
+  handle.edit({ ...FIRST, tags: new Set(["urgent"]) });
+  assert.equal(await handle.save(), false);
+}));
+
+test("changeInsideAMap_duringAnUnansweredSave_isSaved", withBackend(async ({ advance, open }) => {
+  const row = { body: "", count: 1, version: 1 };
+  const save = (_, { value, version }) => {
+    if (version !== row.version) return "conflict";
+    Object.assign(row, { body: value.body, count: value.lines.get("tea").count });
+    return ++row.version === 2 ? new Promise(() => {}) : row.version;
+  };
+  const load = () => ({ value: { body: row.body, lines: new Map([["tea", { count: row.count }]]) }, version: row.version });
+  const handle = await open({ load, save });
+  handle.edit({ ...handle.state.value, body: "one" });
+  await advance(5000);
+  handle.state.value.lines.get("tea").count = 5;
+  handle.edit({ ...handle.state.value });
+  await advance(90_000);
+  assert.deepEqual([row.count, handle.state.unsaved], [5, false]);
+}));
+
 test("twoLostAnswers_withAFileSavedEarlier_areNoConflict", withBackend(async ({ advance, open }) => {
   const row = { value: FIRST, version: 1 };
   const write = ({ value }) => ((row.value = { ...value, file: value.file.name ?? value.file }), ++row.version);

@@ -78,6 +78,20 @@ function writtenFields(base, sentJson, storedJson) {
     .map((key) => ({ key, before: before[key], sent: sent[key], now: now[key] }));
 }
 
+/**
+ * The base's `origin` once a save is stored, or nothing if it equals what is stored.
+ * @param {Base} base
+ * @param {string | undefined} sentJson
+ * @param {string | undefined} storedJson
+ */
+export function originAfter(base, sentJson, storedJson) {
+  const before = JSON.parse(base.origin ?? base.content.json ?? "null");
+  if (!isRecord(before)) return undefined;
+  const written = writtenFields(base, sentJson ?? base.content.json, storedJson).map(({ key, sent }) => [key, sent]);
+  const origin = JSON.stringify({ ...before, ...Object.fromEntries(written) });
+  return isSameJson(origin, storedJson) ? undefined : origin;
+}
+
 /** @typedef {ReturnType<typeof writtenFields>[number]} WrittenField */
 
 const hasChanged = (/** @type {WrittenField} */ { before, now }) => !isSameValue(before, now);
@@ -149,7 +163,7 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
   };
   const exact = doubts.filter(({ json }) => !!json && isSameJson(json, content.json));
   // A backend that trims may find nothing to write, and keep its version.
-  const accepted = doubts.filter(({ outcome }) => outcome === "redirected");
+  const accepted = doubts.filter((doubt) => doubt.outcome === "redirected" && hasSameHidden(doubt, content));
   // A save that got a conflict has only landed if the browser has sent it twice, so every other explanation comes first.
   const candidates = isBase && isSameVersion ? [accepted] : [exact, doubts.filter(({ outcome }) => outcome !== "conflict"), doubts];
   const landed = candidates.map((some) => some.filter(hasLanded)).find((some) => some.length) ?? [];

@@ -40,13 +40,16 @@ function snapshot(value, instances) {
 /** @param {object} value @returns {value is Set<unknown>} */
 const isCollection = (value) => ["Map", "Set"].includes(value.constructor?.name);
 
+/** Any object but a `Blob` can change in place, so it never counts as the same. @param {unknown} part */
+const identityOf = (part) => (Object(part) !== part || part instanceof Blob ? part : {});
+
 /** @param {unknown} [value] @returns {Content} */
 export function contentOf(value) {
   /** @type {object[]} */
   const instances = [];
   const [json, copy] = [JSON.stringify(value), snapshot(value, instances)];
   const opaque = instances.filter((each) => !("toJSON" in each) && !Object.keys(each).length);
-  const hidden = opaque.flatMap((each) => (isCollection(each) ? [each.size, ...[...each].flat()] : [each]));
+  const hidden = opaque.flatMap((each) => (isCollection(each) ? [each.size, ...[...each].flat()] : [each])).map(identityOf);
   return { value, json, copy, hasTypes: instances.length > 0, isOpaque: opaque.length > 0, hidden };
 }
 

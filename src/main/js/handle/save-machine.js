@@ -23,7 +23,7 @@
  * 5. A user who changes nothing causes no save, draft or warning.
  * @format
  */
-import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, provesSave } from "./comparison.js";
+import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, originAfter, provesSave } from "./comparison.js";
 import { contentOf, contentOfJson, hasSameHidden, isBlank } from "./content.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
@@ -46,7 +46,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @typedef {object} Base what the edit is based on
  * @property {Content} content the stored value as the user knows it
  * @property {string} [stored] its JSON as last read, which differs if the backend has normalized her save
- * @property {string} [origin] the JSON of `content` before a load during the edit showed what the backend had added, such as a timestamp
+ * @property {string} [origin] the JSON of a form that keeps its own copy, and so lacks what the backend has set since, such as a timestamp
  * @property {unknown} [version]
  * @property {boolean} [isUnnumbered] whether it is a save that returned no version
  * @property {boolean} [isGlimpse] whether it is only shown until the first load, and no edit can be based on it
@@ -67,7 +67,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 
 /**
  * @typedef {{ content: Content, version?: unknown }} Stored
- * @typedef {{ json: string, base?: string, sent?: { doubts: Doubt[], stored?: string, version?: unknown, token?: number } }} Backup
+ * @typedef {{ json: string, base?: string, sent?: { doubts: Doubt[], stored?: string, origin?: string, version?: unknown, token?: number } }} Backup
  * @typedef {{ type: "load" | "saved" }
  *   | { type: "abort", isEarly: boolean }
  *   | { type: "keepDraft", backup?: Backup }
@@ -177,12 +177,12 @@ const openDoubts = (state) => doubtsAfter(state, "unknown").filter(({ outcome })
 
 /** What the next page of the tab needs. A doubt that equals the edit has no `json`. @param {State} state @returns {Backup | undefined} */
 export function backupOf(state) {
-  const { content, stored, version, read } = state.base;
+  const { content, stored, origin, version, read } = state.base;
   const json = state.edit?.json;
   const doubts = openDoubts(state)
     .slice(-BACKUP_DOUBTS_MAX)
     .map((doubt) => ({ json: doubt.json === json ? undefined : doubt.json, outcome: doubt.outcome }));
-  const sent = { doubts, stored: stored === content.json ? undefined : stored, version, token: read?.token };
+  const sent = { doubts, stored: stored === content.json ? undefined : stored, origin, version, token: read?.token };
   return json ? { json, base: content.json, sent: doubts.length && !state.edit?.hasTypes ? sent : undefined } : undefined;
 }
 
@@ -317,10 +317,12 @@ function loaded(state, context, { stored, access }) {
   const mayBeForeign = mine !== edit && landed[0]?.outcome === "conflict";
   // Like any confirmed save, a redirected one ends the earlier doubts. The backend may keep its version, so repeating it would not help.
   const isConfirmed = landed.some((doubt) => doubt.outcome === "redirected" && doubt === state.doubts.at(-1));
+  const sentJson = landed.at(-1)?.json ?? (isStored ? edit?.json : undefined);
+  const origin = mine && !mayBeForeign ? originAfter(base, sentJson, content.json) : undefined;
   /** A save can still arrive while the version is the one that it expects. @param {State} from @param {Content} shown @returns {State} */
   const rebase = (from, shown) => ({
     ...confirmed(from, context, { access }),
-    base: { content: isSameJson(shown.json, content.json) ? content : shown, stored: content.json, version, read: access },
+    base: { content: isSameJson(shown.json, content.json) ? content : shown, stored: content.json, origin, version, read: access },
     doubts: isSameVersion && !isConfirmed ? from.doubts.filter((doubt) => !landed.includes(doubt)) : [],
     retry: isSameVersion ? from.retry : NO_FAILURES,
     replacements: from.replacements + (mayBeForeign ? 1 : 0),
@@ -336,9 +338,7 @@ function loaded(state, context, { stored, access }) {
     context.emit({ type: "removeDraft", json: state.settling ?? edit.json });
     return answer({ ...withoutEdit(rebase(state, mine)), problem: undefined }, context, true);
   }
-  const rebased = rebase(state, content);
-  const origin = !landed.length && isSameVersion && version !== undefined ? (base.origin ?? base.content.json) : undefined;
-  const next = { ...rebased, base: { ...rebased.base, origin }, edit: mine };
+  const next = { ...rebase(state, content), edit: mine };
   if (landed.length) return landed.at(-1) === state.doubts.at(-1) ? answer(next, context, true) : next;
   if (base.disputed?.token !== access.token) return next;
 
@@ -390,8 +390,7 @@ function edited(state, context, { content, saveAfterMs = Infinity, replaces, has
   // Rich-text editors report their empty content when they open, before there is a document to edit.
   const isOpening = can.load && !can.check && !hasOwnValue && state.base.read?.token === undefined && !state.edit;
   if (isOpening && content.json && !content.isOpaque && isBlank(JSON.parse(content.json))) return state;
-  const base = state.edit ? state.base : { ...state.base, origin: undefined };
-  const next = { ...state, base, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
+  const next = { ...state, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
   if (state.edit && isSameContent(content, state.edit)) return next;
   const latest = Math.min(state.due.latest, now + LONGEST_WAIT * saveAfterMs);
   const isCorrection = isInvalid(state.problem?.error) && state.retry.at > now;

@@ -15,8 +15,12 @@ const NORMALIZERS = {
   normalizing: (record, version) => ({ updatedAt: version, text: record.text.trim() }),
 };
 
-/** @param {(name: string) => any} loadModule @param {{ backend: string, autosave: boolean, redirects?: boolean }} app */
-export function createExplorer(loadModule, { backend, autosave, redirects }) {
+/**
+ * @param {(name: string) => any} loadModule
+ * @param {{ backend: string, autosave: boolean, redirects?: boolean, keepsCopy?: boolean }} app a form that keeps a copy of the record
+ *   reads it again only when its key changes
+ */
+export function createExplorer(loadModule, { backend, autosave, redirects, keepsCopy }) {
   const { INITIAL, backupOf, dueRequest, needsLoad, shownContent, step } = loadModule("handle/save-machine.js");
   const { contentOf } = loadModule("handle/content.js");
   const can = { load: true, check: false, save: true, autosave };
@@ -27,7 +31,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects }) {
     lock: "loading",
     token: 1,
     previousToken: 0,
-    row: { record: { text: "0" }, version: 1, token: 0 },
+    row: { record: { ...(keepsCopy && { updatedAt: 0 }), text: "0" }, version: 1, token: 0 },
     /** The saves that have not reached the backend yet. */
     network: [],
     drafts: [],
@@ -81,6 +85,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects }) {
     world.state = state;
     for (const effect of effects) EFFECTS[effect.type]?.(effect, before);
     const isReplaced = state.replacements !== before.replacements;
+    if (isReplaced && keepsCopy) world.copy = shownContent(state).json;
     if (!isReplaced && shownText() === world.typed) return;
     checkEdit();
     if (event.type === "abandoned") return;
@@ -115,7 +120,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects }) {
     if (text !== world.typed) Object.assign(world, { undone: world.typed, typed: text, invalid: undefined, edits: world.edits + 1 });
     world.isReused = false;
     const form = {
-      ...JSON.parse(shownContent(world.state).json),
+      ...JSON.parse(world.copy ?? shownContent(world.state).json),
       get text() {
         return world.isReused ? OTHER_DOCUMENT : text;
       },
@@ -280,12 +285,12 @@ export function createExplorer(loadModule, { backend, autosave, redirects }) {
 
   /** Leaves out counters that only affect how long something takes, or that matter only by changing. */
   function keyOf({ state: { base, edit, doubts, request, due, retry, callers, problem, settling }, ...rest }) {
-    const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup } = rest;
+    const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy } = rest;
     const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = rest;
     return JSON.stringify([
       [base.content.json, base.origin, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat],
-      [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup],
+      [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy],
       [edits, typed, undone, accepted, seen, asked, invalid, !isReused, !hasCompany, !isAmbiguous, !hasLoadFailed],
     ]);
   }
