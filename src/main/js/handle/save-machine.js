@@ -67,7 +67,8 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 
 /**
  * @typedef {{ content: Content, version?: unknown }} Stored
- * @typedef {{ json: string, base?: string, sent?: { doubts: Doubt[], stored?: string, origin?: string, version?: unknown, token?: number } }} Backup
+ * @typedef {Pick<Base, "stored" | "origin" | "version"> & { doubts: Doubt[], token?: number }} Unconfirmed
+ * @typedef {{ json: string, base?: string, sent?: Unconfirmed }} Backup
  * @typedef {{ type: "load" | "saved" }
  *   | { type: "abort", isEarly: boolean }
  *   | { type: "keepDraft", backup?: Backup }
