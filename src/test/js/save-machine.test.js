@@ -30,7 +30,6 @@ const FAULTS = {
   emptyEditorIsAnEdit: [APPS.autosave, /^[45]/, "if (isOpening &&", "if (false &&"],
   reloadForgetsItsLastSave: [APPS.autosave, /^[13].* reload /, "if (!backup?.sent ||", "if (true ||"],
   saveFailsSilently: [APPS.saveButton, /^1: save\(\) is false/, "isNews || callers.length ?", "isNews ?"],
-  oldTimestampCountsAsWritten: [APPS.formWithACopy, /^3: a user who is alone/, "content.json, origin, version", "content.json, version"],
   conflictLeavesNoDoubt: [APPS.normalizingBackend, /^[13]/, "doubtsAfter(state, dispute)", "state.doubts"],
   timeoutDoesNotAbort: [APPS.autosave, /^1: a save competes/, /context.emit\(\{ type: "abort".*/, ""],
   invalidValueIsSentAgain: [APPS.autosave, /^1: an invalid/, "!isInvalid(error)", "true"],

@@ -195,6 +195,43 @@ test("redirectedSaves_ofAFormWithAnOldTimestamp_areNoConflict", withBackend(asyn
   assert.deepEqual([await submit("one"), await submit("two"), await submit("one"), handle.state.drafts], [true, true, true, []]);
 }));
 
+/** A backend whose record goes back to "draft" whenever its body changes. */
+function withReview(backend, stamp = () => ({})) {
+  backend.value = { ...FIRST, status: "published", ...stamp() };
+  backend.normalize = (value) => ({ ...value, ...stamp(), status: value.body === backend.value.body ? value.status : "draft" });
+}
+
+test("redirectedSave_thatSetsABackendsFieldBack_isNoConflict", withBackend(async ({ backend, open }) => {
+  let at = 0;
+  withReview(backend, () => ({ at: at++ }));
+  const save = (_, { value }) => (backend.write(value), answer(200, "<h1>Saved</h1>", { redirected: true }));
+  const handle = await open({ autosave: false, save });
+  const submit = (fields) => (handle.edit({ ...handle.state.value, ...fields }), handle.save());
+  assert.deepEqual([await submit({ body: "one" }), handle.state.value.status], [true, "draft"]);
+  assert.deepEqual([await submit({ status: "published" }), handle.state.drafts], [true, []]);
+}));
+
+test("refusedSave_thatSetsABackendsFieldBack_isNotConfirmedByAnotherWrite", withBackend(async ({ advance, backend, open }) => {
+  withReview(backend);
+  const handle = await open();
+  backend.PUT = (serve) => ((backend.PUT = undefined), serve(), answer(504));
+  handle.type("one");
+  await advance(10_000);
+  backend.write({ ...backend.value, title: "New" });
+  backend.PUT = () => answer(200, backend.value, { ...backend, redirected: true });
+  handle.edit({ ...handle.state.value, status: "published" });
+  assert.deepEqual([await handle.save(), handle.state.value.title], [false, "New"]);
+}));
+
+test("redirectedSave_ofACheckboxThatIsTickedAgain_isNoConflict", withBackend(async ({ backend, open }) => {
+  backend.value = { ...FIRST, urgent: "on", at: 0 };
+  backend.normalize = (value) => ({ ...value, at: backend.version });
+  const save = (_, { value }) => (backend.write(value), answer(200, "<h1>Saved</h1>", { redirected: true }));
+  const handle = await open({ autosave: false, save });
+  const submit = (fields) => (handle.edit({ ...FIRST, body: "one", ...fields }), handle.save());
+  assert.deepEqual([await submit({}), await submit({ urgent: "on" }), handle.state.drafts], [true, true, []]);
+}));
+
 test("changeToASet_thatEndsOnASignInPage_isNotConfirmed", withBackend(async ({ open }) => {
   const load = () => ({ value: { ...FIRST, tags: new Set() }, version: 1 });
   const handle = await open({ load, save: () => answer(200, "<h1>Sign in</h1>", { redirected: true }) });

@@ -73,8 +73,12 @@ function recordsOf(...all) {
 function writtenFields(base, sentJson, storedJson) {
   const { json } = base.content;
   const [shown, origin, before, sent, now] = recordsOf(json, base.origin ?? json, base.stored ?? json, sentJson, storedJson);
+  // A form that sends a value that the backend has set keeps no old copy.
+  const isUpToDate = changedFields(origin, shown).some(
+    (key) => key in sent && isSameValue(shown[key], sent[key]) && lettersOf(origin[key]) !== lettersOf(sent[key]),
+  );
   return changedFields(shown, sent)
-    .filter((key) => key in sent && !isSameValue(origin[key], sent[key]))
+    .filter((key) => key in sent && (isUpToDate || !isSameValue(origin[key], sent[key])))
     .map((key) => ({ key, before: before[key], sent: sent[key], now: now[key] }));
 }
 
@@ -85,10 +89,11 @@ function writtenFields(base, sentJson, storedJson) {
  * @param {string | undefined} storedJson
  */
 export function originAfter(base, sentJson, storedJson) {
-  const before = JSON.parse(base.origin ?? base.content.json ?? "null");
-  if (!isRecord(before)) return undefined;
-  const written = writtenFields(base, sentJson ?? base.content.json, storedJson).map(({ key, sent }) => [key, sent]);
-  const origin = JSON.stringify({ ...before, ...Object.fromEntries(written) });
+  const beforeJson = base.origin ?? base.content.json;
+  const [before, sent] = [beforeJson, sentJson ?? beforeJson].map((json = "null") => JSON.parse(json));
+  if (!isRecord(before) || !isRecord(sent)) return undefined;
+  const written = new Set(writtenFields(base, sentJson ?? beforeJson, storedJson).map(({ key }) => key));
+  const origin = JSON.stringify(Object.fromEntries(Object.keys(sent).map((key) => [key, (written.has(key) ? sent : before)[key]])));
   return isSameJson(origin, storedJson) ? undefined : origin;
 }
 
@@ -107,7 +112,8 @@ const isStoredRewritten = (/** @type {WrittenField} */ field) =>
  * @param {{ version: unknown, body?: unknown, hasMoved?: boolean }} response
  */
 export function provesSave(base, sent, { version, body, hasMoved }) {
-  const fields = writtenFields(base, sent.json, JSON.stringify(body));
+  // A field that is back at its origin may be the user's change, so it needs proof too.
+  const fields = writtenFields({ ...base, origin: undefined }, sent.json, JSON.stringify(body));
   if (hasVersion(base, version ?? base.version)) return !!version && isSameExceptForSpace(base.content.copy(), sent.copy());
   const isDocument = !!body && typeof body === typeof sent.value;
   return !isDocument || fields.every((field) => field.now === undefined || isStoredRewritten(field) || (hasMoved && hasChanged(field)));
