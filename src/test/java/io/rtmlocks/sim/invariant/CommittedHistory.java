@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The committed commands of a shard, in order: a table of its own applies each entry when the first replica does, and says what clients may
@@ -35,6 +36,7 @@ import java.util.Set;
 public final class CommittedHistory {
 
     private static final int RECOUNT_EVERY_COMMANDS = 200;
+    private static final Pattern SHARED_READER = Pattern.compile("read-?\\d+");
     private static final BinaryCodec<Effect> EFFECT = BinaryCodecs.of(Effect.class);
 
     private final List<io.rtmlocks.lock.invariant.Invariant> tableInvariants =
@@ -141,7 +143,7 @@ public final class CommittedHistory {
     }
 
     private void recordEffect(Effect effect) {
-        if (effect instanceof Effect.Replied replied && replied.requestId() < 0) {
+        if (effect instanceof Effect.Replied replied && (replied.requestId() < 0 || isSharedRead(replied))) {
             repliesToReads.add(replied);
         } else if (effect instanceof Effect.Replied replied) {
             String frame = FrameWriter.reply(replied.requestId(), replied.stampedReply());
@@ -209,9 +211,14 @@ public final class CommittedHistory {
      */
     boolean isReplyToRead(RequestKey request, int earlierReads, String frame) {
         return repliesToReads.subList(earlierReads, repliesToReads.size()).stream()
-                .filter(reply -> reply.sessionId().equals(request.sessionId))
+                .filter(reply -> reply.sessionId().equals(request.sessionId) || isSharedRead(reply))
                 .anyMatch(reply ->
                         FrameWriter.reply(request.id, reply.stampedReply()).equals(frame));
+    }
+
+    /** A gateway sends identical reads as one, which belongs to none of their sessions. */
+    private static boolean isSharedRead(Effect.Replied reply) {
+        return SHARED_READER.matcher(reply.sessionId()).matches();
     }
 
     boolean isLockEvent(ChannelKey channel, long seq, String frame) {

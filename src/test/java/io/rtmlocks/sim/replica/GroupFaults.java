@@ -163,13 +163,22 @@ final class GroupFaults {
         if (isStopped || node.process().isDead()) {
             isChangingNodes = false;
         } else if (simulation.group().nodes().contains(name)) {
-            simulation.nodes().forEach(each -> each.remove(name));
+            simulation.nodes().forEach(each -> askToRemove(each, node));
             shard.scheduler().after(REMOVAL_CHECK_MILLIS, () -> continueRemoval(node));
         } else {
             isChangingNodes = false;
             shard.count("nodes removed");
             simulation.retire(name);
         }
+    }
+
+    /** The operator gives up when the node dies. Otherwise a paused receiver would remove it after its restart. */
+    private static void askToRemove(GroupNode receiver, GroupNode node) {
+        receiver.process().run(() -> {
+            if (!node.process().isDead()) {
+                receiver.remove(node.process().name());
+            }
+        });
     }
 
     private void partition(GroupNode node) {
