@@ -90,6 +90,10 @@ public final class ReplicatedLog {
     private final long lastIndexAtStart;
     private State state = State.FOLLOWER;
     private @Nullable ShardLogEntry firstBatchOfTerm;
+
+    /** The target of a leadership transfer that waits for an entry to be committed. */
+    private @Nullable ReplicaEndpoint nextLeader;
+
     private boolean isFirstBatchApplied;
     private boolean mayServeAlone;
     private boolean isSuspended;
@@ -251,6 +255,10 @@ public final class ReplicatedLog {
             reads.drop(proposals.size()).forEach(stateMachine::onCommandsDropped);
             Proposal.gatewaysOf(proposals).forEach(stateMachine::onCommandsDropped);
         }
+        if (nextLeader != null && isResponding(nextLeader)) {
+            raft.transferLeadership(nextLeader);
+        }
+        nextLeader = null;
     }
 
     /** @return false for a message that cannot be decoded or belongs to another shard */
@@ -277,9 +285,16 @@ public final class ReplicatedLog {
         return QuorumCheck.isResponding(raft, follower);
     }
 
-    /** Transfers leadership to another voter, if possible. Commands are dropped during the transfer. */
+    /**
+     * Transfers leadership to another voter, if possible. Commands are dropped during the transfer. It begins between two entries, because
+     * MicroRaft gives up unless the whole log is committed within one heartbeat period, which is too short for a slow disk.
+     */
     void transferLeadership(ReplicaEndpoint target) {
-        raft.transferLeadership(target);
+        if (pendingCommands() == 0) {
+            raft.transferLeadership(target);
+        } else {
+            nextLeader = target;
+        }
     }
 
     /**

@@ -193,6 +193,26 @@ class BusyNodeTest {
         });
     }
 
+    @Test
+    void targetDiesWhileATransferWaitsForACommit_theLeaderGoesOn() {
+        Group group = new Group(1);
+        group.followers.forEach(each -> each.process().block());
+        group.simulation.append(new Command.Tick());
+        group.simulation.runFor(20);
+        SimulatedProcess target = group.followers.get(0).process();
+        assertThat(group.leader.log().transferLeadershipTo(List.of(target.name())))
+                .isTrue();
+
+        target.kill();
+        group.simulation.runFor(1_500);
+        group.followers.get(1).process().resume();
+        group.simulation.runFor(40);
+        group.simulation.append(group.simulation.nextCommand());
+        group.simulation.runFor(100);
+
+        assertThat(group.simulation.isLastCommandApplied()).isTrue();
+    }
+
     /** A leader takes no commands while it tries. */
     @Test
     void transferToADeadNode_isNotTried() {

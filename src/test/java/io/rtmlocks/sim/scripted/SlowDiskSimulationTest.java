@@ -175,6 +175,20 @@ class SlowDiskSimulationTest {
     }
 
     @Test
+    void diskHangs_andEachCommitWaitsForASlowDisk_theFirstTransferSucceeds() {
+        SEEDS.forEach(seed -> {
+            Service service = new Service(new SplittableRandom(seed));
+            service.slowDown(400, 1);
+            service.workFor(15_000);
+
+            service.slowDown(3_600_000, 0);
+            service.workFor(15_000);
+
+            assertThat(service.leaders()).hasSize(3).doesNotContain("n0");
+        });
+    }
+
+    @Test
     void nodeDrains_andBothOtherDisksAreSlow_itHandsOver() {
         Service service = new Service(new SplittableRandom(0));
         service.slowDown(400, 1, 2);
