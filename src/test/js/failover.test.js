@@ -167,6 +167,15 @@ test("waiterOnASlowLine_givesEachAttemptLonger_thoughItHasHadNoReply", inWorld(a
   await spareAfter(world, 1800);
 }));
 
+test("waiterWhoseLoginHasStalledOnce_waitsAtMostFourSecondsForTheNextOne", inWorld(async (world) => {
+  const rtm = (await world.page()).client({ url: URLS[0] });
+  rtm.lock.acquireLock({ ...LOCK, retry: true });
+  await world.time.advance(1500);
+  await world.last.welcome();
+  await loginOf(world, await spareAfter(world, 7500));
+  await spareAfter(world, 4000);
+}));
+
 test("waiterReconnectsToAFrozenNode_triesOthersWhileItHasItsPlace", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn({ url: URLS });
   rtm.lock.acquireLock({ ...LOCK, retry: true });

@@ -91,11 +91,12 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     return Math.max(login.at + LATE_MS, Math.min(halfValidAt(), servedAt + patienceMs));
   };
 
-  const stepMs = () => {
+  /** @param {number} lineShare how much of the time to connect the step has to cover */
+  const stepMs = (lineShare = 1) => {
     // Estimate the time to connect from the last login and from a recent round trip. Either may include a stall, so take the lower
     // estimate. Before the first reply, only the login's duration is known.
-    const lineMs = Math.min(2 * login.tookMs, ROUND_TRIPS_PER_STEP * roundTripMs() || Infinity);
-    const slowMs = hasLocks() ? Math.min(SLOW_STEP_MS, Math.max(lineMs, spreadMs / 2)) : SLOW_STEP_MS;
+    const lineMs = Math.min(SLOW_STEP_MS, 2 * login.tookMs, ROUND_TRIPS_PER_STEP * roundTripMs() || Infinity);
+    const slowMs = hasLocks() ? Math.min(SLOW_STEP_MS, Math.max(lineShare * lineMs, spreadMs / 2)) : SLOW_STEP_MS;
     return Math.max(STEP_MS, slowMs, Math.min(OUTAGE_STEP_MS, (since(overdueSince) - MOVE_MS) / 2));
   };
 
@@ -196,9 +197,10 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
       wait(GRACE_MS, sendLogin);
     },
 
+    /** A slow line stretches this wait only half as much, so that a waiter can try two frozen nodes and keep its place. */
     onLoginSent() {
       isCommitted = true;
-      wait(STEPS_PER_LOGIN * stepMs());
+      wait(STEPS_PER_LOGIN * stepMs(1 / 2));
     },
 
     onLogin(/** @type {WireLoginReply} */ { heartbeatMs, offlineAfterMs }, /** @type {number} */ startedAt) {

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * after 5 s of failed attempts             | grows gradually to 10 s
  * </pre>
  *
+ * <p>A slow network stretches the steps of a login only half as much, so that a waiter can try two frozen nodes and keep its place.
+ *
  * <p>A device that has just switched from Wi-Fi to a mobile network might need longer to connect than the timeout allows. After one spare
  * has failed to open in time, the client therefore gives the next ones at least 2 s. If one of those times out too, the timeout keeps
  * doubling as far as {@link #grownMillis} allows. With the default ttl, an owner keeps its grant on a new network with round trips of up to
@@ -158,7 +160,7 @@ final class Failover {
 
     void onLoginSent() {
         isCommitted = true;
-        waitFor(STEPS_PER_LOGIN * stepMillis(), null);
+        waitFor(STEPS_PER_LOGIN * stepMillis(0.5), null);
     }
 
     void onLogin(Frame reply, long startedMillis) {
@@ -220,13 +222,19 @@ final class Failover {
     }
 
     private long stepMillis() {
+        return stepMillis(1);
+    }
+
+    /** @param lineShare how much of the time to connect the step has to cover */
+    private long stepMillis(double lineShare) {
         // Estimate how long connecting takes, from the round-trip time and from the duration of the last login. Use the
         // smaller estimate, because a stall may have inflated either. Before the first reply, there is no round-trip
         // time.
         long tripsMillis = ROUND_TRIPS_PER_STEP * session.locks().requests().roundTripMillis();
         long lineMillis = Math.min(2 * login.tookMillis, tripsMillis == 0 ? Long.MAX_VALUE : tripsMillis);
+        long shareMillis = (long) (lineShare * Math.min(SLOW_STEP_MILLIS, lineMillis));
         long slowMillis = session.needsConnection()
-                ? Math.min(SLOW_STEP_MILLIS, Math.max(lineMillis, spreadMillis / 2))
+                ? Math.min(SLOW_STEP_MILLIS, Math.max(shareMillis, spreadMillis / 2))
                 : SLOW_STEP_MILLIS;
         long outageMillis = overdueSinceMillis == NEVER ? 0 : loop.nowMillis() - overdueSinceMillis - MOVE_MILLIS;
         return Math.max(Math.max(STEP_MILLIS, slowMillis), Math.min(OUTAGE_STEP_MILLIS, outageMillis / 2));

@@ -256,6 +256,17 @@ class FailoverTest {
     }
 
     @Test
+    void waiterWhoseLoginHasStalledOnce_waitsAtMostFourSecondsForTheNextOne() {
+        LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
+        node.loop.advance(1_500);
+        node.welcome(false);
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        node.expect("acquireLock");
+        loginOf(spareAfter(7_500));
+        spareAfter(4_000);
+    }
+
+    @Test
     void waiterReconnectsToAFrozenNode_triesOthersWhileItHasItsPlace() {
         node.loggedIn().acquireAsync("c", "l", AcquireOptions.EXISTING);
         node.expect("acquireLock");
