@@ -195,6 +195,19 @@ test("redirectedSaves_ofAFormWithAnOldTimestamp_areNoConflict", withBackend(asyn
   assert.deepEqual([await submit("one"), await submit("two"), await submit("one"), handle.state.drafts], [true, true, true, []]);
 }));
 
+test("redirectedSaves_ofAFormWithAnOldTimestamp_whileTheUserTypes_areNoConflict", withBackend(async ({ advance, backend, open }) => {
+  backend.value = { ...FIRST, at: 0 };
+  backend.normalize = (value) => ({ ...value, at: backend.version });
+  const bodies = ["one", "two", "three"];
+  const typeOn = () => bodies.length && handle.edit({ ...form, body: bodies.shift() });
+  const save = async (_, { value }) => (await null, typeOn(), backend.write(value), answer(200, "<h1>Saved</h1>", { redirected: true }));
+  const handle = await open({ save });
+  const form = handle.state.value;
+  typeOn();
+  await advance(30_000);
+  assert.deepEqual([backend.value.body, handle.state.drafts], ["three", []]);
+}));
+
 /** A backend whose record goes back to "draft" whenever its body changes. */
 function withReview(backend, stamp = () => ({})) {
   backend.value = { ...FIRST, status: "published", ...stamp() };
@@ -209,6 +222,18 @@ test("redirectedSave_thatSetsABackendsFieldBack_isNoConflict", withBackend(async
   const submit = (fields) => (handle.edit({ ...handle.state.value, ...fields }), handle.save());
   assert.deepEqual([await submit({ body: "one" }), handle.state.value.status], [true, "draft"]);
   assert.deepEqual([await submit({ status: "published" }), handle.state.drafts], [true, []]);
+}));
+
+test("backendsFieldThatIsSetBack_duringARedirectedSave_isSaved", withBackend(async ({ advance, backend, open }) => {
+  backend.value = { body: "", summary: "Mine" };
+  backend.normalize = (value) => (value.body === backend.value.body ? value : { ...value, summary: `About ${value.body}` });
+  const changes = [{ body: "one" }, { body: "one two" }, { summary: "Mine" }];
+  const typeOn = () => changes.length && handle.edit({ ...handle.state.value, ...changes.shift() });
+  const save = async (_, { value }) => (await null, typeOn(), backend.write(value), answer(200, "<h1>Saved</h1>", { redirected: true }));
+  const handle = await open({ save });
+  typeOn();
+  await advance(30_000);
+  assert.deepEqual([backend.value, handle.state.drafts], [{ body: "one two", summary: "Mine" }, []]);
 }));
 
 test("refusedSave_thatSetsABackendsFieldBack_isNotConfirmedByAnotherWrite", withBackend(async ({ advance, backend, open }) => {

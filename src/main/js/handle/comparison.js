@@ -130,10 +130,12 @@ export function provesSave(base, sent, { version, body, hasMoved }) {
  */
 function carryOver(base, { json }, stored, edit, hasOtherHidden) {
   const written = new Set(writtenFields(base, json, stored.json).map(({ key }) => key));
-  const [before, sent, now, mine] = recordsOf(base.stored ?? base.content.json, json, stored.json, edit.json);
+  const [before, origin, sent, now, mine] = recordsOf(base.stored ?? base.content.json, base.origin ?? json, json, stored.json, edit.json);
+  // The user may have set the field back, or her form keeps an old copy. Either way, the edit can keep its value.
+  const isSetBack = (/** @type {string} */ key) => isSameValue(origin[key], mine[key]) && !isSameValue(sent[key], mine[key]);
   const mayBeEdited = (/** @type {string} */ key) => hasOtherHidden && contentOf(Object(edit.copy())[key]).isOpaque;
   const keys = changedFields(before, now).filter(
-    (key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]) && !mayBeEdited(key),
+    (key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]) && !mayBeEdited(key) && !isSetBack(key),
   );
   if (!keys.length) return edit;
   const [merged, theirs] = [edit.copy(), Object(stored.copy())];
