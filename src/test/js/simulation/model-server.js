@@ -20,8 +20,8 @@ class ModelSession extends Session {
   activeAt = 0;
   /** The `visit` of the page that has begun the session, as long as it has had no reply to a login. */
   unheardBy = undefined;
-  /** The `attempt` of the login that has begun it. A page may have a second client, whose logins repeat none of the first. */
-  loginAttempt = undefined;
+  /** The `attempt` and time of the login that has begun it. A page may have a second client, whose logins repeat none of the first. */
+  firstLogin = undefined;
 
   noteId({ id, op, channel, lockName }) {
     const what = [op, channel, lockName].join();
@@ -37,11 +37,11 @@ class ModelSession extends Session {
       this.service.world.broken("watchingNeverAffectsHolding", `${this.userId} ${this.id} unsubscribes where it has locks`);
   }
 
-  /** An acquire that a page repeats in another session would be blocked by the grant of the first. */
+  /** An acquire that a page repeats in a later session would be blocked by the grant of the first. */
   #checkSameSession({ id }) {
     const { service, connection } = this;
-    const isRepeatOf = ({ unheardBy, loginAttempt }) =>
-      unheardBy && unheardBy === connection.visit && loginAttempt < this.loginAttempt;
+    const isRepeatOf = ({ unheardBy, firstLogin }) =>
+      unheardBy && unheardBy === connection.visit && firstLogin.attempt < this.firstLogin.attempt && firstLogin.at <= this.firstLogin.at;
     const isSame = (what) => what === this.ids.get(id);
     for (const other of service.sessions.values())
       if (isRepeatOf(other) && [...other.ids.values()].some(isSame))
@@ -200,7 +200,7 @@ export class ModelServer extends Service {
     if (!connection.session) return;
     connection.session.activeAt = this.now;
     connection.session.noteId(request);
-    connection.session.loginAttempt ??= request.attempt;
+    connection.session.firstLogin ??= { attempt: request.attempt, at: this.now };
     const isUnheard = losesReply && (connection.session.ids.size === 1 || connection.session.unheardBy);
     connection.session.unheardBy = isUnheard ? connection.visit : undefined;
     // The first heartbeat may come at any time.
