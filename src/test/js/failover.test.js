@@ -176,6 +176,17 @@ test("waiterWhoseLoginHasStalledOnce_waitsAtMostFourSecondsForTheNextOne", inWor
   await spareAfter(world, 4000);
 }));
 
+test("ownerOnASlowLine_waitsFourWholeStepsForALogin", inWorld(async (world) => {
+  const rtm = (await world.page()).client({ url: URLS[0] });
+  rtm.lock.acquireLock(LOCK);
+  await world.time.advance(800);
+  await world.last.welcome();
+  await world.time.advance(200);
+  await world.last.grant(world.last.expect("acquireLock"), 7, { ttl: 60 });
+  await loginOf(world, await spareAfter(world, 7500));
+  await spareAfter(world, 4000);
+}));
+
 test("waiterReconnectsToAFrozenNode_triesOthersWhileItHasItsPlace", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn({ url: URLS });
   rtm.lock.acquireLock({ ...LOCK, retry: true });

@@ -197,10 +197,10 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
       wait(GRACE_MS, sendLogin);
     },
 
-    /** A slow line stretches this wait only half as much, so that a waiter can try two frozen nodes and keep its place. */
+    /** Without a grant, a slow line stretches this wait only half as much, so that a waiter can try two frozen nodes and keep its place. */
     onLoginSent() {
       isCommitted = true;
-      wait(STEPS_PER_LOGIN * stepMs(1 / 2));
+      wait(STEPS_PER_LOGIN * stepMs(validUntil() < Infinity ? 1 : 1 / 2));
     },
 
     onLogin(/** @type {WireLoginReply} */ { heartbeatMs, offlineAfterMs }, /** @type {number} */ startedAt) {

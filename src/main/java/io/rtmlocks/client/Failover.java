@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * after 5 s of failed attempts             | grows gradually to 10 s
  * </pre>
  *
- * <p>A slow network stretches the steps of a login only half as much, so that a waiter can try two frozen nodes and keep its place.
+ * <p>For a client without a grant, a slow network stretches the steps of a login only half as much, so that a waiter can try two frozen
+ * nodes and keep its place.
  *
  * <p>A device that has just switched from Wi-Fi to a mobile network might need longer to connect than the timeout allows. After one spare
  * has failed to open in time, the client therefore gives the next ones at least 2 s. If one of those times out too, the timeout keeps
@@ -160,7 +161,7 @@ final class Failover {
 
     void onLoginSent() {
         isCommitted = true;
-        waitFor(STEPS_PER_LOGIN * stepMillis(0.5), null);
+        waitFor(STEPS_PER_LOGIN * stepMillis(session.locks().validUntilMillis() == NEVER ? 0.5 : 1), null);
     }
 
     void onLogin(Frame reply, long startedMillis) {

@@ -267,6 +267,16 @@ class FailoverTest {
     }
 
     @Test
+    void ownerOnASlowLine_waitsFourWholeStepsForALogin() {
+        LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
+        node.loop.advance(500);
+        node.welcome(false);
+        node.acquire(client, 7, 60);
+        loginOf(spareAfter(7_500));
+        spareAfter(4_000);
+    }
+
+    @Test
     void waiterReconnectsToAFrozenNode_triesOthersWhileItHasItsPlace() {
         node.loggedIn().acquireAsync("c", "l", AcquireOptions.EXISTING);
         node.expect("acquireLock");
