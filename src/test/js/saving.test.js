@@ -224,17 +224,25 @@ test("redirectedSave_thatSetsABackendsFieldBack_isNoConflict", withBackend(async
   assert.deepEqual([await submit({ status: "published" }), handle.state.drafts], [true, []]);
 }));
 
-test("backendsFieldThatIsSetBack_duringARedirectedSave_isSaved", withBackend(async ({ advance, backend, open }) => {
-  backend.value = { body: "", summary: "Mine" };
-  backend.normalize = (value) => (value.body === backend.value.body ? value : { ...value, summary: `About ${value.body}` });
-  const changes = [{ body: "one" }, { body: "one two" }, { summary: "Mine" }];
-  const typeOn = () => changes.length && handle.edit({ ...handle.state.value, ...changes.shift() });
-  const save = async (_, { value }) => (await null, typeOn(), backend.write(value), answer(200, "<h1>Saved</h1>", { redirected: true }));
-  const handle = await open({ save });
-  typeOn();
-  await advance(30_000);
-  assert.deepEqual([backend.value, handle.state.drafts], [{ body: "one two", summary: "Mine" }, []]);
-}));
+for (const [name, theirs] of [["isSaved"], ["doesNotOverwriteAnotherWrite", "Theirs"]]) {
+  test(`backendsFieldThatIsSetBack_duringARedirectedSave_${name}`, withBackend(async ({ advance, backend, open }) => {
+    backend.value = { body: "", summary: "Mine" };
+    backend.normalize = (value) => (value.body === backend.value.body ? value : { ...value, summary: `About ${value.body}` });
+    const changes = [{ body: "one" }, { body: "one two" }, { summary: "Mine" }];
+    const typeOn = () => changes.length && handle.edit({ ...handle.state.value, ...changes.shift() });
+    async function save(_, { value }) {
+      await null;
+      typeOn();
+      backend.write(value);
+      if (theirs && backend.version === 3) backend.write({ ...backend.value, summary: theirs });
+      return answer(200, "<h1>Saved</h1>", { redirected: true });
+    }
+    const handle = await open({ save });
+    typeOn();
+    await advance(30_000);
+    assert.deepEqual([backend.value, handle.state.drafts.length], [{ body: "one two", summary: theirs ?? "Mine" }, theirs ? 1 : 0]);
+  }));
+}
 
 test("refusedSave_thatSetsABackendsFieldBack_isNotConfirmedByAnotherWrite", withBackend(async ({ advance, backend, open }) => {
   withReview(backend);

@@ -126,13 +126,14 @@ export function provesSave(base, sent, { version, body, hasMoved }) {
  * @param {Content} stored
  * @param {Content} edit
  * @param {boolean} [hasOtherHidden] whether the user has since changed a part such as a `File`. JSON cannot show in which field.
+ * @param {boolean} [isOnlyWrite] whether the version shows that nobody else has written
  * @returns {Content | undefined} nothing if the user has changed one of those fields too
  */
-function carryOver(base, { json }, stored, edit, hasOtherHidden) {
+function carryOver(base, { json }, stored, edit, hasOtherHidden, isOnlyWrite) {
   const written = new Set(writtenFields(base, json, stored.json).map(({ key }) => key));
   const [before, origin, sent, now, mine] = recordsOf(base.stored ?? base.content.json, base.origin ?? json, json, stored.json, edit.json);
   // The user may have set the field back, or her form keeps an old copy. Either way, the edit can keep its value.
-  const isSetBack = (/** @type {string} */ key) => isSameValue(origin[key], mine[key]) && !isSameValue(sent[key], mine[key]);
+  const isSetBack = (/** @type {string} */ key) => isOnlyWrite && isSameValue(origin[key], mine[key]) && !isSameValue(sent[key], mine[key]);
   const mayBeEdited = (/** @type {string} */ key) => hasOtherHidden && contentOf(Object(edit.copy())[key]).isOpaque;
   const keys = changedFields(before, now).filter(
     (key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]) && !mayBeEdited(key) && !isSetBack(key),
@@ -178,7 +179,7 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
   if (isSameContent(edit, content)) return { landed, mine: edit, isStored: true };
   if (landed.length) {
     const hasOtherHidden = landed.some((doubt) => !hasSameHidden(doubt, edit));
-    const [mine, ...others] = landed.map((doubt) => carryOver(base, doubt, content, edit, hasOtherHidden));
+    const [mine, ...others] = landed.map((doubt) => carryOver(base, doubt, content, edit, hasOtherHidden, writes === 1));
     const isClear = others.every((other) => other?.json === mine?.json);
     return { landed, mine: isClear ? mine : undefined, isStored: !hasOtherHidden && landed.every(({ json }) => json === edit.json) };
   }
