@@ -3,6 +3,7 @@ package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterMap;
+import io.rtmlocks.cluster.Fitness;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ final class LeaderBalancer {
             return cluster.map().successors(shard);
         }
         String next = transfers.get(shard);
-        boolean isTooEarly = disk == DiskState.SLOW
+        boolean isTooEarly = disk.fitness == Fitness.SLOW
                 && !cluster.map().isLeaving(node.self().name())
                 && node.clocks().monotonicMillis() - diskGoodAtMillis < SLOW_DISK_WAIT_MILLIS;
         return next == null || isTooEarly ? List.of() : List.of(next);

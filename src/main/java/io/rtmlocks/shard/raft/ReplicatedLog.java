@@ -55,6 +55,9 @@ public final class ReplicatedLog {
         LEADER
     }
 
+    /** A transfer of leadership that waits for an entry to be committed. It lapses, because the reason for it may go away. */
+    private record WaitingTransfer(ReplicaEndpoint target, long lapsesAtMillis) {}
+
     /** Notified when the endpoint has terminated. Called on the shard's context. */
     public interface Host {
 
@@ -90,10 +93,7 @@ public final class ReplicatedLog {
     private final long lastIndexAtStart;
     private State state = State.FOLLOWER;
     private @Nullable ShardLogEntry firstBatchOfTerm;
-
-    /** The target of a leadership transfer that waits for an entry to be committed. */
-    private @Nullable ReplicaEndpoint nextLeader;
-
+    private @Nullable WaitingTransfer waitingTransfer;
     private boolean isFirstBatchApplied;
     private boolean mayServeAlone;
     private boolean isSuspended;
@@ -255,10 +255,13 @@ public final class ReplicatedLog {
             reads.drop(proposals.size()).forEach(stateMachine::onCommandsDropped);
             Proposal.gatewaysOf(proposals).forEach(stateMachine::onCommandsDropped);
         }
-        if (nextLeader != null && isResponding(nextLeader)) {
-            raft.transferLeadership(nextLeader);
+        WaitingTransfer transfer = waitingTransfer;
+        waitingTransfer = null;
+        if (transfer != null
+                && ports.monotonicMillis().getAsLong() < transfer.lapsesAtMillis
+                && isResponding(transfer.target)) {
+            raft.transferLeadership(transfer.target);
         }
-        nextLeader = null;
     }
 
     /** @return false for a message that cannot be decoded or belongs to another shard */
@@ -293,7 +296,8 @@ public final class ReplicatedLog {
         if (pendingCommands() == 0) {
             raft.transferLeadership(target);
         } else {
-            nextLeader = target;
+            waitingTransfer =
+                    new WaitingTransfer(target, ports.monotonicMillis().getAsLong() + TRANSFER_MILLIS_MAX);
         }
     }
 

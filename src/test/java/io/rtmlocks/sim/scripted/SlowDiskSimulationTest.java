@@ -203,9 +203,9 @@ class SlowDiskSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2, 1000", "3, 1000", "3, 4000"})
-    void mostDisksBecomeSlow_leadersStay_andAllNodesStayInTheLoadBalancer(int disks, int syncMillis) {
-        Service service = new Service(new SplittableRandom(0));
+    @CsvSource({"2, 1000, 0", "3, 1000, 0", "3, 4000, 0", "3, 4000, 2"})
+    void mostDisksBecomeSlow_leadersStay_andAllNodesStayInTheLoadBalancer(int disks, int syncMillis, long seed) {
+        Service service = new Service(new SplittableRandom(seed));
         List<Integer> terms = service.terms();
         for (int node = 0; node < disks; node++) {
             service.slowDown(syncMillis, node);
