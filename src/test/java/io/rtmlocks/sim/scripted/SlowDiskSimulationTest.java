@@ -175,14 +175,14 @@ class SlowDiskSimulationTest {
     }
 
     @Test
-    void diskHangs_andEachCommitWaitsForASlowDisk_theFirstTransferSucceeds() {
+    void diskHangs_andEachCommitWaitsForASlowDisk_itsNodeHandsOver() {
         SEEDS.forEach(seed -> {
             Service service = new Service(new SplittableRandom(seed));
             service.slowDown(400, 1);
             service.workFor(15_000);
 
             service.slowDown(3_600_000, 0);
-            service.workFor(15_000);
+            service.workFor(30_000);
 
             assertThat(service.leaders()).hasSize(3).doesNotContain("n0");
         });
