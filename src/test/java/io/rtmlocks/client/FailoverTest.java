@@ -35,6 +35,14 @@ class FailoverTest {
         return node.acquire(client, 7, ttl);
     }
 
+    private void waiterWhoseLoginTook(long millis) {
+        LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
+        node.loop.advance(millis);
+        node.welcome(false);
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        node.expect("acquireLock");
+    }
+
     /** The spare that opens after exactly this time. */
     private Connected spareAfter(long millis) {
         int count = node.spares.size();
@@ -246,22 +254,14 @@ class FailoverTest {
 
     @Test
     void waiterOnASlowLine_givesEachAttemptLonger_thoughItHasHadNoReply() {
-        LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
-        node.loop.advance(900);
-        node.welcome(false);
-        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
-        node.expect("acquireLock");
+        waiterWhoseLoginTook(900);
         spareAfter(7_500);
         spareAfter(1_800);
     }
 
     @Test
     void waiterWhoseLoginHasStalledOnce_waitsAtMostFourSecondsForTheNextOne() {
-        LocksClient client = node.open(LocksClient.builder("ws://a", "alice"));
-        node.loop.advance(1_500);
-        node.welcome(false);
-        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
-        node.expect("acquireLock");
+        waiterWhoseLoginTook(1_500);
         loginOf(spareAfter(7_500));
         spareAfter(4_000);
     }
