@@ -204,7 +204,8 @@ class BusyNodeTest {
                 .isTrue();
 
         target.kill();
-        group.simulation.runFor(1_500);
+        // Longer than the heartbeat timeout, but the transfer has not lapsed yet.
+        group.simulation.runFor(900);
         group.followers.get(1).process().resume();
         group.simulation.runFor(40);
         group.simulation.append(group.simulation.nextCommand());
