@@ -19,6 +19,7 @@ const CHOICES = {
 };
 const STEPS =
   "type type type type space undo pause pause down loseAnswers forbidden mistype revoke colleagueReads withLock reopen reload".split(" ");
+const LAST_WORD = /w\d+ *$/;
 
 /** Programs of 1.1.0 that 1.2.0 broke. */
 export const REGRESSIONS = {
@@ -119,7 +120,8 @@ export async function runProgram({ LockService, newModules }, given) {
   const ACTIONS = {
     type: (word = `w${++words} `) => change((text) => text + word),
     space: () => change((text) => `${text} `),
-    undo: () => change((text) => text.replace(/w\d+ *$/, "")),
+    // Earlier releases save an edit that changes nothing. That delays their later requests, so a reload would meet them at another point.
+    undo: () => LAST_WORD.test(typed) && change((text) => text.replace(LAST_WORD, "")),
     pause: () => service.advance(10_000),
     down: disturb("down"),
     loseAnswers: disturb("loseAnswers"),
