@@ -19,7 +19,6 @@ const CHOICES = {
 };
 const STEPS =
   "type type type type space undo pause pause down loseAnswers forbidden mistype revoke colleagueReads withLock reopen reload".split(" ");
-const LAST_WORD = /w\d+ *$/;
 
 /** Programs of 1.1.0 that 1.2.0 broke. */
 export const REGRESSIONS = {
@@ -43,6 +42,7 @@ function createBackend({ backend, isRecord, latencyMs }) {
     return isRecord ? { ...value, text: value.text.trim(), ...(backend === "stamps" && { at: row.version }) } : value.trim();
   };
   row.serve = async (body, version) => {
+    if (body) row.received = JSON.parse(body);
     await sleep(latencyMs / 2);
     const trouble = body && Date.now() < row.troubleUntil && row.trouble;
     let status = { down: 503, forbidden: 403 }[trouble] ?? (Number(version ?? row.version) === row.version ? 200 : 409);
@@ -120,8 +120,7 @@ export async function runProgram({ LockService, newModules }, given) {
   const ACTIONS = {
     type: (word = `w${++words} `) => change((text) => text + word),
     space: () => change((text) => `${text} `),
-    // Earlier releases save an edit that changes nothing. That delays their later requests, so a reload would meet them at another point.
-    undo: () => LAST_WORD.test(typed) && change((text) => text.replace(LAST_WORD, "")),
+    undo: () => change((text) => text.replace(/w\d+ *$/, "")),
     pause: () => service.advance(10_000),
     down: disturb("down"),
     loseAnswers: disturb("loseAnswers"),
@@ -136,7 +135,10 @@ export async function runProgram({ LockService, newModules }, given) {
     colleagueReads: async () => (await service.login("bob")).lock.withLock({ ...DOC, create: true, takeOver: {} }, () => {}),
     withLock: () => void page.rtm.lock.withLock({ ...DOC, create: true }, () => {}).catch(() => {}),
     reopen: () => (editor.handle.update(null), openEditor()),
-    reload() {
+    async reload() {
+      // The page dies during or after its last save. At a fixed time, it would be chance which SDK has sent the latest keystroke.
+      const isSent = () => textOf(row.received ?? row.value).trim() === typed.trim();
+      for (let i = 0; i < 100 && !isSent(); i++) await service.advance(200);
       const [{ rtm }, { handle }] = [page, editor];
       openPage(page.sessionStorage.copy());
       handle.update(null);
