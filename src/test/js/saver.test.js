@@ -21,6 +21,29 @@ for (const [name, program] of Object.entries(REGRESSIONS)) {
   });
 }
 
+story("reopenedEditor_waitsForTheLastSave_thatBeginsWithANewGrant", async ({ open, backend, advance, bob }) => {
+  const closed = await open();
+  backend.GET = backend.PUT = (serve) => sleep(1000).then(serve);
+  closed.type("one");
+  await bob.lock.withLock({ ...DOC, takeOver: {} }, () => {});
+  closed.update(null);
+  const reopened = await open();
+  for (let i = 0; i < 100 && !reopened.state.editable; i++) await advance(100);
+  assert.deepEqual([reopened.state.editable, reopened.state.value.body], [true, "one"]);
+});
+
+story("taskDuringTheLastSave_doesNotShortenItsRetries", async ({ open, backend, advance, alice }) => {
+  const handle = await open();
+  const refusedUntil = Date.now() + 2800;
+  backend.PUT = (serve) => (Date.now() < refusedUntil ? answer(403) : serve());
+  handle.type("one");
+  handle.update(null);
+  await advance(100);
+  alice.lock.withLock(DOC, () => {});
+  await advance(10_000);
+  assert.equal(backend.value.body, "one");
+});
+
 story("save_getsTheValueAsItWasEdited_withItsTypes", async ({ open }) => {
   class Row {
     name = "mine";

@@ -309,7 +309,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   /** @type {Member} */
   const member = {
     options: () => ({ ...settings.claimOptions(), retry: waits() || isTakingOver, withTicket: options().withTicket }),
-    isLeaving: () => state.name === "HOLDING" && isReleasing(),
+    isLeaving: () => !!state.grant && isReleasing(),
     isTakingOver: () => isTakingOver,
     onChange: advance,
     onLoss(lost) {
