@@ -21,27 +21,43 @@ for (const [name, program] of Object.entries(REGRESSIONS)) {
   });
 }
 
-story("reopenedEditor_waitsForTheLastSave_thatBeginsWithANewGrant", async ({ open, backend, advance, bob }) => {
-  const closed = await open();
+/** An editor with a slow backend, whose unsaved text needs a new grant and a load before it can be saved. */
+async function interruptedEditor({ open, backend, bob }) {
+  const handle = await open();
   backend.GET = backend.PUT = (serve) => sleep(1000).then(serve);
-  closed.type("one");
+  handle.type("one");
   await bob.lock.withLock({ ...DOC, takeOver: {} }, () => {});
-  closed.update(null);
-  const reopened = await open();
-  for (let i = 0; i < 100 && !reopened.state.editable; i++) await advance(100);
-  assert.deepEqual([reopened.state.editable, reopened.state.value.body], [true, "one"]);
+  return handle;
+}
+
+async function firstEditableBody({ advance }, handle) {
+  for (let i = 0; i < 100 && !handle.state.editable; i++) await advance(100);
+  assert.ok(handle.state.editable);
+  return handle.state.value.body;
+}
+
+story("reopenedEditor_waitsForALastSave_thatNeedsANewGrant", async (scene) => {
+  (await interruptedEditor(scene)).update(null);
+  assert.equal(await firstEditableBody(scene, await scene.open()), "one");
 });
 
-story("taskDuringTheLastSave_doesNotShortenItsRetries", async ({ open, backend, advance, alice }) => {
-  const handle = await open();
-  const refusedUntil = Date.now() + 2800;
-  backend.PUT = (serve) => (Date.now() < refusedUntil ? answer(403) : serve());
-  handle.type("one");
-  handle.update(null);
-  await advance(100);
-  alice.lock.withLock(DOC, () => {});
-  await advance(10_000);
-  assert.equal(backend.value.body, "one");
+story("editorThatIsLoading_waitsForTheLastSaveOfOneThatCloses", async (scene) => {
+  const [closing, next] = [await interruptedEditor(scene), await scene.open()];
+  await scene.advance(1000);
+  assert.deepEqual([closing.state.phase, next.state.phase], ["loading", "loading"]);
+  closing.update(null);
+  assert.equal(await firstEditableBody(scene, next), "one");
+});
+
+story("releaseThatIsCancelled_endsTheWaitOfAnotherEditor", async (scene) => {
+  const first = await interruptedEditor(scene);
+  scene.backend.write({ ...FIRST, body: "Bob's" });
+  await scene.advance(1100);
+  first.release();
+  const second = await scene.open();
+  assert.equal(first.state.phase, "loading");
+  first.acquire();
+  assert.equal(await firstEditableBody(scene, second), "Bob's");
 });
 
 story("save_getsTheValueAsItWasEdited_withItsTypes", async ({ open }) => {

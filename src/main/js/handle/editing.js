@@ -9,7 +9,7 @@
  * | IDLE | the handle had stopped for lack of a login or a valid token, and the client now has one | ASKING | `joinClaim` |
  * | ASKING | the lock is granted | LOADING | `takeGrant` |
  * | ASKING | the request is refused permanently, or the lock is busy with `wait: false` | IDLE | `leaveClaim` |
- * | LOADING | the data is current, at once or after a load | HOLDING | `hold` |
+ * | LOADING | the data is current, at once or after a load, and no other handle has a last save to make | HOLDING | `hold` |
  * | LOADING | the load fails; a temporary failure is first retried for `RETRYING_MS_MAX` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | `isCurrent` says no, and there is no `load` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | the grant is lost or handed over | ASKING | `loseGrant` |
@@ -484,6 +484,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     departure?.done.resolve(!owesSave());
     departure = undefined;
     holding()?.timetable.touch();
+    state.claim?.wakeMembers();
   };
 
   const tellNotSaved = () => {
@@ -538,6 +539,16 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (claim.state.grant && needsGrant && !claim.isAwaitingLastSave(member)) takeGrant(asking, claim.state.grant);
   };
 
+  /**
+   * Lets the user edit, if the data is current and no other handle is about to change it with its last save. Handles that are giving up
+   * the lock do not wait for each other.
+   * @param {Loading} loading
+   */
+  const holdIfReady = (loading) => {
+    const isCurrent = !saver.needsLoad(loading.grant) && !saver.state().settling;
+    if (isCurrent && (departure || !loading.claim.isAwaitingLastSave(member))) hold(loading);
+  };
+
   const previewPosition = () => {
     if (state.name === "ASKING" && isWaiting()) return state.claim.state.position;
     const isOpening = (state.name === "ASKING" || state.name === "LOADING") && !saver.state().base.read;
@@ -572,7 +583,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     if (state.name === "ASKING") takeGrantIfReady(state, startedAt);
     saver.update();
     previews.update(previewPosition());
-    if (state.name === "LOADING" && !saver.needsLoad(state.grant) && !saver.state().settling) hold(state);
+    if (state.name === "LOADING") holdIfReady(state);
     const moments = state.name === "HOLDING" ? followTimetable(state) : [];
     if (saver.isDue()) saver.takeTurn();
     moments.push(...saver.moments());

@@ -450,7 +450,7 @@ const TRANSITIONS = {
   },
 
   /** The edit should be saved now, for example because the page is hidden. */
-  hurried: (state) => (state.edit ? { ...state, due: AT_ONCE, retry: NO_FAILURES } : state),
+  hurried: (state) => (state.edit ? { ...state, due: AT_ONCE, retry: { ...state.retry, at: 0 } } : state),
   /** A grant or a departure begins, so earlier failures no longer count. */
   restarted({ base, ...state }, { access }) {
     const read = access && isAlone(base, access) ? { ...base.read, token: access.token } : base.read;

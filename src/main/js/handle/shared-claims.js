@@ -39,6 +39,7 @@ function createSharedClaim(port, first, onOver) {
     Object.assign(state, change);
     tell((member) => member.onChange());
   };
+  const wakeMembers = () => queueMicrotask(() => set({}));
 
   /**
    * Merges the options of the handles that share this claim. The handle that joined last wins, except that `retry` is set if any handle
@@ -65,7 +66,7 @@ function createSharedClaim(port, first, onOver) {
     onAsk: () => set({ position: 0, isQueued: false, obstacle: undefined }),
     onGrant(grant) {
       const watched = port.grants.get(grant);
-      if (watched) watched.onEndChange = () => queueMicrotask(() => set({}));
+      if (watched) watched.onEndChange = wakeMembers;
       set({ grant, position: 0 });
     },
     onLoss(error) {
@@ -108,6 +109,7 @@ function createSharedClaim(port, first, onOver) {
     state,
     keeper,
     update,
+    wakeMembers,
     isTakingOver: () => !!keeper.claim.takeOver,
 
     add(/** @type {Member} */ member) {
@@ -132,7 +134,7 @@ function createSharedClaim(port, first, onOver) {
       }
       if (![...members].some((other) => other.isTakingOver())) keeper.cancelTakeOver();
       update();
-      queueMicrotask(() => set({}));
+      wakeMembers();
     },
   };
 }
