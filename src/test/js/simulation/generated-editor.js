@@ -120,7 +120,12 @@ export async function runProgram({ LockService, newModules }, given) {
   const ACTIONS = {
     type: (word = `w${++words} `) => change((text) => text + word),
     space: () => change((text) => `${text} `),
-    undo: () => change((text) => text.replace(/w\d+ *$/, "")),
+    async undo() {
+      const before = typed;
+      await change((text) => text.replace(/w\d+ *$/, ""));
+      // Earlier releases save an edit that changes nothing. Without a pause, that would shift their later saves against the faults.
+      if (typed === before) await ACTIONS.pause();
+    },
     pause: () => service.advance(10_000),
     down: disturb("down"),
     loseAnswers: disturb("loseAnswers"),
