@@ -540,8 +540,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   };
 
   /**
-   * Lets the user edit, if the data is current and no other handle is about to change it with its last save. Handles that are giving up
-   * the lock do not wait for each other.
+   * Lets the user edit, if the data is current and no other handle is about to change it with its last save. During its own departure,
+   * a handle does not wait here, or two that have taken the grant would wait for each other.
    * @param {Loading} loading
    */
   const holdIfReady = (loading) => {
