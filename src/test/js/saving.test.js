@@ -76,6 +76,39 @@ for (const [name, normalize, write, isOwn] of [
   }));
 }
 
+for (const [name, body, normalize, revert, isKept] of [
+  ["trimmedSpace", " ", (value) => ({ ...value, body: value.body.trim() }), () => {}, true],
+  ["revertedWord", "one", (value) => value, (backend) => backend.write(FIRST), false],
+]) {
+  test(`unansweredSave_afterAnotherOwner_isAConflictUnlessItWasTrimmed: ${name}`, withBackend(async ({ advance, backend, bob, open }) => {
+    const handle = await open();
+    Object.assign(backend, { normalize, PUT: (_, request) => (backend.write(JSON.parse(request.body)), answer(504)) });
+    handle.type(body);
+    await advance(2500);
+    backend.PUT = undefined;
+    await bob.lock.withLock({ ...DOC, takeOver: {} }, () => revert(backend));
+    await advance(5000);
+    const { value, drafts } = handle.state;
+    assert.deepEqual([value.body, drafts.length, backend.value], [isKept ? body : "", isKept ? 0 : 1, FIRST]);
+  }));
+}
+
+for (const [tasks, tries] of [[0, 3], [1, 5], [20, 5]]) {
+  test(`refusedLastSave_isTriedAgainAfterATask_butNotForever: ${tasks} tasks`, withBackend(async ({ advance, alice, backend, open }) => {
+    const handle = await open();
+    backend.PUT = () => answer(403);
+    handle.type("mine");
+    const released = handle.release();
+    for (let i = 0; i < tasks; i++) {
+      await advance(100);
+      await alice.lock.withLock(DOC, () => {});
+    }
+    await advance(15_000);
+    const saves = backend.requests.filter(({ method }) => method === "PUT");
+    assert.deepEqual([await released, saves.length, handle.state.drafts[0].value.body], [false, tries, "mine"]);
+  }));
+}
+
 test("unansweredSave_isRecognized_afterALoadHasShownTheStampOfAnEarlierSave", withBackend(async ({ advance, backend, open }) => {
   const handle = await open();
   backend.normalize = (value) => ({ ...value, at: Date.now() });

@@ -184,8 +184,9 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
     return { landed, mine: isClear ? mine : undefined, isStored: !hasOtherHidden && landed.every(({ json }) => json === edit.json) };
   }
 
-  // A save may have been stored, and then reverted by somebody else.
-  const mayHaveLanded = doubts.some(({ outcome }) => (isAlone ? outcome === "unknown" : outcome !== "refused"));
+  // A save may have been stored, and then reverted by somebody else. If only surrounding space is missing, it counts as trimmed instead.
+  const missing = doubts.filter(({ json }) => !isSameTrimmed(json, content.json));
+  const mayHaveLanded = missing.some(({ outcome }) => (isAlone ? outcome === "unknown" : outcome !== "refused"));
   const mayBeReverted = mayHaveLanded && (writes > 1 || (!writes && !isSameVersion && !isAlone));
   return { landed, mine: (isBase && !mayBeReverted) || (isSameVersion && version !== undefined) ? edit : undefined };
 }

@@ -23,7 +23,7 @@
  *
  * A *departure* is the wait for the last save before the handle gives up the lock. It is separate from the state, because it can begin in
  * ASKING or LOADING too: edits made there still need the grant to be saved. The handle gives up after `RETRYING_MS_MAX`, or after
- * three failures that are not temporary.
+ * the tries that save-machine.js allows.
  *
  * | reason | what begins it | once saved | if the save fails | what cancels it |
  * | --- | --- | --- | --- | --- |

@@ -308,6 +308,17 @@ function inherit(state, { can }, { stored, access, backup }) {
   return { ...state, ...known, replacements, settling: can.autosave ? backup.json : undefined };
 }
 
+/**
+ * A task under the lock may have removed the cause of a refusal, so the tries begin again. That ends with the third failure, or frequent
+ * tasks would keep the lock from those who wait.
+ * @param {State} state
+ * @param {Access} access
+ */
+function retryAfterLoad({ base, retry }, { stamp }) {
+  const { triesLeft } = NO_FAILURES;
+  return (base.read?.stamp ?? stamp) !== stamp && retry.failures < triesLeft ? { ...retry, triesLeft } : retry;
+}
+
 /** @param {State} state @param {Context} context @param {{ stored: Stored, access: Access }} event @returns {State} */
 function loaded(state, context, { stored, access }) {
   const { content, version } = stored;
@@ -325,7 +336,7 @@ function loaded(state, context, { stored, access }) {
     ...confirmed(from, context, { access }),
     base: { content: isSameJson(shown.json, content.json) ? content : shown, stored: content.json, origin, version, read: access },
     doubts: isSameVersion && !isConfirmed ? from.doubts.filter((doubt) => !landed.includes(doubt)) : [],
-    retry: isSameVersion ? from.retry : NO_FAILURES,
+    retry: isSameVersion ? retryAfterLoad(from, access) : NO_FAILURES,
     replacements: from.replacements + (mayBeForeign ? 1 : 0),
   });
   context.emit({ type: "removeDraft", json: content.json });
