@@ -21,7 +21,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * Values are compared without regard to the order of keys. If a save got no answer, the handle recognizes it in the stored data even if the
  * backend has trimmed its strings, and leaves the user's text as she typed it. It also accepts fields that the backend has set, such as a
  * timestamp, if nobody else has had the lock, the version is a counter that has grown by exactly one, and the save's changes are visible.
- * Those fields are copied into the user's newer edits. Whatever could be somebody else's change is a conflict.
+ * Those fields are copied into the user's newer edits. Whatever could be somebody else's change is a conflict, unless it only removes the
+ * space that such a save has added to the end of a field.
  *
  * A value that equals the stored one is not saved. An empty text or form that is passed to `edit` before the first value has been loaded
  * is ignored, because editors report that when they open.
@@ -46,9 +47,9 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  *
  * Others have to wait for the first load and for the last save before a release, so those are retried for at most 30 seconds, and only if
  * the failure is *temporary*. That means an error with `retryable: true`, one with the `status` 408, 429 or 5xx, or a `TypeError` or
- * `TimeoutError`, as `fetch` throws them. Otherwise the load is tried once, and the save three times, or up to five if a task such as
- * `withLock` runs in between. The handle then releases the lock, and its edits become a draft. If it was only releasing because of
- * `idleMs`, it keeps the lock instead.
+ * `TimeoutError`, as `fetch` throws them. Otherwise the load is tried once, and the save three times, or up to five if a task or another
+ * handle of the page uses the lock in between. The handle then releases the lock, and its edits become a draft. If it was only releasing
+ * because of `idleMs`, it keeps the lock instead.
  *
  * Any `load` or `save` fails after 30 seconds with the cause `TIMEOUT`. That limit doubles each time, so a slow one succeeds in the end.
  * `documentAt` then aborts its request, and your own `save` can pass `data.signal` to `fetch`. A last save of `documentAt` with at most

@@ -76,20 +76,25 @@ for (const [name, normalize, write, isOwn] of [
   }));
 }
 
-for (const [name, body, normalize, revert, isKept] of [
-  ["trimmedSpace", " ", (value) => ({ ...value, body: value.body.trim() }), () => {}, true],
-  ["revertedWord", "one", (value) => value, (backend) => backend.write(FIRST), false],
+for (const [name, before, typed, isTrimmed] of [
+  ["trimmedSpace", "one", "one ", true],
+  ["revertedWord", "one", "one two"],
+  ["revertedIndent", "one", "  one"],
+  ["restoredLineEnd", "one\n", "one"],
+  ["revertedSpaceInRichText", ["one", "two"], ["one ", "two"]],
 ]) {
   test(`unansweredSave_afterAnotherOwner_isAConflictUnlessItWasTrimmed: ${name}`, withBackend(async ({ advance, backend, bob, open }) => {
+    const stored = backend.write({ ...FIRST, body: before }).value;
     const handle = await open();
-    Object.assign(backend, { normalize, PUT: (_, request) => (backend.write(JSON.parse(request.body)), answer(504)) });
-    handle.type(body);
+    if (isTrimmed) backend.normalize = (value) => ({ ...value, body: value.body.trim() });
+    backend.PUT = (_, request) => (backend.write(JSON.parse(request.body)), answer(504));
+    handle.type(typed);
     await advance(2500);
     backend.PUT = undefined;
-    await bob.lock.withLock({ ...DOC, takeOver: {} }, () => revert(backend));
+    await bob.lock.withLock({ ...DOC, takeOver: {} }, () => isTrimmed || backend.write(stored));
     await advance(5000);
     const { value, drafts } = handle.state;
-    assert.deepEqual([value.body, drafts.length, backend.value], [isKept ? body : "", isKept ? 0 : 1, FIRST]);
+    assert.deepEqual([value.body, drafts.length, backend.value], isTrimmed ? [typed, 0, stored] : [before, 1, stored]);
   }));
 }
 

@@ -64,6 +64,12 @@ function recordsOf(...all) {
   return values.every(isRecord) ? values : values.map((value) => ({ value }));
 }
 
+/** @param {string | undefined} storedJson @param {string | undefined} sentJson */
+function lacksOnlyTrailingSpace(storedJson, sentJson) {
+  const [now, sent] = recordsOf(storedJson, sentJson);
+  return changedFields(now, sent).every((key) => typeof sent[key] === "string" && sent[key].trimEnd() === now[key]);
+}
+
 /**
  * Lists the fields that a save changes, each as it was stored before, as it was sent, and as it is now.
  * @param {Base} base
@@ -184,8 +190,8 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
     return { landed, mine: isClear ? mine : undefined, isStored: !hasOtherHidden && landed.every(({ json }) => json === edit.json) };
   }
 
-  // A save may have been stored, and then reverted by somebody else. If only surrounding space is missing, it counts as trimmed instead.
-  const missing = doubts.filter(({ json }) => !isSameTrimmed(json, content.json));
+  // A save may have been stored, and then reverted by somebody else. Nobody sees space at the end of a field, so its loss is no revert.
+  const missing = doubts.filter(({ json }) => !lacksOnlyTrailingSpace(content.json, json));
   const mayHaveLanded = missing.some(({ outcome }) => (isAlone ? outcome === "unknown" : outcome !== "refused"));
   const mayBeReverted = mayHaveLanded && (writes > 1 || (!writes && !isSameVersion && !isAlone));
   return { landed, mine: (isBase && !mayBeReverted) || (isSameVersion && version !== undefined) ? edit : undefined };
