@@ -33,8 +33,9 @@ function sdkOf(commit) {
 const TODAY = await sdkIn(SDK);
 const RELEASES = { "1.1.0": await sdkOf("8f203dc7"), "1.2.0": await sdkOf("dad90913") };
 
-/** If the user has undone all her words, even an SDK that saves nothing would seem to be right. */
-const stores = (sdk, program) => runProgram(sdk, program).then(({ typed, stored, hasNewText }) => hasNewText && typed === stored);
+/** The end alone proves too little: an undo can happen to remove the word that an SDK has lost, or all the words that it had to save. */
+const isWhole = ({ typed, stored, hasNewText, wasAlwaysShown }) => hasNewText && wasAlwaysShown && typed === stored;
+const stores = (sdk, program) => runProgram(sdk, program).then(isWhole);
 
 for (const [name, program] of Object.entries(REGRESSIONS)) {
   const results = [await stores(RELEASES["1.1.0"], program), await stores(RELEASES["1.2.0"], program), await stores(TODAY, program)];
@@ -68,12 +69,12 @@ for (const [version, release] of Object.entries(RELEASES)) {
 const counts = { programs: 0, today: 0 };
 await forEachSeed({ quick: 500, full: 3000 }, async (seed) => {
   const program = drawProgram(mulberry32(seed));
-  const { typed, stored, hasNewText } = await runProgram(TODAY, program);
+  const today = await runProgram(TODAY, program);
   counts.programs++;
-  counts.today += hasNewText && typed === stored;
+  counts.today += isWhole(today);
   for (const [version, sdk] of Object.entries(RELEASES)) {
     if (!(await stores(sdk, program))) continue;
     counts[version] = (counts[version] ?? 0) + 1;
-    assert.ok(stored === typed, `${version} stores "${typed}", and today "${stored}": ${Object.values(program).join(" ")}`);
+    assert.ok(isWhole(today), `${version} loses nothing, and today ${JSON.stringify(today)}: ${Object.values(program).join(" ")}`);
   }
 }).finally(() => console.log("Stored whole:", counts));

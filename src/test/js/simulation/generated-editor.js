@@ -68,14 +68,14 @@ function ownAccess({ access }, row) {
   return { load: access === "noLoad" ? undefined : load, save };
 }
 
-/** Runs a program, and returns what its user has typed and what is stored in the end. */
+/** Runs a program. Returns what its user has typed, what is stored in the end, and whether the editor showed her text at each keystroke. */
 export async function runProgram({ LockService, newModules }, given) {
   const program = { ...Object.fromEntries(Object.entries(CHOICES).map(([name, [first]]) => [name, first])), ...given };
   const { access, report, isRecord, autosave, manual } = program;
   const service = new LockService({ fakeTimers: true });
   const [row, keepsText] = [createBackend(program), ["touch", "isCurrent"].includes(report)];
   const textOf = (value) => (isRecord ? value.text : value);
-  let [typed, words] = [textOf(row.value), 0];
+  let [typed, words, wasAlwaysShown] = [textOf(row.value), 0, true];
   let page, editor;
 
   function openPage(sessionStorage) {
@@ -108,6 +108,7 @@ export async function runProgram({ LockService, newModules }, given) {
     handle.acquire();
     for (let i = 0; i < 300 && !handle.state.editable; i++) await service.advance(200);
     const before = handle.state.value ?? editor.value;
+    wasAlwaysShown &&= textOf(before).trim() === typed.trim();
     const text = changeText(textOf(before));
     typed = changeText(typed);
     editor.value = isRecord ? Object.assign(report === "editInPlace" ? before : { ...before }, { text }) : text;
@@ -158,7 +159,7 @@ export async function runProgram({ LockService, newModules }, given) {
       await service.advance(700);
     }
     await service.advance(70_000);
-    return { typed: typed.trim(), stored: textOf(row.value).trim(), hasNewText: /w\d/.test(typed) };
+    return { typed: typed.trim(), stored: textOf(row.value).trim(), hasNewText: /w\d/.test(typed), wasAlwaysShown };
   } finally {
     await service.stop();
   }
