@@ -21,8 +21,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * Values are compared without regard to the order of keys. If a save got no answer, the handle recognizes it in the stored data even if the
  * backend has trimmed its strings, and leaves the user's text as she typed it. It also accepts fields that the backend has set, such as a
  * timestamp, if nobody else has had the lock, the version is a counter that has grown by exactly one, and the save's changes are visible.
- * Those fields are copied into the user's newer edits. Whatever could be somebody else's change is a conflict, unless it only removes the
- * space that such a save has added to the end of a field.
+ * Those fields are copied into the user's newer edits. Whatever could be somebody else's change is a conflict. But a save that only added
+ * white space to the end of a field may be repeated even if that space is gone, because the backend may have trimmed it.
  *
  * A value that equals the stored one is not saved. An empty text or form that is passed to `edit` before the first value has been loaded
  * is ignored, because editors report that when they open.
