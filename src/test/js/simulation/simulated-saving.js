@@ -33,6 +33,8 @@ class Editor {
   ticketGrant;
   /** The words typed or restored here that no successful save or load has carried. They may be stored all the same. */
   unconfirmed = new Set();
+  /** The words that a successful save or load has carried. */
+  confirmed = new Set();
 
   constructor(tab, id) {
     const { world, page, rtm } = tab;
@@ -45,7 +47,10 @@ class Editor {
       const result = await call(grant, data).finally(() => this.running === running && (this.running = undefined));
       this.ticketGrant = grant;
       const carried = result === "conflict" ? [] : wordsOf((data ?? result).value);
-      for (const word of carried) if (world.http.stored.has(word)) this.unconfirmed.delete(word);
+      for (const word of carried.filter((each) => world.http.stored.has(each))) {
+        this.unconfirmed.delete(word);
+        this.confirmed.add(word);
+      }
       return result;
     };
     let hasLostLock = false;
@@ -162,6 +167,9 @@ class Tab {
     if (!editor) return;
     const listed = this.page.RTM.unsavedEdits().find(({ lock }) => lock.lockName === editor.id);
     const drafted = listed?.drafts.flatMap(({ value }) => wordsOf(value)) ?? [];
+    // The edit may have been taken over from the tab's previous page.
+    const edited = editor.handle.state.unsaved ? wordsOf(editor.handle.state.value) : [];
+    for (const word of edited) if (!editor.confirmed.has(word)) editor.unconfirmed.add(word);
     for (const word of editor.unconfirmed) world.http.cancel(word, !!editor.running?.words.includes(word));
     editor.unconfirmed.clear();
     this.unsaved = this.unsaved.filter((entry) => entry.editor !== editor && !drafted.includes(entry.word));
