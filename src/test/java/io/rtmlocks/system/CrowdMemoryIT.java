@@ -43,9 +43,13 @@ class CrowdMemoryIT {
     private static final List<String> COUNTED =
             List.of(USED, "rtm_buffer_bytes", "rtm_closed_session_bytes", "rtm_state_bytes");
 
+    /**
+     * The nodes use the collector of a release. The serial one of other tests has only two thirds of the heap for old objects, so a full
+     * node would do little but collect.
+     */
     private static final Map<String, String> SETTINGS = Map.of(
             "_JAVA_OPTIONS",
-            "-Xmx" + HEAP_MIB + "m",
+            "-Xmx" + HEAP_MIB + "m -XX:-UseSerialGC -XX:+UseG1GC",
             "RTM_AUTH_MODE",
             "jwt",
             "RTM_AUTH_HMAC_SECRET",
