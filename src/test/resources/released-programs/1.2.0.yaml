@@ -56,6 +56,11 @@ groups:
   forms:
     tests:
       browser.FormDraftsTest browser.LockElementTest browser.LoneUserTest
+    replacements:
+      # A race in the test: a window cannot close while one of its routes is fetching.
+      - file: java/io/rtmlocks/browser/FormTests.java
+        text: windows.forEach(BrowserContext::close);
+        by: windows.forEach(window -> { window.pages().forEach(Page::unrouteAll); window.close(); });
 
   java:
     tests:
