@@ -19,7 +19,7 @@
  * 1. Each edit is stored, under way, or visibly unsaved.
  * 2. A document only gets values that the user gave to that document.
  * 3. A user who is alone has no conflict, and her own save never changes the text that she is typing.
- * 4. Somebody else's change is never overwritten unseen. Where 3 and 4 cannot be told apart, 4 wins.
+ * 4. Somebody else's change is never overwritten unseen. Where 3 and 4 cannot be told apart, 4 wins, except about trailing space.
  * 5. A user who changes nothing causes no save, draft or warning.
  * @format
  */
