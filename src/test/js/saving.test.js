@@ -131,6 +131,18 @@ test("unansweredSave_isRecognized_afterALoadHasShownTheStampOfAnEarlierSave", wi
   assert.deepEqual([backend.value.body, drafts, unsaved, error], ["one two", [], false, undefined]);
 }));
 
+test("discard_afterASaveWithoutAnAnswer_showsWhatIsStored", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open();
+  backend.PUT = (_, request) => (backend.write(JSON.parse(request.body)), answer(504));
+  handle.type("sent");
+  while (!handle.state.error) await advance(100);
+  backend.PUT = undefined;
+  handle.type(" unsent");
+  handle.discard();
+  await advance(5000);
+  assert.deepEqual([handle.state.value.body, handle.state.unsaved, backend.value.body], ["sent", false, "sent"]);
+}));
+
 test("discard_showsAFieldThatTheBackendHasSet_onceALoadHasFoundIt", withBackend(async ({ backend, open }) => {
   const handle = await open({ autosave: false });
   const save = (body) => (handle.edit({ ...handle.state.value, body }), handle.save());
