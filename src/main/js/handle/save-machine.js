@@ -97,7 +97,7 @@ const LONGEST_WAIT = 5;
 const BACKUP_DOUBTS_MAX = 4;
 
 const [NEVER, AT_ONCE] = [Infinity, 0].map((at) => ({ at, latest: at }));
-/** The last save before a release has three tries, which `retryAfterLoad` can renew. Temporary failures do not count. */
+/** The last save before a release has three tries, which `retryAfterLoad` can renew. A temporary failure does not use one up. */
 const NO_FAILURES = { at: 0, failures: 0, triesLeft: 3 };
 
 export const CHANGED = "the latest edits were not saved, because somebody else may have changed the data";
@@ -310,7 +310,7 @@ function inherit(state, { can }, { stored, access, backup }) {
 
 /**
  * Other code that has written under the lock may have removed the cause of a refusal, so the tries begin again. That ends with the third
- * failure, or frequent tasks would keep the lock from those who wait.
+ * failure of any kind, or frequent tasks would keep the lock from those who wait.
  * @param {State} state
  * @param {Access} access
  */
