@@ -47,9 +47,9 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  *
  * Others have to wait for the first load and for the last save before a release, so those are retried for at most 30 seconds, and only if
  * the failure is *temporary*. That means an error with `retryable: true`, one with the `status` 408, 429 or 5xx, or a `TypeError` or
- * `TimeoutError`, as `fetch` throws them. Otherwise the load is tried once, and the save three times. It may get more tries within the
- * 30 seconds if a task or another handle of the page uses the lock in between. The handle then releases the lock, and its edits become a
- * draft. If it was only releasing because of `idleMs`, it keeps the lock instead.
+ * `TimeoutError`, as `fetch` throws them. Otherwise the load is tried once, and the save three times. It may get more tries if a task or
+ * another handle of the page uses the lock before the third failure. The handle then releases the lock, and its edits become a draft. If it
+ * was only releasing because of `idleMs`, it keeps the lock instead.
  *
  * Any `load` or `save` fails after 30 seconds with the cause `TIMEOUT`. That limit doubles each time, so a slow one succeeds in the end.
  * `documentAt` then aborts its request, and your own `save` can pass `data.signal` to `fetch`. A last save of `documentAt` with at most

@@ -1476,7 +1476,10 @@ export interface LockHandle<Value = any> {
   edit(value: Value): void;
   /** Like `edit`, for a value that does not come from the editor, such as a draft. It also changes `contentKey`. */
   replace(value: Value): void;
-  /** Drops the unsaved edits and deletes the drafts, for Cancel or Delete. It does not undo a save that has already been sent. */
+  /**
+   * Drops the unsaved edits and deletes the drafts, for Cancel or Delete. It does not undo a save that has already been sent. If that save
+   * has no answer, `value` goes back to the last confirmed one, and the handle loads again once it has the lock and the request has ended.
+   */
   discard(): void;
   /**
    * Reports an edit without passing the value, for an app that keeps the text itself. Once you have called `edit`, `touch` only reports
