@@ -9,9 +9,11 @@ import io.rtmlocks.gateway.ClientConnection.Services;
 import io.rtmlocks.gateway.budget.Cost;
 import io.rtmlocks.gateway.budget.GatewayLoad;
 import io.rtmlocks.gateway.session.ClientSession;
+import io.rtmlocks.gateway.session.Credential;
+import io.rtmlocks.gateway.session.Credential.ResumeToken;
+import io.rtmlocks.gateway.session.Credential.SessionKey;
 import io.rtmlocks.gateway.session.PendingLogin;
 import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
-import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.SessionRegistry.Claims;
 import io.rtmlocks.gateway.socket.ClientSocket;
 import io.rtmlocks.gateway.upstream.ShardSender;
@@ -55,7 +57,6 @@ final class Login implements PendingLogin {
     private final Services gateway;
     private final ClientConnection connection;
     private final long requestId;
-    private final @Nullable String token;
     private final String sessionKey;
     private final int attempt;
     private final LoginOptions options;
@@ -67,8 +68,16 @@ final class Login implements PendingLogin {
     /** At first the id that the client claims. Once the token has been accepted, the id that the token gives the user. */
     private String userId;
 
-    /** At first the client's resume token. If that resumes nothing, the token of its session key. */
-    private String resumeToken;
+    /** The login token and the unverified resume token. They can be long, so they are dropped before the login waits for its turn. */
+    private @Nullable String token;
+
+    private String sentResumeToken;
+
+    /** Whether the client has sent a resume token, valid or not. */
+    private final boolean triesToResume;
+
+    /** At first the client's resume token, if it is valid. If that resumes nothing, its session key. */
+    private @Nullable Credential credential;
 
     private Access access;
     private @Nullable ClientSession resumedSession;
@@ -86,7 +95,8 @@ final class Login implements PendingLogin {
         requestId = frame.id();
         userId = frame.userId();
         token = frame.token();
-        resumeToken = Objects.requireNonNullElse(frame.resumeToken(), "");
+        sentResumeToken = Objects.requireNonNullElse(frame.resumeToken(), "");
+        triesToResume = !sentResumeToken.isEmpty();
         sessionKey = frame.sessionKey();
         attempt = frame.loginAttempt();
         options = frame.loginOptions();
@@ -95,7 +105,7 @@ final class Login implements PendingLogin {
 
     /** Whether the login has a resume token that this service has issued to its user. */
     boolean isResume() {
-        return gateway.sessions().sessionIdOf(resumeToken, userId) != null;
+        return gateway.sessions().verify(sentResumeToken, userId) != null;
     }
 
     String userId() {
@@ -135,7 +145,10 @@ final class Login implements PendingLogin {
         if (isAbandoned() || !(isAsClaimed || admits.test(userId))) {
             return;
         }
-        if (resumeToken.isEmpty()) {
+        credential = gateway.sessions().verify(sentResumeToken, userId);
+        token = null;
+        sentResumeToken = "";
+        if (!triesToResume) {
             findSession();
         } else if (connection.takePlace(access, priorityOfResume())) {
             gateway.logins().add(this, isUrgent);
@@ -147,8 +160,12 @@ final class Login implements PendingLogin {
      * client that says its login is urgent, as the {@link LoginQueue} does.
      */
     private Priority priorityOfResume() {
-        ClientSession local = gateway.sessions().byResumeToken(resumeToken, userId);
+        ClientSession local = localSession();
         return isUrgent || (local != null && local.ownsOrWaits()) ? Priority.OWNER : Priority.RESUME;
+    }
+
+    private @Nullable ClientSession localSession() {
+        return credential == null ? null : gateway.sessions().byCredential(credential);
     }
 
     boolean isAbandoned() {
@@ -174,7 +191,7 @@ final class Login implements PendingLogin {
             onTokenRefused(refusal);
             return;
         }
-        if (gateway.sessions().isOutdated(resumeToken, attempt)) {
+        if (credential != null && gateway.sessions().isOutdated(credential, attempt)) {
             refuseAsOutdated();
             return;
         }
@@ -182,10 +199,15 @@ final class Login implements PendingLogin {
             refuse("this node cannot reach a quorum of the cluster: log in at another node, or try again later", null);
             return;
         }
-        if (!isAdmitted(gateway.sessions().sessionIdOf(resumeToken, userId))) {
-            return;
+        if (credential == null) {
+            startNewSession();
+        } else if (isAdmitted(credential instanceof ResumeToken ? credential.sessionId() : null)) {
+            findSessionOf(credential);
         }
-        ClientSession localSession = gateway.sessions().resume(resumeToken, userId, attempt);
+    }
+
+    private void findSessionOf(Credential claimed) {
+        ClientSession localSession = gateway.sessions().resume(claimed, attempt);
         if (localSession != null) {
             isKnown = true;
             if (isUsingKey()) {
@@ -195,16 +217,16 @@ final class Login implements PendingLogin {
             resume(localSession, null);
             return;
         }
-        Claims claims = gateway.sessions().findElsewhere(resumeToken, userId);
+        Claims claims = gateway.sessions().findElsewhere(claimed);
         if (claims == null) {
             startNewSession();
         } else if (attempt == 1 && claims.gatewayAddress().isEmpty()) {
             // No earlier login has used this session key, so there is nothing to search for.
-            ClientSession session = new ClientSession(claims.sessionId(), userId, access);
-            gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
+            ClientSession session = new ClientSession(claimed.sessionId(), userId, access);
+            gateway.sessions().addTransferred(session, claims, claimed, attempt);
             connectNew(session);
         } else {
-            transferHere(claims);
+            transferHere(claimed, claims);
         }
     }
 
@@ -215,7 +237,7 @@ final class Login implements PendingLogin {
      */
     private boolean isAdmitted(@Nullable String sessionId) {
         Admission.Refusal refusal =
-                resumeToken.isEmpty() ? null : gateway.admission().refusalOfResume(userId, sessionId);
+                triesToResume || isUsingKey() ? gateway.admission().refusalOfResume(userId, sessionId) : null;
         if (refusal != null) {
             connection.refuseLogin(requestId, userId, refusal);
         }
@@ -229,7 +251,7 @@ final class Login implements PendingLogin {
      * been sent back by a load balancer. Waiting here for unreachable shards would use up the time that it has to resume elsewhere.
      */
     private boolean canResumeHere() {
-        ClientSession session = gateway.sessions().byResumeToken(resumeToken, userId);
+        ClientSession session = localSession();
         return session != null
                 && session.shards().registered().stream()
                         .allMatch(shard -> gateway.shardSender().stream(shard).hasLeader());
@@ -249,12 +271,12 @@ final class Login implements PendingLogin {
     }
 
     private boolean isUsingKey() {
-        return resumeToken.equals(SessionRegistry.tokenOfKey(sessionKey, userId));
+        return credential instanceof SessionKey;
     }
 
-    /** Starts over with the session key as the resume token, because an earlier attempt may have begun a session and acquired locks. */
+    /** Starts over with the session key, because an earlier attempt may have begun a session and acquired locks. */
     private void continueWithKey() {
-        resumeToken = SessionRegistry.tokenOfKey(sessionKey, userId);
+        credential = SessionKey.of(sessionKey, userId);
         List.of(held, waiting, askedAgainShards).forEach(Collection::clear);
         isTransfer = false;
         isKnown = false;
@@ -275,15 +297,15 @@ final class Login implements PendingLogin {
     }
 
     /** Resumes a session of another gateway. */
-    private void transferHere(Claims claims) {
+    private void transferHere(Credential claimed, Claims claims) {
         isTransfer = true;
-        ClientSession stale = gateway.sessions().byId(claims.sessionId());
+        ClientSession stale = gateway.sessions().byId(claimed.sessionId());
         if (stale != null) {
             gateway.presence().onTransferredElsewhere(stale, "");
         }
-        ClientSession session = new ClientSession(claims.sessionId(), userId, access);
+        ClientSession session = new ClientSession(claimed.sessionId(), userId, access);
         recordMove(session);
-        gateway.sessions().addTransferred(session, claims, resumeToken, attempt);
+        gateway.sessions().addTransferred(session, claims, claimed, attempt);
         resume(session, claims);
     }
 
@@ -490,7 +512,7 @@ final class Login implements PendingLogin {
         connection.succeed(requestId, Operation.LOGIN, out -> {
             out.text("userId", session.userId())
                     .text("sessionId", session.id())
-                    .text("resumeToken", session.logins().resumeToken())
+                    .text("resumeToken", session.logins().resumeToken().text())
                     .flag("resumed", result == LoginResult.RESUMED)
                     .number("heartbeatMs", config.session().heartbeatMs())
                     .number("offlineAfterMs", config.session().offlineAfterMs())

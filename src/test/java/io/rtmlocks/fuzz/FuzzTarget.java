@@ -9,6 +9,7 @@ import io.rtmlocks.auth.LoginRefusedException;
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.auth.TokenVerifier;
+import io.rtmlocks.gateway.session.Credential;
 import io.rtmlocks.gateway.session.NodeSessions;
 import io.rtmlocks.gateway.session.SessionRegistry;
 import io.rtmlocks.gateway.session.Signatures;
@@ -163,10 +164,11 @@ public enum FuzzTarget {
 
     private static void verifyResumeToken(byte[] input) {
         String token = new String(input, UTF_8);
-        // A session key needs no signature, but works only for its own user.
-        String stranger = token.startsWith(SessionRegistry.tokenOfKey("", "a")) ? "b" : "a";
-        assertThat(SESSIONS.findElsewhere(token, stranger)).isNull();
-        SESSIONS.findElsewhere(base64(input) + "." + SIGNATURES.sign(input), "a");
+        assertThat(SESSIONS.verify(token, "a")).isNull();
+        Credential signed = SESSIONS.verify(base64(input) + "." + SIGNATURES.sign(input), "a");
+        if (signed != null) {
+            SESSIONS.findElsewhere(signed);
+        }
     }
 
     private static String base64(byte[] bytes) {

@@ -61,6 +61,24 @@ class SessionKeyTest {
                 .isEqualTo(fencingToken);
     }
 
+    /** During a rolling upgrade, the attempts of one login can reach nodes of two releases. */
+    @Test
+    void sessionId_isThatWhichEarlierReleasesDerive() {
+        assertThat(logIn(0, "alice", 1).loginReply.getString("sessionId"))
+                .isEqualTo("V0Ob-SjuYP19d-57kvtRhNpXemBMsvug");
+    }
+
+    @Test
+    void resumeTokenThatSpellsAKey_resumesNothing() {
+        TestClient first = logIn(0, "alice", 1);
+        fencingTokenOf(first);
+
+        JsonObject reply = cluster.connect(0).login("alice", "alice\nsecret");
+
+        assertThat(reply.getBoolean("resumed")).isFalse();
+        first.callLock("releaseLock", "l");
+    }
+
     @Test
     void firstLoginArrivesLast_doesNotTakeTheSession() {
         TestClient second = logIn(1, "alice", 2);

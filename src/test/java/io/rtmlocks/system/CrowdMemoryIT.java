@@ -3,16 +3,23 @@ package io.rtmlocks.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.auth.TokenBuilder;
+import io.rtmlocks.auth.TokenKey;
+import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.api.ApiClient;
+import io.rtmlocks.harness.RawClient;
 import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.harness.TestSize;
 import io.rtmlocks.node.ops.Scrape;
+import io.rtmlocks.wire.LargestLogin;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +34,16 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * An {@link HonestCrowd} asks real nodes for several times the memory that they have, and then the state fills up too. What each node
  * counts has to match its live heap, and the owners of locks have to keep them. The deep run asks for ten times what fits, also of a
- * cluster.
+ * cluster. The count must also cover the sessions that the {@link LargestLogin} leaves behind.
  */
 @Tag(Tags.PROCESS)
 class CrowdMemoryIT {
 
     private static final int HEAP_MIB = 128;
     private static final int SEATS = 500;
+    private static final int LARGEST_LOGINS = 4_000;
+    private static final int CONCURRENT_LOGINS = 100;
+    private static final int FRAME_BYTES_MAX = Config.of(Map.of()).http().frameBytesMax();
     private static final int DEMAND_FACTOR = TestSize.of(3, 3, 10);
 
     /** By how much the live heap may grow beyond what is counted. It covers loaded classes, the shards' logs and the history. */
@@ -76,6 +86,43 @@ class CrowdMemoryIT {
                 run(new Random(seed));
             }
         });
+    }
+
+    @Test
+    void largestLogins_leaveNoMoreHeapThanIsCounted(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws Exception {
+        try (ProcessCluster started = new ProcessCluster(1, directory, SETTINGS)) {
+            nodes = started;
+            Random random = new Random(0);
+            idle.add(usageOf(0));
+
+            IntStream.range(0, LARGEST_LOGINS / CONCURRENT_LOGINS).forEach(i -> logInAndDisconnect(random));
+
+            check("after the largest logins");
+        }
+    }
+
+    private void logInAndDisconnect(Random random) {
+        List<RawClient> pages = new ArrayList<>();
+        for (int i = 0; i < CONCURRENT_LOGINS; i++) {
+            RawClient page = RawClient.upgraded(nodes.webPort(0));
+            JsonObject login = LargestLogin.draw(random, FRAME_BYTES_MAX, CrowdMemoryIT::largestToken);
+            page.write(RawClient.text(login.encode()));
+            pages.add(page);
+        }
+        for (RawClient page : pages) {
+            try (page) {
+                assertThat(page.nextFrame().text()).contains("\"errorCode\":0,");
+            }
+        }
+    }
+
+    private static String largestToken(String userId, int lengthMax) {
+        TokenKey key = TokenKey.ofSecret(ApiClient.SECRET);
+        TokenBuilder token = new TokenBuilder(userId, Instant.now().plus(Duration.ofHours(1)));
+        int restLength = lengthMax - token.claim("padding", "").sign(key).length();
+        // Base64 writes three bytes as four characters.
+        return token.claim("padding", "x".repeat(restLength / 4 * 3)).sign(key);
     }
 
     private void run(Random random) throws Exception {

@@ -6,10 +6,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which gateway of this node has the session of a resume token, and which sessions have moved to other nodes. The gateways of a node share
+ * Which gateway of this node has the session of a credential, and which sessions have moved to other nodes. The gateways of a node share
  * this object, so that a resume has the same result whichever of them the client reaches. Thread-safe.
  */
 public final class NodeSessions {
@@ -17,10 +18,10 @@ public final class NodeSessions {
     private static final int MOVED_SESSIONS_MAX = 10_000;
 
     /**
-     * The gateways that have each resume token, in the order of the logins. Two gateways can have the same token until they have agreed on
+     * The gateways that have each credential, in the order of the logins. Two gateways can have the same one until they have agreed on
      * which login is the later attempt.
      */
-    private final Map<String, List<String>> gatewaysByToken = new HashMap<>();
+    private final Map<Credential, List<String>> gatewaysByCredential = new HashMap<>();
 
     /**
      * Where each session has moved. This is needed if the login reply of the other node was lost, because the client may then come back
@@ -28,36 +29,43 @@ public final class NodeSessions {
      */
     private final Map<String, String> nextGatewaysBySession = new LinkedHashMap<>();
 
-    synchronized void onTokenValid(String token, String sessionId, String gateway) {
-        gatewaysByToken.computeIfAbsent(token, none -> new ArrayList<>(1)).add(gateway);
-        nextGatewaysBySession.remove(sessionId);
+    synchronized void onValid(Credential credential, String gateway) {
+        gatewaysByCredential
+                .computeIfAbsent(credential, none -> new ArrayList<>(1))
+                .add(gateway);
+        nextGatewaysBySession.remove(credential.sessionId());
     }
 
-    /** Records that this gateway no longer accepts the token. It stays valid if another gateway has taken the session over with it. */
-    synchronized void onTokenEnded(String token, String gateway) {
-        List<String> gateways = gatewaysByToken.get(token);
+    /** Records that this gateway no longer accepts the credential. It stays valid if another one has taken the session over with it. */
+    synchronized void onInvalid(Credential credential, String gateway) {
+        List<String> gateways = gatewaysByCredential.get(credential);
         if (gateways != null && gateways.remove(gateway) && gateways.isEmpty()) {
-            gatewaysByToken.remove(token);
+            gatewaysByCredential.remove(credential);
         }
     }
 
     /**
-     * Another gateway has resumed a session that had these tokens.
+     * Another gateway has resumed a session.
      *
+     * @param credentials those that the session had, the latest first
      * @param nextGateway empty unless it is known to be on another node
      */
-    synchronized void onMovedAway(String sessionId, String token, String previousToken, String nextGateway) {
-        String local = gatewayOf(gatewaysByToken.containsKey(token) ? token : previousToken);
-        nextGatewaysBySession.put(sessionId, local == null ? nextGateway : local);
+    synchronized void onMovedAway(String sessionId, List<Credential> credentials, String nextGateway) {
+        String gateway = credentials.stream()
+                .map(this::gatewayOf)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(nextGateway);
+        nextGatewaysBySession.put(sessionId, gateway);
         if (nextGatewaysBySession.size() > MOVED_SESSIONS_MAX) {
             nextGatewaysBySession.remove(
                     nextGatewaysBySession.keySet().iterator().next());
         }
     }
 
-    /** @return null if no gateway of this node has the session, or the token is outdated */
-    synchronized @Nullable String gatewayOf(String token) {
-        List<String> gateways = gatewaysByToken.get(token);
+    /** @return null if no gateway of this node has the session, or the credential is outdated */
+    synchronized @Nullable String gatewayOf(Credential credential) {
+        List<String> gateways = gatewaysByCredential.get(credential);
         return gateways == null ? null : gateways.get(gateways.size() - 1);
     }
 

@@ -2,6 +2,10 @@
 package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.bus.SessionTransfer;
+import io.rtmlocks.gateway.session.Credential.ResumeToken;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts a session's logins on all nodes, and derives its <em>epoch</em> from them. The epoch is a number in each command about the
@@ -29,8 +33,11 @@ public final class SessionLogins {
     /** The attempt number of the last login, or 0 if the client sent none. */
     private int attempt;
 
-    private String resumeToken = "";
-    private String previousResumeToken = "";
+    /** The token for the next login. Null until the session is in a registry. */
+    private @Nullable ResumeToken resumeToken;
+
+    /** The credential of the last login. Null for a first login without a session key. */
+    private @Nullable Credential lastUsed;
 
     public long count() {
         return count;
@@ -60,8 +67,8 @@ public final class SessionLogins {
     }
 
     /** Whether a login that arrives now was sent before the last one. */
-    boolean isOutdated(String usedToken, int usedAttempt) {
-        return usedAttempt > 0 && usedAttempt < attempt && usedToken.equals(previousResumeToken);
+    boolean isOutdated(Credential used, int usedAttempt) {
+        return usedAttempt > 0 && usedAttempt < attempt && used.equals(lastUsed);
     }
 
     /** Whether the login at the other gateway used the same resume token as the last login here, or a newer one. */
@@ -80,34 +87,28 @@ public final class SessionLogins {
                 + (someAttempt == 0 ? 0 : EPOCH_OFFSET_MASK + (long) someAttempt * EPOCHS_PER_ATTEMPT);
     }
 
-    public String resumeToken() {
-        return resumeToken;
+    public ResumeToken resumeToken() {
+        return Objects.requireNonNull(resumeToken);
     }
 
-    String previousResumeToken() {
-        return previousResumeToken;
+    /** The valid credentials, the latest first. */
+    List<Credential> credentials() {
+        return lastUsed == null ? List.of(resumeToken()) : List.of(resumeToken(), lastUsed);
     }
 
-    void onTokenIssued(String newResumeToken) {
+    void onTokenIssued(ResumeToken newResumeToken) {
         resumeToken = newResumeToken;
     }
 
-    /**
-     * The client logs in again at this node with one of the two valid tokens. Logins with the same token count as one.
-     *
-     * @return the other token, which is not valid any more
-     */
-    String onResumed(String usedToken, int usedAttempt) {
-        boolean isLatest = usedToken.equals(resumeToken);
-        String endedToken = isLatest ? previousResumeToken : resumeToken;
-        previousResumeToken = usedToken;
-        raise(isLatest ? count + 1 : count, usedAttempt);
-        return endedToken;
+    /** The client logs in again at this gateway with a valid credential. Logins with the same credential count as one. */
+    void onResumed(Credential used, int usedAttempt) {
+        lastUsed = used;
+        raise(used.equals(resumeToken) ? count + 1 : count, usedAttempt);
     }
 
-    /** Records a login that moves the session here from another gateway. The resume token that the client used stays valid. */
-    void onTransferred(long newCount, String usedToken, int usedAttempt) {
-        previousResumeToken = usedToken;
+    /** Records a login that moves the session here from another gateway. The credential that the client used stays valid. */
+    void onTransferred(long newCount, Credential used, int usedAttempt) {
+        lastUsed = used;
         raise(newCount, usedAttempt);
     }
 
@@ -122,6 +123,6 @@ public final class SessionLogins {
      * shards agree on which node wins.
      */
     void offsetEpoch() {
-        epoch += resumeToken.hashCode() & (attempt == 0 ? EPOCH_OFFSET_MASK : EPOCHS_PER_ATTEMPT / 2 - 1);
+        epoch += resumeToken().text().hashCode() & (attempt == 0 ? EPOCH_OFFSET_MASK : EPOCHS_PER_ATTEMPT / 2 - 1);
     }
 }

@@ -2,9 +2,8 @@
 package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.support.text.Sha256;
+import io.rtmlocks.gateway.session.Credential.ResumeToken;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -13,10 +12,11 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of this gateway, by id and by resume token. The tokens are signed, so that a client can resume its session on any node.
+ * The sessions of this gateway, by id and by {@link Credential}. Resume tokens are signed, so that a client can resume its session on any
+ * node.
  *
- * <p>Each login reply contains a new resume token. The token with which the client logged in stays valid as well, because the reply may be
- * lost. A session therefore has up to two valid tokens. The client's session key serves as the token of a session's first login.
+ * <p>Each login reply contains a new resume token. The credential with which the client logged in stays valid as well, because the reply
+ * may be lost. A session therefore has up to two valid credentials.
  */
 public final class SessionRegistry {
 
@@ -30,18 +30,18 @@ public final class SessionRegistry {
     private final String gatewayAddress;
     private final Random random;
     private final Map<String, ClientSession> byId = new HashMap<>();
-    private final Map<String, ClientSession> byResumeToken = new HashMap<>();
+    private final Map<Credential, ClientSession> byCredential = new HashMap<>();
     private final Leftovers leftovers = new Leftovers();
 
     /**
-     * What a resume token says of a session.
+     * Where to fetch the session of a credential.
      *
-     * @param loginCount the number of the session's logins, including the one that issued the token
+     * @param loginCount the number of the session's logins, including the one that issued the credential
      * @param gatewayAddress the gateway that issued the token, or the one to which the session is known to have moved since. Empty for a
-     *     session key that this node has not seen
+     *     session key that no gateway of this node has
      * @param hasMovedOn whether this node issued the token, and the session has since moved to {@code gatewayAddress}
      */
-    public record Claims(String sessionId, String userId, long loginCount, String gatewayAddress, boolean hasMovedOn) {}
+    public record Claims(long loginCount, String gatewayAddress, boolean hasMovedOn) {}
 
     /**
      * @param secrets the same on all nodes. New tokens are signed with the first secret, and a token signed with any of them is accepted
@@ -81,9 +81,8 @@ public final class SessionRegistry {
         return byId.get(id);
     }
 
-    public @Nullable ClientSession byResumeToken(String resumeToken, String userId) {
-        ClientSession session = byResumeToken.get(resumeToken);
-        return session != null && session.userId().equals(userId) ? session : null;
+    public @Nullable ClientSession byCredential(Credential credential) {
+        return byCredential.get(credential);
     }
 
     /** A new id that nobody can guess. */
@@ -93,76 +92,56 @@ public final class SessionRegistry {
         return BASE64.encodeToString(bytes);
     }
 
-    /** Turns a session key into a resume token, which only this user can use and which no issued token equals. */
-    public static String tokenOfKey(String sessionKey, String userId) {
-        return userId + SEPARATOR + sessionKey;
-    }
-
-    /** All nodes derive the same session id from a key. The id does not reveal the key. */
-    private static Claims claimsOfKey(String token, String userId) {
-        return new Claims(BASE64.encodeToString(Arrays.copyOf(Sha256.of(token), SECRET_BYTES)), userId, 0, "", false);
-    }
-
     /** Adds a session, and issues its resume token. */
     public void add(ClientSession session) {
         byId.put(session.id(), session);
         issueResumeToken(session);
     }
 
-    /** Adds a session that comes from another gateway, or begins, with this token, which stays valid. */
-    public void addTransferred(ClientSession session, Claims claims, String usedToken, int attempt) {
-        session.logins().onTransferred(claims.loginCount + 1, usedToken, attempt);
-        addToken(usedToken, session);
+    /** Adds a session that comes from another gateway with this credential, which stays valid. */
+    public void addTransferred(ClientSession session, Claims claims, Credential used, int attempt) {
+        session.logins().onTransferred(claims.loginCount + 1, used, attempt);
+        addCredential(used, session);
         add(session);
         session.logins().offsetEpoch();
     }
 
     private void issueResumeToken(ClientSession session) {
-        String token = sign(session);
+        ResumeToken token = sign(session);
         session.logins().onTokenIssued(token);
-        addToken(token, session);
+        addCredential(token, session);
     }
 
-    private void addToken(String token, ClientSession session) {
-        byResumeToken.put(token, session);
-        nodeSessions.onTokenValid(token, session.id(), gatewayAddress);
+    private void addCredential(Credential credential, ClientSession session) {
+        byCredential.put(credential, session);
+        nodeSessions.onValid(credential, gatewayAddress);
     }
 
-    private void removeToken(String token) {
-        byResumeToken.remove(token);
-        nodeSessions.onTokenEnded(token, gatewayAddress);
+    private void removeCredential(Credential credential) {
+        byCredential.remove(credential);
+        nodeSessions.onInvalid(credential, gatewayAddress);
     }
 
     /**
      * Looks for a session that this gateway does not have, or not in its latest state.
      *
-     * @return where the session of the token was; null when the token is not valid for this user, or the session is over
+     * @return where the session of the credential was; null when the session is over, or has had a later login
      */
-    public @Nullable Claims findElsewhere(String resumeToken, String userId) {
-        boolean isKey = resumeToken.startsWith(tokenOfKey("", userId));
-        Claims claims = isKey ? claimsOfKey(resumeToken, userId) : verify(resumeToken, userId);
-        if (claims == null) {
-            return null;
-        }
-        ClientSession localSession = byId.get(claims.sessionId());
-        String currentGateway = nodeSessions.gatewayOf(resumeToken);
-        String nextGateway = nodeSessions.nextGatewayOf(claims.sessionId());
+    public @Nullable Claims findElsewhere(Credential credential) {
+        long loginCount = credential instanceof ResumeToken token ? token.loginCount() : 0;
+        String issuer = credential instanceof ResumeToken token ? token.gatewayAddress() : "";
+        ClientSession localSession = byId.get(credential.sessionId());
+        String currentGateway = nodeSessions.gatewayOf(credential);
+        String nextGateway = nodeSessions.nextGatewayOf(credential.sessionId());
         boolean isAtOtherNode = nextGateway != null && !isOwnNode(nextGateway);
-        boolean isEnded =
-                localSession == null && currentGateway == null && isOwnNode(claims.gatewayAddress()) && !isAtOtherNode;
-        boolean isSuperseded = localSession != null && localSession.logins().count() > claims.loginCount();
+        boolean isEnded = localSession == null && currentGateway == null && isOwnNode(issuer) && !isAtOtherNode;
+        boolean isSuperseded = localSession != null && localSession.logins().count() > loginCount;
         if (isEnded || isSuperseded) {
             return null;
         }
-        boolean hasMovedOn = currentGateway == null && isOwnNode(claims.gatewayAddress());
-        String gateway = hasMovedOn ? movedTo(claims.sessionId()) : currentGateway;
-        return gateway == null ? claims : new Claims(claims.sessionId, userId, claims.loginCount, gateway, hasMovedOn);
-    }
-
-    /** @return the session for which the cluster has signed this resume token of this user, else null. The session may be over */
-    public @Nullable String sessionIdOf(String resumeToken, String userId) {
-        Claims claims = verify(resumeToken, userId);
-        return claims == null ? null : claims.sessionId();
+        boolean hasMovedOn = currentGateway == null && isOwnNode(issuer);
+        String gateway = hasMovedOn ? movedTo(credential.sessionId()) : currentGateway;
+        return gateway == null ? new Claims(loginCount, issuer, false) : new Claims(loginCount, gateway, hasMovedOn);
     }
 
     private boolean isOwnNode(String gateway) {
@@ -175,23 +154,26 @@ public final class SessionRegistry {
         return next == null || next.isEmpty() || next.equals(gatewayAddress) ? null : next;
     }
 
-    /** Whether this gateway has already had a later login attempt with this resume token. */
-    public boolean isOutdated(String resumeToken, int attempt) {
-        ClientSession session = byResumeToken.get(resumeToken);
-        return session != null && session.logins().isOutdated(resumeToken, attempt);
+    /** Whether this gateway has already had a later login attempt with this credential. */
+    public boolean isOutdated(Credential credential, int attempt) {
+        ClientSession session = byCredential.get(credential);
+        return session != null && session.logins().isOutdated(credential, attempt);
     }
 
     /**
-     * Finds the session of a token, and issues its next token.
+     * Finds the session of a credential, and issues its next resume token.
      *
-     * @return null when no session of this user has the token at this node
+     * @return null when no session has the credential at this gateway
      */
-    public @Nullable ClientSession resume(String resumeToken, String userId, int attempt) {
-        ClientSession session = byResumeToken(resumeToken, userId);
+    public @Nullable ClientSession resume(Credential credential, int attempt) {
+        ClientSession session = byCredential.get(credential);
         if (session == null) {
             return null;
         }
-        removeToken(session.logins().onResumed(resumeToken, attempt));
+        session.logins().credentials().stream()
+                .filter(other -> !other.equals(credential))
+                .forEach(this::removeCredential);
+        session.logins().onResumed(credential, attempt);
         issueResumeToken(session);
         return session;
     }
@@ -202,32 +184,36 @@ public final class SessionRegistry {
         // Ignore a gateway of this node, because a shard may name one that the session has already left. NodeSessions
         // finds the right one by the resume tokens.
         String elsewhere = isOwnNode(nextGateway) ? "" : nextGateway;
-        nodeSessions.onMovedAway(
-                session.id(), session.logins().resumeToken(), session.logins().previousResumeToken(), elsewhere);
+        nodeSessions.onMovedAway(session.id(), session.logins().credentials(), elsewhere);
     }
 
     /**
-     * Removes the session and its resume tokens. If the session has meanwhile returned from another gateway, a new object has its id. That
+     * Removes the session and its credentials. If the session has meanwhile returned from another gateway, a new object has its id. That
      * object stays in the registry.
      */
     public void remove(ClientSession session) {
         byId.remove(session.id(), session);
         leftovers.remove(session);
-        removeToken(session.logins().resumeToken());
-        removeToken(session.logins().previousResumeToken());
+        session.logins().credentials().forEach(this::removeCredential);
     }
 
     /** Creates a signed resume token. The last field is random, so that two tokens of one login differ. */
-    private String sign(ClientSession session) {
-        String loginCount = String.valueOf(session.logins().count());
+    private ResumeToken sign(ClientSession session) {
+        long loginCount = session.logins().count();
         byte[] content = String.join(
-                        SEPARATOR, session.id(), session.userId(), loginCount, gatewayAddress, newRandomId())
+                        SEPARATOR,
+                        session.id(),
+                        session.userId(),
+                        String.valueOf(loginCount),
+                        gatewayAddress,
+                        newRandomId())
                 .getBytes(StandardCharsets.UTF_8);
-        return BASE64.encodeToString(content) + "." + signatures.sign(content);
+        String text = BASE64.encodeToString(content) + "." + signatures.sign(content);
+        return new ResumeToken(text, session.id(), loginCount, gatewayAddress);
     }
 
-    /** @return null when the cluster has not signed the token for this user */
-    private @Nullable Claims verify(String token, String userId) {
+    /** @return null when the cluster has not signed the token for this user. The session of a valid token may be over */
+    public @Nullable ResumeToken verify(String token, String userId) {
         int dot = token.indexOf('.');
         if (dot < 0) {
             return null;
@@ -239,7 +225,7 @@ public final class SessionRegistry {
             }
             String[] fields = new String(content, StandardCharsets.UTF_8).split(SEPARATOR, -1);
             return fields.length == FIELD_COUNT && fields[1].equals(userId)
-                    ? new Claims(fields[0], fields[1], Long.parseLong(fields[2]), fields[3], false)
+                    ? new ResumeToken(token, fields[0], Long.parseLong(fields[2]), fields[3])
                     : null;
         } catch (IllegalArgumentException e) {
             return null;

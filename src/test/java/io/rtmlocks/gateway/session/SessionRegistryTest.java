@@ -25,37 +25,36 @@ class SessionRegistryTest {
         sessions.remove(former);
 
         assertThat(sessions.byId("s")).isSameAs(returned);
-        assertThat(sessions.resume(returned.logins().resumeToken(), "alice", 0)).isSameAs(returned);
+        assertThat(sessions.resume(returned.logins().resumeToken(), 0)).isSameAs(returned);
     }
 
     @Test
     void lateLoginRefusedAtAnotherGatewayOfTheNode_tokenStillLeadsToTheSession() {
         SessionRegistry other = registryOf("1.node.n0");
-        String token = addSession().logins().resumeToken();
-        ClientSession resumed = requireNonNull(sessions.resume(token, "alice", 2));
+        Credential token = addSession().logins().resumeToken();
+        ClientSession resumed = requireNonNull(sessions.resume(token, 2));
         ClientSession late = newSession();
-        other.addTransferred(late, requireNonNull(other.findElsewhere(token, "alice")), token, 1);
+        other.addTransferred(late, requireNonNull(other.findElsewhere(token)), token, 1);
 
         other.moveAway(late, "node.n0");
 
-        assertThat(other.findElsewhere(token, "alice")).isEqualTo(new Claims("s", "alice", 1, "node.n0", false));
+        assertThat(other.findElsewhere(token)).isEqualTo(new Claims(1, "node.n0", false));
         sessions.remove(resumed);
-        assertThat(other.findElsewhere(token, "alice")).as("after a logout").isNull();
+        assertThat(other.findElsewhere(token)).as("after a logout").isNull();
     }
 
     @Test
     void lateLoginAfterTheSessionLeftTheNode_tokenStaysValid() {
         SessionRegistry other = registryOf("1.node.n0");
-        String firstToken = addSession().logins().resumeToken();
-        ClientSession resumed = requireNonNull(sessions.resume(firstToken, "alice", 2));
+        Credential firstToken = addSession().logins().resumeToken();
+        ClientSession resumed = requireNonNull(sessions.resume(firstToken, 2));
         sessions.moveAway(resumed, "node.n1");
         ClientSession late = newSession();
-        other.addTransferred(late, requireNonNull(other.findElsewhere(firstToken, "alice")), firstToken, 1);
+        other.addTransferred(late, requireNonNull(other.findElsewhere(firstToken)), firstToken, 1);
 
         other.moveAway(late, "node.n0");
 
-        assertThat(sessions.findElsewhere(resumed.logins().resumeToken(), "alice"))
-                .isNotNull();
+        assertThat(sessions.findElsewhere(resumed.logins().resumeToken())).isNotNull();
     }
 
     private SessionRegistry registryOf(String gateway) {
