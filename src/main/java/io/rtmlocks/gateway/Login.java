@@ -88,6 +88,9 @@ final class Login implements PendingLogin {
 
     private boolean isSuperseded;
 
+    /** The highest id for which a shard has a cached reply to the session. */
+    private long highestCachedId;
+
     @SuppressWarnings("NullAway.Init")
     Login(Services gateway, ClientConnection connection, RequestFrame frame) throws BadFrameException {
         this.gateway = gateway;
@@ -217,14 +220,18 @@ final class Login implements PendingLogin {
             resume(localSession, null);
             return;
         }
+        if (attempt == 1
+                && claimed instanceof SessionKey key
+                && gateway.sessions().isUnused(key)) {
+            // A first attempt has no earlier one whose session would have to be searched for.
+            ClientSession session = new ClientSession(key.sessionId(), userId, access);
+            gateway.sessions().addWithKey(session, key);
+            connectNew(session);
+            return;
+        }
         Claims claims = gateway.sessions().findElsewhere(claimed);
         if (claims == null) {
             startNewSession();
-        } else if (attempt == 1 && claims.gatewayAddress().isEmpty()) {
-            // No earlier login has used this session key, so there is nothing to search for.
-            ClientSession session = new ClientSession(claimed.sessionId(), userId, access);
-            gateway.sessions().addTransferred(session, claims, claimed, attempt);
-            connectNew(session);
         } else {
             transferHere(claimed, claims);
         }
@@ -281,6 +288,7 @@ final class Login implements PendingLogin {
         isTransfer = false;
         isKnown = false;
         isSuperseded = false;
+        highestCachedId = 0;
         if (attempt == 1) {
             findSession();
         } else {
@@ -397,6 +405,7 @@ final class Login implements PendingLogin {
             return;
         }
         isKnown |= resumed.wasKnown();
+        highestCachedId = Math.max(highestCachedId, resumed.highestCachedRequestId());
         session.requests().onEarlierIds(resumed.highestCachedRequestId());
         List<PendingRequest> missing = waitsMissingFrom(resumed, session, shard);
         if (!missing.isEmpty() && askedAgainShards.add(shard)) {
@@ -486,8 +495,8 @@ final class Login implements PendingLogin {
 
     /**
      * Finishes the login. It begins a new session instead of resuming if no shard knows the former one, if a later login has superseded
-     * this one, or if a shard has lost its state and with it a lock of the session. The session of a key keeps its id even if no shard
-     * knows it, because the requests behind an earlier attempt may still arrive.
+     * this one, if its key is being reused, or if a shard has lost its state and with it a lock of the session. The session of a key keeps
+     * its id even if no shard knows it, because the requests behind an earlier attempt may still arrive.
      */
     private void onShardsReplied(ClientSession session) {
         session.setPendingLogin(null);
@@ -498,12 +507,21 @@ final class Login implements PendingLogin {
             }
         } else if ((mayBeKnown || isUsingKey())
                 && !isSuperseded
+                && !isKeyReused()
                 && !session.shards().hasLostState()) {
             reply(session, mayBeKnown ? LoginResult.RESUMED : LoginResult.NEW);
         } else {
             gateway.presence().abandon(session, isSuperseded);
             startNewSession();
         }
+    }
+
+    /**
+     * Whether the client is starting over with a key that it has used before, and has nothing to resume. Its ids have started over too, so
+     * the old session would answer its requests with cached replies, such as a grant that has long ended.
+     */
+    private boolean isKeyReused() {
+        return isUsingKey() && requestId <= highestCachedId && held.isEmpty() && waiting.isEmpty();
     }
 
     private void reply(ClientSession session, LoginResult result) {

@@ -76,13 +76,15 @@ record PresenceReports(
         PendingLogin login = session.pendingLogin();
         boolean isAtOtherGateway = !knownGateway.equals(address);
         String otherGateway = isAtOtherGateway ? knownGateway : "";
+        boolean isSuperseded = session.logins().isSupersededBy(knownEpoch);
+        boolean hasLaterLogin = isSuperseded || (isAtOtherGateway && knownEpoch >= session.epoch());
         if (session.epoch() != caller.epoch()) {
             resend(session, caller.requestId());
-        } else if (isAtOtherGateway && knownEpoch >= session.epoch() && login == null) {
+        } else if (hasLaterLogin && login == null) {
             presence.onTransferredElsewhere(session, otherGateway);
         } else if (login != null && session.logins().isOutdatedBy(knownEpoch)) {
             login.onOutdated(session, otherGateway);
-        } else if (!session.logins().isSupersededBy(knownEpoch)) {
+        } else if (!isSuperseded) {
             presence.onSessionNotOnline(session, shard, knownEpoch);
         } else if (login != null) {
             login.onSuperseded(session);

@@ -7,9 +7,11 @@ import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins with a session key that arrive after the session, or its grant, has ended. */
 class SessionKeyEndingsTest {
@@ -17,8 +19,9 @@ class SessionKeyEndingsTest {
 
     private TestClient logIn(int node, int attempt) {
         TestClient client = cluster.connect(node);
-        client.loginReply = client.call(client.request(
-                "login", "userId", "alice", "sessionKey", "secret", "attempt", attempt, "announcesLeave", true));
+        JsonObject login = client.request(
+                "login", "userId", "alice", "sessionKey", "secret", "attempt", attempt, "announcesLeave", true);
+        client.loginReply = client.call(login.put("id", 100 * attempt - 1));
         return client;
     }
 
@@ -61,6 +64,78 @@ class SessionKeyEndingsTest {
         cluster.login(2, "bob").callLock("acquireLock", "l", "create", true);
 
         assertKnowsOfTheLoss(logIn(node, 2));
+    }
+
+    /** A script that has one key for all its runs, and numbers the requests of each run from 1. */
+    private TestClient startRun(int node, @Nullable Integer attempt) {
+        TestClient client = cluster.connect(node);
+        client.loginReply =
+                client.callSuccessfully("login", "userId", "alice", "sessionKey", "secret", "attempt", attempt);
+        return client;
+    }
+
+    private void runAndLeaveTheLockToBob(@Nullable Integer attempt, String ending) {
+        TestClient first = startRun(0, attempt);
+        first.callLock("acquireLock", "l", "create", true);
+        switch (ending) {
+            case "logout" -> first.callSuccessfully("logout");
+            case "close" -> first.close(1000);
+            default -> first.disconnect();
+        }
+        cluster.login(2, "bob").callLock("acquireLock", "l", "create", true, "retry", true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, 1, 1, logout", "0, 1, 2, logout", "0, , , logout", "1, 1, 2, logout", "1, , , logout",
+        "0, 1, 1, close", "0, , , close", "1, , , close", "0, 1, 1, crash", "1, 1, 2, crash"
+    })
+    void keyOfAnEarlierRun_beginsANewSession(
+            int node, @Nullable Integer firstAttempt, @Nullable Integer secondAttempt, String ending) {
+        runAndLeaveTheLockToBob(firstAttempt, ending);
+
+        TestClient second = startRun(node, secondAttempt);
+
+        assertThat(second.loginReply.getBoolean("resumed")).isFalse();
+        second.callRefused(-14007, second.lockRequest("acquireLock", "l", "create", true));
+        second.callLock("acquireLock", "other", "create", true);
+    }
+
+    /** A node does not search the shards for a first attempt, so it learns only from the first request that the key has been used. */
+    @ParameterizedTest
+    @ValueSource(strings = {"logout", "close", "crash"})
+    void keyOfAnEarlierRunAtAnotherNode_isRefusedOnceAndGetsNoOldGrant(String ending) {
+        runAndLeaveTheLockToBob(1, ending);
+
+        TestClient second = startRun(1, 1);
+        second.sendLock("acquireLock", "l", "create", true);
+
+        assertThat(second.closeCode()).isEqualTo(4409);
+        assertThat(second.received()).isEmpty();
+        TestClient third = startRun(1, 1);
+        third.callRefused(-14007, third.lockRequest("acquireLock", "l", "create", true));
+    }
+
+    @Test
+    void keyAfterALogout_resumesNothing_evenWithHigherIds() {
+        TestClient first = startRun(0, 1);
+        first.callLock("acquireLock", "l", "create", true);
+        first.callSuccessfully("logout");
+        TestClient second = cluster.connect(0);
+        second.continueRequestIdsOf(first);
+
+        JsonObject reply = second.callSuccessfully("login", "userId", "alice", "sessionKey", "secret", "attempt", 2);
+
+        assertThat(reply.getBoolean("resumed")).isFalse();
+        assertThat(reply.getString("sessionId")).isNotEqualTo(first.loginReply.getString("sessionId"));
+    }
+
+    @Test
+    void firstAttemptArrivesAfterTheLogoutAtTheSameNode_isRefused() {
+        logIn(0, 2).callSuccessfully("logout");
+
+        assertThat(logIn(0, 1).loginReply.getJsonObject("detail").getString("cause"))
+                .isEqualTo("OUTDATED_LOGIN");
     }
 
     @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.session;
 
+import io.rtmlocks.gateway.session.Credential.SessionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,12 +11,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which gateway of this node has the session of a credential, and which sessions have moved to other nodes. The gateways of a node share
- * this object, so that a resume has the same result whichever of them the client reaches. Thread-safe.
+ * Which gateway of this node has the session of a credential, and which sessions have moved to other nodes or ended. The gateways of a node
+ * share this object, so that a login has the same result whichever of them the client reaches. Thread-safe.
  */
 public final class NodeSessions {
 
-    private static final int MOVED_SESSIONS_MAX = 10_000;
+    /** How many moved sessions are remembered, and how many ended ones. */
+    private static final int FORMER_SESSIONS_MAX = 10_000;
 
     /**
      * The gateways that have each credential, in the order of the logins. Two gateways can have the same one until they have agreed on
@@ -29,11 +31,15 @@ public final class NodeSessions {
      */
     private final Map<String, String> nextGatewaysBySession = new LinkedHashMap<>();
 
+    /** The sessions that have ended at this node, each with the last login attempt that used its key, or 0. */
+    private final Map<String, Integer> lastAttemptsByEndedSession = new LinkedHashMap<>();
+
     synchronized void onValid(Credential credential, String gateway) {
         gatewaysByCredential
                 .computeIfAbsent(credential, none -> new ArrayList<>(1))
                 .add(gateway);
         nextGatewaysBySession.remove(credential.sessionId());
+        lastAttemptsByEndedSession.remove(credential.sessionId());
     }
 
     /** Records that this gateway no longer accepts the credential. It stays valid if another one has taken the session over with it. */
@@ -56,11 +62,23 @@ public final class NodeSessions {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(nextGateway);
-        nextGatewaysBySession.put(sessionId, gateway);
-        if (nextGatewaysBySession.size() > MOVED_SESSIONS_MAX) {
-            nextGatewaysBySession.remove(
-                    nextGatewaysBySession.keySet().iterator().next());
+        remember(nextGatewaysBySession, sessionId, gateway);
+    }
+
+    synchronized void onEnded(String sessionId, int lastAttempt) {
+        remember(lastAttemptsByEndedSession, sessionId, lastAttempt);
+    }
+
+    private static <V> void remember(Map<String, V> bySession, String sessionId, V value) {
+        bySession.put(sessionId, value);
+        if (bySession.size() > FORMER_SESSIONS_MAX) {
+            bySession.remove(bySession.keySet().iterator().next());
         }
+    }
+
+    /** @return the last attempt with this key, or 0 if it is not known; null unless the key's session has ended at this node */
+    synchronized @Nullable Integer lastAttemptOfEnded(SessionKey key) {
+        return gatewaysByCredential.containsKey(key) ? null : lastAttemptsByEndedSession.get(key.sessionId());
     }
 
     /** @return null if no gateway of this node has the session, or the credential is outdated */

@@ -47,6 +47,11 @@ public final class SessionLogins {
         return attempt;
     }
 
+    /** The attempt number of the last login if it used the session key, else 0. */
+    int attemptWithKey() {
+        return lastUsed instanceof Credential.SessionKey ? attempt : 0;
+    }
+
     long epoch() {
         return epoch;
     }

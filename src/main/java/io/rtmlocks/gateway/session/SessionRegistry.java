@@ -3,6 +3,7 @@ package io.rtmlocks.gateway.session;
 
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.gateway.session.Credential.ResumeToken;
+import io.rtmlocks.gateway.session.Credential.SessionKey;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -98,6 +99,24 @@ public final class SessionRegistry {
         issueResumeToken(session);
     }
 
+    /**
+     * Adds a session that the first attempt with this key begins, without asking the shards. It gets the lowest epoch of that attempt, so a
+     * shard that knows the key from another login refuses the session instead of giving it that login's cached replies.
+     */
+    public void addWithKey(ClientSession session, SessionKey key) {
+        session.logins().onTransferred(1, key, 1);
+        addCredential(key, session);
+        add(session);
+    }
+
+    /** Whether this node knows nothing of a session with this key. */
+    public boolean isUnused(SessionKey key) {
+        return !byId.containsKey(key.sessionId())
+                && nodeSessions.gatewayOf(key) == null
+                && nodeSessions.nextGatewayOf(key.sessionId()) == null
+                && nodeSessions.lastAttemptOfEnded(key) == null;
+    }
+
     /** Adds a session that comes from another gateway with this credential, which stays valid. */
     public void addTransferred(ClientSession session, Claims claims, Credential used, int attempt) {
         session.logins().onTransferred(claims.loginCount + 1, used, attempt);
@@ -128,6 +147,9 @@ public final class SessionRegistry {
      * @return where the session of the credential was; null when the session is over, or has had a later login
      */
     public @Nullable Claims findElsewhere(Credential credential) {
+        if (credential instanceof SessionKey key && nodeSessions.lastAttemptOfEnded(key) != null) {
+            return null;
+        }
         long loginCount = credential instanceof ResumeToken token ? token.loginCount() : 0;
         String issuer = credential instanceof ResumeToken token ? token.gatewayAddress() : "";
         ClientSession localSession = byId.get(credential.sessionId());
@@ -156,6 +178,10 @@ public final class SessionRegistry {
 
     /** Whether this gateway has already had a later login attempt with this credential. */
     public boolean isOutdated(Credential credential, int attempt) {
+        Integer lastAttempt = credential instanceof SessionKey key ? nodeSessions.lastAttemptOfEnded(key) : null;
+        if (lastAttempt != null) {
+            return attempt > 0 && attempt < lastAttempt;
+        }
         ClientSession session = byCredential.get(credential);
         return session != null && session.logins().isOutdated(credential, attempt);
     }
@@ -187,11 +213,19 @@ public final class SessionRegistry {
         nodeSessions.onMovedAway(session.id(), session.logins().credentials(), elsewhere);
     }
 
+    /** Removes a session that is over. Its key, if it had one, begins a new session from now on. */
+    public void end(ClientSession session) {
+        if (byId.get(session.id()) == session) {
+            nodeSessions.onEnded(session.id(), session.logins().attemptWithKey());
+        }
+        remove(session);
+    }
+
     /**
      * Removes the session and its credentials. If the session has meanwhile returned from another gateway, a new object has its id. That
      * object stays in the registry.
      */
-    public void remove(ClientSession session) {
+    private void remove(ClientSession session) {
         byId.remove(session.id(), session);
         leftovers.remove(session);
         session.logins().credentials().forEach(this::removeCredential);

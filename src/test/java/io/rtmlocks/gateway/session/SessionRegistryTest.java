@@ -22,7 +22,7 @@ class SessionRegistryTest {
         sessions.moveAway(former, "node.other");
         ClientSession returned = addSession();
 
-        sessions.remove(former);
+        sessions.end(former);
 
         assertThat(sessions.byId("s")).isSameAs(returned);
         assertThat(sessions.resume(returned.logins().resumeToken(), 0)).isSameAs(returned);
@@ -39,7 +39,7 @@ class SessionRegistryTest {
         other.moveAway(late, "node.n0");
 
         assertThat(other.findElsewhere(token)).isEqualTo(new Claims(1, "node.n0", false));
-        sessions.remove(resumed);
+        sessions.end(resumed);
         assertThat(other.findElsewhere(token)).as("after a logout").isNull();
     }
 
