@@ -46,7 +46,7 @@ record RequestHandler(
 
     /**
      * @param cost the units of work to charge for the frame
-     * @return whether the request is under way, and has been charged for; otherwise it has been refused, or waits for an acquire
+     * @return false if the request has been refused. Otherwise its cost is charged when it goes to its shard
      */
     boolean onRequest(ClientConnection connection, ClientSession session, RequestFrame frame, int frameLength, int cost)
             throws BadFrameException {
@@ -72,7 +72,7 @@ record RequestHandler(
                 send(session, begin(connection, session, id, request, cost), false);
             }
         });
-        return false;
+        return true;
     }
 
     private PendingRequest begin(

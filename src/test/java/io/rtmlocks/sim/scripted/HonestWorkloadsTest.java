@@ -111,6 +111,20 @@ class HonestWorkloadsTest {
     }
 
     @Test
+    void workersThatAskForTheTicketTogetherWithTheLock() {
+        start("cluster.secret", "s".repeat(32), "data.dir", "simulated");
+        List<TestClient> workers = sessions(150, i -> "worker");
+        for (int job = 0; job < 20 * SCALE; job++) {
+            String prefix = "job-" + job + "-";
+            for (int i = 0; i < workers.size(); i++) {
+                workers.get(i).send("acquireLock", lock("jobs", prefix + i).toArray());
+            }
+            all(workers, "getTicket", i -> List.of("channel", "jobs", "lockName", prefix + i, "afterAcquire", true));
+            all(workers, "releaseLock", i -> lock("jobs", prefix + i));
+        }
+    }
+
+    @Test
     void clientForEachJob() {
         start();
         for (int job = 0; job < 100 * SCALE; job++) {
