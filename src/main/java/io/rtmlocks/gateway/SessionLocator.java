@@ -162,8 +162,11 @@ final class SessionLocator {
             presence.continueAfter(session, location.epoch());
             Set<Integer> stillUncertain = Set.copyOf(location.uncertainShards());
             Set<Integer> used = Set.copyOf(location.shards());
+            // A reused key is recognized by its cached replies, which can be in shards that the session no longer uses.
+            boolean searchesOthers = session.logins().isByKey();
             for (int shard : session.shards().uncertain()) {
-                if (!stillUncertain.contains(shard)) {
+                boolean isSearched = stillUncertain.contains(shard) || (searchesOthers && !used.contains(shard));
+                if (!isSearched) {
                     settle(session, shard, used.contains(shard));
                 }
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.sim.scripted.SimulatedCluster;
 import io.vertx.core.json.JsonObject;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +78,21 @@ class SessionKeyTest {
 
         assertThat(reply.getBoolean("resumed")).isFalse();
         first.callLock("releaseLock", "l");
+    }
+
+    /** The runs of a script take turns at the two gateways of a node, and each leaves its shard with nothing but cached replies. */
+    @Test
+    void keyOfARunThatReleasedItsLock_getsNoOldGrant() {
+        assertThat(Stream.generate(this::acquireReleaseAndExit).limit(6)).doesNotHaveDuplicates();
+    }
+
+    private long acquireReleaseAndExit() {
+        TestClient client = logIn(0, "alice", 1);
+        long fencingToken = fencingTokenOf(client);
+        client.callLock("releaseLock", "l");
+        client.disconnect();
+        cluster.runFor(1_000);
+        return fencingToken;
     }
 
     @Test

@@ -47,9 +47,9 @@ public final class SessionLogins {
         return attempt;
     }
 
-    /** The attempt number of the last login if it used the session key, else 0. */
-    int attemptWithKey() {
-        return lastUsed instanceof Credential.SessionKey ? attempt : 0;
+    /** Whether the last login used the session key. */
+    public boolean isByKey() {
+        return lastUsed instanceof Credential.SessionKey;
     }
 
     long epoch() {

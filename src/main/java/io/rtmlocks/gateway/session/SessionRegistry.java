@@ -216,7 +216,8 @@ public final class SessionRegistry {
     /** Removes a session that is over. Its key, if it had one, begins a new session from now on. */
     public void end(ClientSession session) {
         if (byId.get(session.id()) == session) {
-            nodeSessions.onEnded(session.id(), session.logins().attemptWithKey());
+            SessionLogins logins = session.logins();
+            nodeSessions.onEnded(session.id(), logins.isByKey() ? logins.attempt() : 0);
         }
         remove(session);
     }
