@@ -195,8 +195,7 @@ public final class FrameDelivery {
                 unacknowledgedLosses.removeFirst();
             }
             unacknowledgedLosses.add(new SentLoss(loss, sentHeartbeat));
-            socket.flushFirst();
-            socket.send(FrameWriter.event(loss));
+            socket.sendLoss(FrameWriter.event(loss));
         }
     }
 
@@ -289,7 +288,7 @@ public final class FrameDelivery {
                 out.list("held", standing.held);
             }
         });
-        socket.send(frame, sentHeartbeat);
+        socket.sendHeartbeat(frame, sentHeartbeat);
     }
 
     /** The client has received all that was sent before this heartbeat. Ignores numbers that were never sent. */

@@ -304,14 +304,23 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Sends a text, or queues it while the client reads slowly; closes the connection when too much is queued. */
     public void send(String text) {
-        send(text, 0);
+        if (shouldSend(1, text.length())) {
+            queue.add(text);
+        }
     }
 
-    /** @param heartbeat the text's number as a heartbeat, or 0 */
-    public void send(String text, long heartbeat) {
+    /** Sends a heartbeat, ahead of any frames that wait in the queue. */
+    public void sendHeartbeat(String text, long number) {
         if (shouldSend(1, text.length())) {
-            queue.add(text, heartbeat);
+            queue.writeHeartbeat(text, number);
         }
+    }
+
+    /** Sends a {@code LOCK_LOST} at once, after the frames that wait. A heartbeat that overtook it would extend the lost grant. */
+    public void sendLoss(String text) {
+        transport.flushFirst();
+        queue.flush();
+        send(text);
     }
 
     /** Sends texts that other sockets get as well. */
@@ -324,7 +333,6 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     /** Sends a long reply, which other requests may get as well. See {@link SendQueue#add(SharedReply, long, BooleanSupplier)}. */
     public void send(SharedReply reply, long id, BooleanSupplier hasLocks) {
-        queue.sendFirstHeartbeatBefore(Integer.MAX_VALUE);
         if (shouldSend(1, 0)) {
             meters.framesOut(0, reply.length());
             queue.add(reply, id, hasLocks);
@@ -409,6 +417,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
         } else if (!isSlowConsumer()) {
             transport.ping();
             runOrClose(listener::onHeartbeatDue);
+            if (!isClosed && queue.giveUpIfSilent()) {
+                runOrClose(listener::onWritable);
+            }
         }
     }
 
@@ -449,7 +460,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private void close(short code, String reason, Closure closure) {
         if (!isClosed) {
             meters.connectionClosed(code);
-            queue.close();
+            queue.flush();
             transport.close(code, reason);
             timers.after(CLOSE_TIMEOUT_MILLIS, transport::disconnect);
             onClosed(closure);
@@ -466,7 +477,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     private void onClosed(Closure closure) {
         isClosed = true;
-        queue.close();
+        queue.flush();
         heartbeatTimer.cancel();
         idleTimeout.cancel();
         runOrClose(() -> listener.onClosed(closure));

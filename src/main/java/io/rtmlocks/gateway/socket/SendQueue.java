@@ -9,13 +9,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends all frames of one connection, in order, and decides whether its client is slow. Events stay with their channel until the client
- * {@linkplain #keepsUp keeps up}. A long reply waits here, without being copied, until the {@link SendWindow} has room and the gateway has
+ * Sends all frames of one connection, and decides whether its client is slow. Events stay with their channel until the client
+ * {@linkplain #keepsUp keeps up}. A long reply waits here, without being copied, until the {@link ReplyWindow} has room and the gateway has
  * time to write it. The queue counts towards the buffer budget.
  *
- * <p>Later frames wait behind a long reply, even heartbeats: one that overtook a {@code LOCK_LOST} would extend the lost grant. That delay
- * must not make a client lose a lock, so the long replies to an owner or a waiter are replaced by short refusals once they have waited for
- * {@value #OWNER_WAIT_MILLIS_MAX} ms. Confined to the gateway's context.
+ * <p>Later frames wait behind a long reply, except heartbeats, whose answers make room for it. That delay must not cost a client a lock or
+ * hold up its grant. So once the long replies to an owner or a waiter have waited for {@value #OWNER_WAIT_MILLIS_MAX} ms, they are replaced
+ * by short refusals if they are in the way of another frame. Confined to the gateway's context.
  */
 final class SendQueue {
 
@@ -29,8 +29,7 @@ final class SendQueue {
     private static final int RECOUNT_MILLIS = 250;
 
     /**
-     * One of three things: a reply with the id of its request, frames that other connections get as well, or a text. The id of a text is
-     * its number as a heartbeat, or 0.
+     * One of three things: a reply with the id of its request, frames that other connections get as well, or a text.
      *
      * @param addedBytes what the buffer budget has counted for it before any recount
      */
@@ -56,12 +55,12 @@ final class SendQueue {
     private final ClientSocket socket;
     private final FrameTransport transport;
     private final TimerWheel timers;
-    private final SendWindow window;
+    private final EventWindow eventWindow;
+    private final ReplyWindow replyWindow;
     private final Queue<Entry> entries = new ArrayDeque<>(1);
     private Timer recountTimer = Timer.NONE;
     private boolean awaitsTurn;
     private boolean isHeartbeatScheduled;
-    private long replyBytesSinceHeartbeat;
     private long transportBytes;
     private long weight;
     private long countedBytes;
@@ -70,11 +69,12 @@ final class SendQueue {
         this.socket = socket;
         this.transport = transport;
         this.timers = timers;
-        this.window = new SendWindow(timers::millis);
+        this.eventWindow = new EventWindow(timers::millis);
+        this.replyWindow = new ReplyWindow(timers::millis);
     }
 
     boolean keepsUp() {
-        return !socket.isSlowConsumer() && !window.isBehind();
+        return !socket.isSlowConsumer() && !eventWindow.isBehind();
     }
 
     /** Counts a frame that is about to be sent, and returns whether too much waits for the client, here and in a full transport. */
@@ -83,14 +83,18 @@ final class SendQueue {
         return transportBytes + weight > bytesMax;
     }
 
-    /** @param heartbeat the text's number as a heartbeat, or 0 */
-    void add(String text, long heartbeat) {
-        replyBytesSinceHeartbeat = heartbeat > 0 ? 0 : replyBytesSinceHeartbeat;
+    void add(String text) {
         if (entries.isEmpty()) {
-            write(text, heartbeat);
+            transport.write(text);
         } else {
-            add(new Entry(null, heartbeat, null, text, text.length(), timers.millis()));
+            add(new Entry(null, 0, null, text, text.length(), timers.millis()));
         }
+    }
+
+    void writeHeartbeat(String text, long number) {
+        eventWindow.onHeartbeatSent(number);
+        replyWindow.onHeartbeatSent(number);
+        transport.write(text);
     }
 
     void add(TextFrame frames) {
@@ -108,11 +112,6 @@ final class SendQueue {
         }
         // The first queue that gets a reply counts all of it, until the next recount.
         add(new Entry(reply.retain(), id, null, "", reply.takeUncountedBytes(), timers.millis()));
-        // The heartbeat whose answer makes room for later replies must be queued ahead of them.
-        replyBytesSinceHeartbeat += reply.length();
-        if (replyBytesSinceHeartbeat > SendWindow.HEARTBEAT_GAP_BYTES) {
-            socket.sendExtraHeartbeat();
-        }
         proceed();
     }
 
@@ -122,18 +121,23 @@ final class SendQueue {
         count(countedBytes + ENTRY_BYTES + entry.addedBytes);
     }
 
-    /** @param bytes how much may follow. Any amount may follow a long reply, because no heartbeat can overtake the queue */
     void sendFirstHeartbeatBefore(int bytes) {
-        if (entries.isEmpty() && window.needsFirstHeartbeat(bytes)) {
+        if (eventWindow.needsFirstHeartbeat(bytes)) {
             socket.sendExtraHeartbeat();
         }
     }
 
     /** @return whether events may have been held back, and can be sent now */
     boolean onHeartbeatReply(long number) {
-        boolean wasBehind = window.onAnswer(number);
+        boolean wasBehind = eventWindow.onAnswer(number);
+        replyWindow.onAnswer(number);
         proceed();
         return wasBehind;
+    }
+
+    /** @return whether events may have been held back for an answer that is not coming, and can be sent now */
+    boolean giveUpIfSilent() {
+        return eventWindow.giveUpIfSilent();
     }
 
     void onWritable() {
@@ -142,16 +146,21 @@ final class SendQueue {
     }
 
     private void onTick(BooleanSupplier hasLocks) {
-        if (!entries.isEmpty()
-                && timers.millis() - entries.element().sinceMillis >= OWNER_WAIT_MILLIS_MAX
-                && hasLocks.getAsBoolean()) {
-            socket.onRepliesRefused();
-            while (!entries.isEmpty()) {
-                sendNext(false);
-            }
+        if (isInTheWay() && hasLocks.getAsBoolean()) {
+            flush(() -> false);
         }
         count(entries.stream().mapToLong(each -> ENTRY_BYTES + each.bytes()).sum());
+        if (!entries.isEmpty() && !socket.isSlowConsumer() && replyWindow.needsHeartbeatAgain()) {
+            socket.sendExtraHeartbeat();
+        }
         proceed();
+    }
+
+    /** Whether long replies have waited long, and hold up another frame. A full socket holds up heartbeats too. */
+    private boolean isInTheWay() {
+        boolean hasWaitedLong =
+                !entries.isEmpty() && timers.millis() - entries.element().sinceMillis >= OWNER_WAIT_MILLIS_MAX;
+        return hasWaitedLong && (socket.isSlowConsumer() || entries.stream().anyMatch(each -> each.reply == null));
     }
 
     private void count(long bytes) {
@@ -162,26 +171,44 @@ final class SendQueue {
 
     private void proceed() {
         SharedReply next = entries.isEmpty() ? null : entries.element().reply;
-        if (next != null && !awaitsTurn && !socket.isSlowConsumer() && window.hasRoomForReply()) {
+        if (next != null && !awaitsTurn && !socket.isSlowConsumer() && replyWindow.hasRoom()) {
             awaitsTurn = true;
             next.inTurn(() -> socket.runOrClose(this::onTurn));
         }
     }
 
+    /** Writes the first reply, and the frames up to the next one. A heartbeat can close the connection, which empties the queue. */
     private void onTurn() {
+        SharedReply reply = entries.isEmpty() ? null : entries.element().reply;
+        if (reply != null && replyWindow.needsHeartbeatBefore(reply.length())) {
+            socket.sendExtraHeartbeat();
+        }
         for (boolean isFirst = true;
                 !entries.isEmpty() && (isFirst || entries.element().reply == null);
                 isFirst = false) {
             sendNext(true);
         }
+        if (replyWindow.needsHeartbeatAfter()) {
+            socket.sendExtraHeartbeat();
+        }
         awaitsTurn = false;
         proceed();
     }
 
-    /** The connection is closing. Replies that would have to wait are refused. */
-    void close() {
+    /** Empties the queue at once. Replies that would have to wait are refused. */
+    void flush() {
+        flush(() -> !socket.isSlowConsumer() && replyWindow.hasRoom());
+    }
+
+    private void flush(BooleanSupplier hasRoom) {
+        boolean hasRefused = false;
         while (!entries.isEmpty()) {
-            sendNext(keepsUp());
+            boolean withReply = hasRoom.getAsBoolean();
+            hasRefused |= !withReply && entries.element().reply != null && transport.isOpen();
+            sendNext(withReply);
+        }
+        if (hasRefused) {
+            socket.onRepliesRefused();
         }
     }
 
@@ -200,7 +227,7 @@ final class SendQueue {
             if (frames != null) {
                 write(frames);
             } else if (reply == null) {
-                write(next.text, next.id);
+                transport.write(next.text);
             } else if (withReply) {
                 transport.write(reply, next.id);
                 onWritten(reply.length());
@@ -208,13 +235,6 @@ final class SendQueue {
                 transport.write(reply.refusalFor(next.id, timers.utcMillis()));
             }
         }
-    }
-
-    private void write(String text, long heartbeat) {
-        if (heartbeat > 0) {
-            window.onHeartbeatSent(heartbeat);
-        }
-        transport.write(text);
     }
 
     private void write(TextFrame frames) {
@@ -227,11 +247,12 @@ final class SendQueue {
      * deferred, so that a client that has just caught up first gets the outstanding events of all its channels.
      */
     private void onWritten(int bytes) {
-        window.onSent(bytes);
-        if (!isHeartbeatScheduled && window.needsHeartbeat()) {
+        eventWindow.onSent(bytes);
+        replyWindow.onSent(bytes);
+        if (!isHeartbeatScheduled && eventWindow.needsHeartbeat()) {
             timers.after(0, () -> {
                 isHeartbeatScheduled = false;
-                if (entries.isEmpty() && window.needsHeartbeat()) {
+                if (eventWindow.needsHeartbeat()) {
                     socket.sendExtraHeartbeat();
                 }
             });

@@ -11,6 +11,7 @@ import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.runtime.SimulatedHttpConnection;
 import io.rtmlocks.sim.runtime.SimulatedLink;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,8 @@ class SlowReaderSimulationTest {
         boolean isGranted;
         long lagMillisMax;
         long revisionAtGrant;
+        long lastHeartbeatMillis = cluster.scheduler().nowMillis();
+        long heartbeatGapMillisMax;
 
         Reader(String user, int bytesPerMilli, boolean isOverHttp, boolean answersHeartbeats) {
             int node = random.nextInt(3);
@@ -78,6 +81,11 @@ class SlowReaderSimulationTest {
             if (frame.containsKey("id") && frame.containsKey("fencingToken")) {
                 isGranted = true;
                 revisionAtGrant = revisions.getOrDefault("c", 0L);
+            }
+            if ("heartbeat".equals(frame.getString("event"))) {
+                long nowMillis = cluster.scheduler().nowMillis();
+                heartbeatGapMillisMax = Math.max(heartbeatGapMillisMax, nowMillis - lastHeartbeatMillis);
+                lastHeartbeatMillis = nowMillis;
             }
             lists += frame.containsKey("locks") ? 1 : 0;
             if (!"storage".equals(frame.getString("event"))) {
@@ -130,6 +138,49 @@ class SlowReaderSimulationTest {
             cluster.runFor(BUSY_MILLIS);
             assertThat(slow.lists).isEqualTo(lists);
         });
+    }
+
+    /** @return an owner on a slow line, who has asked for lists that take ten seconds to arrive */
+    private Reader ownerBehindItsLists(TestClient clerk) {
+        random = new SplittableRandom(0);
+        channels = List.of();
+        IntStream.range(0, 400).forEach(i -> clerk.callLock("setLock", i + "x".repeat(230)));
+        Reader owner = new Reader("owner", 125, false, true);
+        owner.client.sendLock("acquireLock", "pen", "create", true);
+        cluster.await("the grant", () -> owner.isGranted);
+        IntStream.range(0, 10).forEach(i -> owner.client.send("getLock", "channel", "c"));
+        return owner;
+    }
+
+    @Test
+    void longRepliesThatHoldNothingUp_allReachASlowOwner_betweenItsHeartbeats() {
+        cluster = SimulatedCluster.of(3);
+        Reader owner = ownerBehindItsLists(cluster.login(0, "clerk"));
+
+        cluster.runFor(BUSY_MILLIS);
+
+        assertThat(owner.lists).isEqualTo(10);
+        assertThat(owner.heartbeatGapMillisMax).isLessThan(3_000);
+    }
+
+    /** A heartbeat that arrived first would make the owner trust its grant for another ttl. */
+    @Test
+    void lockLostBehindLongReplies_precedesEveryLaterHeartbeat() {
+        cluster = SimulatedCluster.of(3);
+        TestClient clerk = cluster.login(0, "clerk");
+        Reader owner = ownerBehindItsLists(clerk);
+        cluster.runFor(100);
+        List<JsonObject> frames = new ArrayList<>();
+        owner.client.forwardFrames(frames::add);
+
+        clerk.callLock("revokeLock", "pen", "owner", "owner");
+        cluster.runFor(BUSY_MILLIS);
+
+        assertThat(frames).anyMatch(frame -> "LOCK_LOST".equals(frame.getString("type")));
+        assertThat(frames.stream().takeWhile(frame -> !"LOCK_LOST".equals(frame.getString("type"))))
+                .as("no heartbeat before the loss confirms an answer that was sent after it")
+                .noneMatch(frame -> frame.getInteger("acked", 0) > 1);
+        assertThat(frames).filteredOn(frame -> frame.containsKey("id")).hasSize(10);
     }
 
     @Test

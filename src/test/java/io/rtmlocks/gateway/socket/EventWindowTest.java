@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class SendWindowTest {
+class EventWindowTest {
 
     private static final int KIB = 1024;
 
     private long nowMillis;
     private long heartbeat;
-    private final SendWindow window = new SendWindow(() -> nowMillis);
+    private final EventWindow window = new EventWindow(() -> nowMillis);
 
     private void sendAndWait(int kib, int millis) {
         window.onSent(kib * KIB);
@@ -93,23 +93,15 @@ class SendWindowTest {
     }
 
     @Test
-    void longReplyBeyondTheWindow_makesTheNextWaitForTheAnswer() {
+    void clientThatStopsAnswering_isBehindOnlyForALimitedTime() {
         read(0, 10);
-        sendAndWait(256, 0);
-        assertThat(window.hasRoomForReply()).isTrue();
-        window.onSent(1);
-        assertThat(window.hasRoomForReply()).isFalse();
+        sendAndWait(1_000, 14_999);
+        assertThat(window.giveUpIfSilent()).isFalse();
+        assertThat(window.isBehind()).isTrue();
 
-        window.onAnswer(heartbeat);
-        assertThat(window.hasRoomForReply()).isTrue();
-    }
+        nowMillis++;
 
-    @Test
-    void clientThatNeverAnswers_waitsForLongRepliesOnlyOnce() {
-        sendAndWait(300, 999);
-        assertThat(window.hasRoomForReply()).isFalse();
-
-        sendAndWait(10_000, 1);
-        assertThat(window.hasRoomForReply()).isTrue();
+        assertThat(window.giveUpIfSilent()).isTrue();
+        assertThat(window.isBehind()).isFalse();
     }
 }

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway.socket;
 
+import io.rtmlocks.lock.model.Times;
 import java.util.function.LongSupplier;
 
 /**
- * Tells from a client's answers to heartbeats how much more its queue may send to it. The socket cannot tell, because the buffers of the
+ * Tells from a client's answers to heartbeats whether it keeps up with its events. The socket cannot tell, because the buffers of the
  * kernel and of proxies hold as much data as a slow network delivers in half a minute, and a grant would wait behind all of it.
  *
  * <p>An answer proves that the client has read everything before that heartbeat. One heartbeat is timed at a time, and the client is behind
  * while its answer is overdue. A client that has been behind also gets a send window for a while, which limits its unread data to what it
  * can read in a second. Other clients have no window, so that they get a burst of events whole. A client that has never answered a
- * heartbeat is never behind.
+ * heartbeat, or has stopped answering, is never behind.
  */
-final class SendWindow {
+final class EventWindow {
 
     /** A client with at most this many unread bytes never counts as behind. With more, it is sent a heartbeat to measure its lag. */
     private static final int WINDOW_BYTES_MIN = 32 * 1024;
@@ -31,7 +32,10 @@ final class SendWindow {
     /** Each heartbeat causes work for the client, so one that keeps up gets the next only after this time, or this many bytes. */
     private static final int HEARTBEAT_GAP_MILLIS = 200;
 
-    static final int HEARTBEAT_GAP_BYTES = 128 * 1024;
+    private static final int HEARTBEAT_GAP_BYTES = 128 * 1024;
+
+    /** After this time without any answer, a client that is merely slow is offline, and gets no events for that reason. */
+    private static final int SILENT_MILLIS_MAX = Times.OFFLINE_AFTER_MILLIS;
 
     private static final int WINDOW_MILLIS = 1_000;
     private static final int LIMITED_MILLIS = 30_000;
@@ -39,6 +43,7 @@ final class SendWindow {
 
     private final LongSupplier clockMillis;
     private boolean hasAnswered;
+    private long lastAnswerMillis;
     private long unreadBytes;
 
     /**
@@ -53,7 +58,7 @@ final class SendWindow {
     private long windowBytes;
     private long limitedUntilMillis = Long.MIN_VALUE;
 
-    SendWindow(LongSupplier clockMillis) {
+    EventWindow(LongSupplier clockMillis) {
         this.clockMillis = clockMillis;
     }
 
@@ -87,6 +92,7 @@ final class SendWindow {
 
     /** @return whether events may have been held back, and can be sent now */
     boolean onAnswer(long number) {
+        lastAnswerMillis = clockMillis.getAsLong();
         if (timedHeartbeat == NONE || number < timedHeartbeat) {
             return false;
         }
@@ -105,16 +111,20 @@ final class SendWindow {
     }
 
     /**
-     * Whether a long reply may be written, however far it goes beyond the window. Unlike events, replies cannot come as one burst, because
-     * megabytes would be under way before any answer is overdue. A new client has one long round trip to show that it answers heartbeats.
+     * Treats a client that has stopped answering like one that never did. Call this periodically.
+     *
+     * @return whether events may have been held back, and can be sent now
      */
-    boolean hasRoomForReply() {
-        boolean expectsAnswer = timedHeartbeat != NONE
-                && (hasAnswered || clockMillis.getAsLong() - heartbeatSentMillis < ROUND_TRIP_MILLIS_MAX);
-        return !isBehind() && !(expectsAnswer && unreadBytes > OVERDUE_BYTE_MILLIS / WINDOW_MILLIS);
+    boolean giveUpIfSilent() {
+        long silentMillis = clockMillis.getAsLong() - Math.max(heartbeatSentMillis, lastAnswerMillis);
+        if (!hasAnswered || timedHeartbeat == NONE || silentMillis < SILENT_MILLIS_MAX) {
+            return false;
+        }
+        hasAnswered = false;
+        return true;
     }
 
-    /** Whether the client has fallen behind its events. Once true, this stays true until the client answers the timed heartbeat. */
+    /** Whether the client has fallen behind its events. Once true, this stays true until the client answers, or is given up. */
     boolean isBehind() {
         if (!hasAnswered || timedHeartbeat == NONE || unreadBytes <= WINDOW_BYTES_MIN) {
             return false;
