@@ -31,7 +31,7 @@ public final class TestClient {
     private final List<JsonObject> inbox = new ArrayList<>();
     private final CompletableFuture<Integer> closeCode = new CompletableFuture<>();
     private Consumer<JsonObject> receiver = inbox::add;
-    private boolean isAnsweringHeartbeats = true;
+    private Consumer<Runnable> heartbeatHabit = Runnable::run;
     private boolean allowsElections;
     private long lastId;
 
@@ -76,11 +76,9 @@ public final class TestClient {
 
     private synchronized void onText(String text) {
         JsonObject frame = new JsonObject(text);
-        if (isAnsweringHeartbeats && "heartbeat".equals(frame.getString("event"))) {
-            sendText(new JsonObject()
-                    .put("op", "heartbeat")
-                    .put("n", frame.getLong("n"))
-                    .encode());
+        if ("heartbeat".equals(frame.getString("event"))) {
+            JsonObject answer = JsonObject.of("op", "heartbeat", "n", frame.getLong("n"));
+            heartbeatHabit.accept(() -> sendText(answer.encode()));
         }
         receiver.accept(frame);
         notifyAll();
@@ -110,8 +108,13 @@ public final class TestClient {
         return link.closeReason();
     }
 
-    public synchronized void ignoreHeartbeats() {
-        isAnsweringHeartbeats = false;
+    public void ignoreHeartbeats() {
+        answerHeartbeats(answer -> {});
+    }
+
+    /** @param habit gets the task that answers a heartbeat, and runs it now, later or never */
+    public synchronized void answerHeartbeats(Consumer<Runnable> habit) {
+        heartbeatHabit = habit;
     }
 
     /** A session uses each id once, on all its connections. */

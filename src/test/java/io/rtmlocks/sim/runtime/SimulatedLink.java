@@ -46,6 +46,11 @@ public final class SimulatedLink implements ClientLink, SimulatedConnection.Clie
         };
     }
 
+    /** Puts a long, fast line before the client. It adds the whole round trip to the frames that the client receives. */
+    public void delay(VirtualScheduler scheduler, int roundTripMillis) {
+        line = (text, arrival) -> scheduler.after(roundTripMillis, arrival);
+    }
+
     @Override
     public void open(Consumer<String> onText, Runnable onClosed) {
         textHandler = onText;
@@ -113,6 +118,6 @@ public final class SimulatedLink implements ClientLink, SimulatedConnection.Clie
     @Override
     public void onClose(int code) {
         closeCode = code;
-        closeHandler.run();
+        line.accept("", closeHandler);
     }
 }
