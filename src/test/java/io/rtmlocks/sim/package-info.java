@@ -16,6 +16,7 @@
  *   <li>{@code FailingCommandSimulationTest}, {@code ExceptionSimulationTest}, {@code FailureScopesTest}: unexpected exceptions, and what
  *       each one ends.
  *   <li>{@code HonestWorkloadsTest}: no guard acts on the busiest honest programs. Add a workload when you add a guard.
+ *   <li>{@code PlainClientSimulationTest}: scripts that skip heartbeats, reuse keys and ids, or are far away get the right replies in time.
  *   <li>{@code MisbehaviourSimulationTest}, {@code UserFootprintTest}: a user who reuses ids, races logins and abandons sessions gains
  *       nothing.
  *   <li>{@code LocksUnderPressureTest}: whatever keeps or frees a lock works while the disk, the state, a shard or the allowance is short.
