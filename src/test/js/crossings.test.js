@@ -47,14 +47,14 @@ for (const code of [-14009, -10021]) {
   test(`releaseRefusedWith${code}_ownerAsksAgainBeforeItIsRepeated_theReleasedTokenIsNoGrant`, inWorld(async (world) => {
     const { rtm, grant } = await holding(world);
     caught(rtm.lock.releaseLock(grant));
-    await turn();
-    await world.last.refuse(world.last.expect("releaseLock"), code);
     const again = caught(rtm.lock.acquireLock(LOCK));
     await turn();
+    await world.last.refuse(world.last.expect("releaseLock"), code);
     await world.last.grant(world.last.expect("acquireLock"), 7);
     await world.time.advance(3000);
     await world.last.say(done(world.last.expect("releaseLock", { fencingToken: 7 })));
-    mustNotBeTrusted(await again);
+    await world.last.grant(world.last.expect("acquireLock"), 8);
+    assert.deepEqual([(await again).fencingToken, (await again).signal.aborted], [8, false]);
   }));
 }
 
@@ -386,11 +386,11 @@ test("frozenPage_hearsAnOldAnswer_afterItTookUpThePlaceBeforeAReload_andDoesNotT
 test("releaseWithoutToken_stillToBeAskedAgain_whatIsGrantedMeanwhile_isGivenBack", inWorld(async (world) => {
   const rtm = await (await world.page()).loggedIn();
   caught(rtm.lock.releaseLock(LOCK));
-  await turn();
-  await world.last.refuse(world.last.expect("releaseLock"), -14002);
   const acquire = assert.rejects(rtm.lock.acquireLock(LOCK), { errorCode: -14001, retryable: true });
   await turn();
+  const release = world.last.expect("releaseLock");
   await world.last.grant(world.last.expect("acquireLock"), 7);
+  await world.last.refuse(release, -14002);
   await acquire;
   await world.time.advance(2000);
   await world.last.say(done(world.last.expect("releaseLock", { fencingToken: undefined })));

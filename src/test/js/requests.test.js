@@ -173,8 +173,8 @@ test("rateLimit_isWaitedFor_byWhatHasToDoWithLocks", inWorld(async (world) => {
     rtm.lock.acquireLock({ ...LOCK, lockName: "x" }),
     rtm.lock.setLock(LOCK),
     rtm.lock.getLock(LOCK),
-    rtm.lock.revokeLock(LOCK),
-    rtm.lock.removeLock(LOCK),
+    rtm.lock.revokeLock({ ...LOCK, lockName: "y" }),
+    rtm.lock.removeLock({ ...LOCK, lockName: "z" }),
   ];
   await turn();
   const asked = world.last.received.splice(0);

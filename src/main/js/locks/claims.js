@@ -176,7 +176,10 @@ export function createClaims({ requests, start, grants, inherited, ownTokens, pr
     listener.onAsk?.();
     try {
       const onReply = (/** @type {AcquireReply} */ reply, /** @type {Request} */ request) => onAcquired(claim, reply, request);
-      const more = { ...inherited.claim(fields), waitMs: fields.retry ? timeoutMs : 0, onWaiting, onWanted, onReply };
+      // The machine keeps such a grant while the claim is asking, and releases it if the claim ends without it.
+      const onEarlyGrant = (/** @type {AcquireReply} */ reply, /** @type {Request} */ request) =>
+        recordReply(reply, request).forEach((lock) => machine.onUnclaimedGrant(lock));
+      const more = { ...inherited.claim(fields), waitMs: fields.retry ? timeoutMs : 0, onWaiting, onWanted, onReply, onEarlyGrant };
       claimant.request = start("acquireLock", fields, more);
       claimant.request.promise.then(
         (grant) => ifAsking(() => onGrant(claim, grant)),

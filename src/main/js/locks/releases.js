@@ -5,9 +5,12 @@
  * A release has an `acquireId`, so that it does not affect later acquires. Older versions of the service ignore that field, so with them a
  * retried release can end a later grant. An acquire that crosses a release of its lock therefore never becomes a grant for the app, and the
  * lock that it got is released.
+ *
+ * lock-order.js repeats a release that has overtaken a refused acquire. That does not help if the release names the token of an older grant,
+ * or is answered before the acquire is refused, and a commit is never repeated. The retried acquire then counts as crossing too.
  */
 import { keyOf, lockRefOf } from "../base/lock-ref.js";
-/** @import { GrantRef, Ref } from "../base/internal.js" */
+/** @import { GrantRef, Ref, StatedGrant } from "../base/internal.js" */
 /** @import { CommitOptions, LockRef, ReleaseOptions, Reply } from "../rtm-locks.js" */
 /** @import { Request } from "../transport/requests.js" */
 
@@ -19,11 +22,11 @@ import { keyOf, lockRefOf } from "../base/lock-ref.js";
  * @param {(lock: LockRef) => void} parts.onReleased
  */
 export function createReleases({ requests, grants, start, onReleased }) {
-  /** @param {Ref} lock @param {(acquire: Request) => unknown} isCrossing */
-  const markCrossing = (lock, isCrossing) => {
+  /** @param {Ref} lock @param {Request} release @param {(acquire: Request) => unknown} isCrossing */
+  const markCrossing = (lock, release, isCrossing) => {
     for (const acquire of requests.matching("acquireLock", lock).filter(isCrossing)) {
-      const tokens = (acquire.releasedTokens ??= new Map());
-      tokens.set(keyOf(lock), Math.max(tokens.get(keyOf(lock)) ?? 0, lock.fencingToken ?? Infinity));
+      const isGuarded = acquire.id > (release.fields.acquireId ?? Infinity);
+      (acquire.crossed ??= []).push({ key: keyOf(lock), token: lock.fencingToken ?? Infinity, isGuarded });
     }
   };
 
@@ -33,9 +36,20 @@ export function createReleases({ requests, grants, start, onReleased }) {
       .flatMap((op) => requests.matching(op, lock))
       .filter(({ fields }) => (fields.fencingToken ?? Infinity) >= lock.fencingToken);
 
-  /** @param {LockRef & Ref} lock @param {Reply & { id: number }} reply @param {string} [to] */
-  const onEnded = (lock, reply, to) => {
-    markCrossing(lock, ({ id, sends, backoff }) => id < reply.id || sends > 1 || backoff);
+  /** Records that a release has ended, so that a retry of an earlier acquire would undo it. @param {Ref} lock @param {Request} release */
+  const markEarlier = (lock, release) => {
+    for (const acquire of requests.matching("acquireLock", lock).filter(({ serial }) => serial < release.serial)) {
+      const retriesDue = requests.isPostponed(acquire) ? 1 : 0;
+      (acquire.releasedAfter ??= new Map()).set(keyOf(lock), acquire.postponements - retriesDue);
+    }
+  };
+
+  /** @param {LockRef & Ref} lock @param {Request} release @param {string} [to] */
+  const onEnded = (lock, release, to) => {
+    const { acquireId = release.id } = release.fields;
+    const mayHaveComeFirst = (/** @type {Request} */ acquire) => acquire.id <= acquireId || acquire.sends > 1 || acquire.backoff;
+    markCrossing(lock, release, (acquire) => acquire.sends && mayHaveComeFirst(acquire));
+    markEarlier(lock, release);
     onReleased(lock);
     grants.lose({ ...lock, fencingToken: lock.fencingToken ?? Infinity }, { cause: "RELEASED", to });
   };
@@ -49,15 +63,21 @@ export function createReleases({ requests, grants, start, onReleased }) {
     async release(fields, endsAtOnce) {
       const { to, keep } = fields;
       const lock = lockRefOf(fields);
-      lock.fencingToken ??= grants.get(lock)?.lock.fencingToken;
-      const onReply = (/** @type {Reply & { id: number }} */ reply) => {
-        onEnded(lock, reply, to);
+      const heldToken = lock.fencingToken ?? grants.get(lock)?.lock.fencingToken;
+      // A release without a token also applies to the grant of an earlier acquire that has not been answered yet.
+      if (!requests.matching("acquireLock", lock).length) lock.fencingToken = heldToken;
+      const onReply = (/** @type {Reply} */ reply, /** @type {Request} */ request) => {
+        onEnded(lock, request, to);
         return reply;
       };
-      // If the release was retried, an earlier attempt may have succeeded although the last one was refused. It may then have ended the
-      // grant of an acquire whose reply was lost, so mark the acquires that were sent more than once.
-      const onRefusal = (/** @type {Request} */ { wasPostponed }) => !to && wasPostponed && markCrossing(lock, ({ sends }) => sends > 1);
-      if (endsAtOnce) grants.lose({ ...lock, fencingToken: lock.fencingToken ?? 0 }, { cause: "RELEASED" });
+      const onRefusal = (/** @type {Request} */ request) => {
+        if (to) return;
+        // If the release was retried, an earlier attempt may have succeeded although the last one was refused. It may then have ended the
+        // grant of an acquire whose reply was lost, so mark the acquires that were sent more than once.
+        if (request.postponements) markCrossing(lock, request, ({ sends }) => sends > 1);
+        if (!lock.fencingToken) markEarlier(lock, request);
+      };
+      if (endsAtOnce) grants.lose({ ...lock, fencingToken: heldToken ?? 0 }, { cause: "RELEASED" });
       return start("releaseLock", { ...lock, to, keep }, { onReply, onRefusal }).promise;
     },
 
@@ -67,8 +87,8 @@ export function createReleases({ requests, grants, start, onReleased }) {
      */
     async commit({ storage, majorRevision, then }, locks) {
       const { channel, channelType } = locks[0];
-      const onReply = (/** @type {Reply & { id: number }} */ reply) => {
-        for (const lock of locks) onEnded(lock, reply);
+      const onReply = (/** @type {Reply} */ reply, /** @type {Request} */ request) => {
+        for (const lock of locks) onEnded(lock, request);
         return reply;
       };
       for (const lock of locks) grants.lose({ ...lock, fencingToken: lock.fencingToken ?? 0 }, { cause: "RELEASED" });
@@ -80,8 +100,14 @@ export function createReleases({ requests, grants, start, onReleased }) {
     /** Whether a hand-over of the grant is under way, which the service may refuse. @param {GrantRef} lock */
     isHandingOver: (lock) => releasesOf(lock).some(({ fields }) => fields.to),
 
-    /** Whether a release may end, or have ended, the grant that this acquire got. @param {GrantRef} lock @param {Request} acquire */
-    crosses: (lock, acquire) =>
-      releasesOf(lock).some(({ fields }) => !fields.to) || (acquire.releasedTokens?.get(keyOf(lock)) ?? 0) >= lock.fencingToken,
+    /** Whether a release may end, or have ended, the grant that this acquire got. @param {StatedGrant} lock @param {Request} acquire */
+    crosses(lock, acquire) {
+      const isBeingReleased = releasesOf(lock).some(({ fields }) => !fields.to);
+      // A service that states the mode of a grant also respects `acquireId`.
+      const crossed = acquire.crossed?.filter(({ key, isGuarded }) => key === keyOf(lock) && !(isGuarded && lock.mode)) ?? [];
+      const mayBeReleased = crossed.some(({ token }) => token >= lock.fencingToken);
+      const wasRetriedAfterRelease = acquire.postponements > (acquire.releasedAfter?.get(keyOf(lock)) ?? Infinity);
+      return isBeingReleased || mayBeReleased || wasRetriedAfterRelease;
+    },
   };
 }

@@ -216,13 +216,8 @@ export function createSession(options, emit) {
   /** Gives new ids to the requests from behind an earlier, unanswered login, and to those after them. @param {Request[]} unanswered */
   const askAnew = (unanswered) => {
     if (!unanswered.some(({ sends }) => sends)) return;
-    for (const request of unanswered.filter(({ isAbandoned, mustArrive }) => !isAbandoned && !mustArrive)) {
-      const { id: formerId, op, fields } = request;
-      const { id } = requests.renumber(request, storedSession.nextId());
-      // A cancellation affects only acquires up to its `acquireId`, so it has to follow the new id.
-      for (const cancel of op === "acquireLock" ? requests.matching("cancelAcquire", fields) : [])
-        if (cancel.id > formerId) requests.renumber(Object.assign(cancel, { fields: { ...cancel.fields, acquireId: id } }), cancel.id);
-    }
+    for (const request of unanswered.filter(({ isAbandoned, mustArrive }) => !isAbandoned && !mustArrive))
+      requests.renumber(request, storedSession.nextId());
   };
 
   /** @param {WireLoginReply} reply @param {number} sentAt */

@@ -10,16 +10,19 @@
  * | SENT | an error that is not final (`UNDECIDED`) | BACKOFF, or settled if it must not be retried |
  * | SENT | the login token lacks a right, and the app can give another one | BACKOFF, once |
  * | BACKOFF | the delay is over, or the token is renewed | SENT again |
+ * | PENDING, BACKOFF | it is due, but an earlier request for its lock is postponed (lock-order.js) | PENDING, until its turn |
+ * | SENT | a reply that came out of turn (lock-order.js) | PENDING with a new id, until its turn |
  * | SENT | any other reply | settled, forgotten |
  * | any | deadline, abort, long outage | settled; ABANDONED if the service must still get it, else forgotten |
  * | ABANDONED | the reply | forgotten; if the reply grants a lock, `onReply` releases it |
- * | any | a new session | PENDING if it only reads, waits or was never sent, else settled |
+ * | any | a new session | PENDING if it only reads, waits, was never sent or follows such an acquire, else settled |
  */
 import { activation, now, since, startTimer } from "../base/clock.js";
 import { FORBIDDEN, OUTCOME_UNKNOWN, RATE_LIMITED, RtmError, STORAGE_FORBIDDEN, UNAVAILABLE, UNDECIDED, refusal } from "../base/errors.js";
 import { lockRefOf, overlap } from "../base/lock-ref.js";
 import { deferred, ignore } from "../base/promises.js";
 import { warnOnce } from "../base/warnings.js";
+import { createLockOrder, hadNoEffect } from "./lock-order.js";
 /** @import { Fields, Json, Ref, Timer } from "../base/internal.js" */
 /** @import { AcquireOptions } from "../rtm-locks.js" */
 
@@ -47,6 +50,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
 /**
  * @typedef {object} Request
  * @property {number} id
+ * @property {number} serial counts the requests in the order in which they were made, whereas `id` may change
  * @property {string} op
  * @property {Fields} fields
  * @property {string} text the frame
@@ -57,10 +61,12 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {boolean} [isAbandoned] its promise has rejected; the service's reply is still to come
  * @property {boolean} mustArrive
  * @property {boolean} [isPatient] it is retried after every error that is not final
- * @property {boolean} [wasPostponed] it was sent again after a backoff, so later requests may have overtaken it
+ * @property {number} postponements how often it was answered and then had to be sent again
  * @property {boolean} [wasForbidden]
- * @property {Map<string, number>} [releasedTokens] for an acquire, by lock: the highest fencing token that a concurrent release may have
- *   ended
+ * @property {{ key: string, token: number, isGuarded: boolean }[]} [crossed] for an acquire: the releases that may have ended its grant,
+ *   each with the lock and the highest fencing token that it affects, and whether its `acquireId` guards this acquire
+ * @property {Map<string, number>} [releasedAfter] for an acquire, by lock: how many `postponements` it had when a later release ended,
+ *   not counting one whose retry was still to come
  * @property {Timer} [deadline]
  * @property {Timer} [backoff]
  * @property {Promise<Json>} promise
@@ -71,6 +77,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {import("../locks/proofs.js").FirstTicket} [firstTicket]
  * @property {(reply: Json, request: Request) => unknown} [onReply] runs before any later frame; the promise resolves to its value
  * @property {(request: Request) => void} [onRefusal] runs before any later frame
+ * @property {(reply: Json, request: Request) => void} [onEarlyGrant] gets a grant that came out of turn, before the acquire is repeated
  *
  * @typedef {(op: string, fields: Fields & object, more?: Partial<Request> & { deadlineMs?: number }) => Request} Start
  *
@@ -81,20 +88,26 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @param {(madeAt: number) => Promise<unknown> | undefined} [options.onForbidden] resolves when the connection has a new token
  */
 export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
+  /** @type {Set<Request>} */
+  const pending = new Set();
   /** @type {Map<number, Request>} */
-  const pending = new Map();
+  const byId = new Map();
+  const order = createLockOrder((request) => transmit(request));
+  let lastSerial = 0;
   let isWarned = false;
   let roundTripMs = 0;
 
-  const all = () => [...pending.values()];
+  const all = () => [...pending];
   /** The pending requests with this operation for a channel, or for a lock. Requests for several locks match if they include that lock. */
   const matching = (/** @type {string} */ op, /** @type {Fields} */ ref) =>
     all().filter((request) => request.op === op && overlap(request.fields, ref));
 
-  const forget = (/** @type {Request} */ { id, deadline, backoff }) => {
-    pending.delete(id);
-    clearTimeout(deadline);
-    clearTimeout(backoff);
+  const forget = (/** @type {Request} */ request) => {
+    pending.delete(request);
+    byId.delete(request.id);
+    order.remove(request);
+    clearTimeout(request.deadline);
+    clearTimeout(request.backoff);
   };
 
   /** Serializes a request with `id` and `op` first. The app's fields cannot override them. */
@@ -107,11 +120,15 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     // `acquireId` keeps a delayed release or cancellation from affecting a later acquire.
     if (mustArrive) fields = { acquireId: id, ...fields };
     const text = textOf(id, op, fields);
+    const serial = ++lastSerial;
+    const startedAt = now();
     /** @type {Request} */
-    const request = { id, op, fields, text, waitMs, startedAt: now(), sends: 0, mustArrive, ...deferred(), ...more };
-    pending.set(id, request);
+    const request = { id, serial, op, fields, text, waitMs, startedAt, sends: 0, postponements: 0, mustArrive, ...deferred(), ...more };
+    pending.add(request);
+    byId.set(id, request);
+    order.add(request);
     const setDeadline = () => (request.deadline = startTimer(() => abandon(request, "no answer"), deadlineMs));
-    if (!activation()?.then(() => pending.get(request.id) === request && setDeadline())) setDeadline();
+    if (!activation()?.then(() => pending.has(request) && setDeadline())) setDeadline();
     try {
       transmit(request);
     } catch (error) {
@@ -129,11 +146,12 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   const transmitWith = (sendText, request) => {
     const { sentAt, sends } = request;
     request.backoff = undefined;
-    if (!pending.has(request.id)) return false;
+    if (!pending.has(request) || order.holdsBack(request)) return false;
     // Count the attempt before sending, because the app may abandon the request in `onFrame`.
     Object.assign(request, { sentAt: sentAt ?? now(), sends: sends + 1 });
     const isSent = sendText(request.text);
-    if (!isSent) Object.assign(request, { sentAt, sends });
+    if (isSent) order.onSent(request);
+    else Object.assign(request, { sentAt, sends });
     return isSent;
   };
 
@@ -150,12 +168,43 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     return (isPatient || isInTime) && (sends > 1 || !isAbandoned);
   };
 
+  const postpone = (/** @type {Request} */ request) => {
+    request.postponements++;
+    if (!request.sends) request.crossed = undefined;
+    order.postpone(request);
+  };
+
+  /**
+   * Sends a request again that has overtaken an earlier one for its lock. It needs a new id, because the service has cached this reply.
+   * @param {Request} request @param {Json} reply
+   * @returns {boolean} whether it does
+   */
+  const repeatsInTurn = (request, reply) => {
+    const { op, isAbandoned, mustArrive, onEarlyGrant } = request;
+    const isWanted = mustArrive || !isAbandoned;
+    if (!isWanted || UNDECIDED.includes(reply.errorCode) || !order.needsRepeat(request, reply)) return false;
+    const isGrant = op === "acquireLock" && !hadNoEffect(reply);
+    if (isGrant && !onEarlyGrant) return false;
+    if (isGrant) onEarlyGrant?.(reply, request);
+    else if (!hadNoEffect(reply)) request.resolve(request.onReply?.(reply, request) ?? reply);
+    clearTimeout(request.backoff);
+    request.sends = 0;
+    renumber(request, nextId());
+    postpone(request);
+    order.holdBack(request);
+    transmit(request);
+    return true;
+  };
+
   /** @param {Request} request @param {number} errorCode @param {number} delayMs */
   const backOff = (request, errorCode, delayMs = request.sends * backoffMs()) => {
     // Unless the outcome is unknown, the refused attempt had no effect, so do not count it in `sends` and `sentAt`.
     if (!OUTCOME_UNKNOWN.includes(errorCode) && !--request.sends && request.sentAt) request.sentAt = undefined;
+    postpone(request);
+    // A throttled request frees no lock that the session owns, so it can wait for its turn. A second delay would only prolong that.
+    const waitsForTurn = errorCode === RATE_LIMITED && order.before(request).some(order.isPostponed);
+    if (waitsForTurn) return order.holdBack(request);
     const queueMs = errorCode === RATE_LIMITED ? THROTTLE_MS * all().filter(({ backoff }) => backoff).length : 0;
-    request.wasPostponed = true;
     request.backoff = startTimer(transmit, delayMs + queueMs, request);
   };
 
@@ -176,13 +225,13 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
   };
 
   const onReply = (/** @type {Json} */ reply) => {
-    const request = pending.get(reply.id);
+    const request = byId.get(reply.id);
     if (!request) return;
     const error = reply.errorCode && new RtmError(reply);
     if (reply.errorCode === RATE_LIMITED) warnOfThrottling(error);
     if (repeats(request, reply.errorCode))
       return backOff(request, reply.errorCode, Math.max(request.sends * backoffMs(), reply.retryAfterMs ?? 0));
-    if (awaitsNewToken(request, reply.errorCode)) return;
+    if (awaitsNewToken(request, reply.errorCode) || repeatsInTurn(request, reply)) return;
     forget(request);
     // Warn in the console, because the requests of handles and watchers have no caller that would see the error.
     if (LACKS_RIGHT.includes(reply.errorCode))
@@ -210,7 +259,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
    */
   const abandon = (request, reason, isSessionOver) => {
     const { op, fields, sends, isAbandoned, mustArrive } = request;
-    if (!pending.has(request.id)) return;
+    if (!pending.has(request)) return;
     const mayBeGranted = !isSessionOver && sends && op === "acquireLock";
     if (!mayBeGranted && (isSessionOver || !mustArrive)) forget(request);
     if (isAbandoned) return;
@@ -227,15 +276,28 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
 
   /** Gives a request a new id, so that any reply to it belongs to its next attempt. */
   const renumber = (/** @type {Request} */ request, /** @type {number} */ id) => {
-    pending.delete(request.id);
+    if (request.op === "acquireLock") order.after(request).forEach((later) => followAcquire(later, request.id, id));
+    byId.delete(request.id);
     Object.assign(request, { id, text: textOf(id, request.op, request.fields), sentAt: undefined });
-    pending.set(id, request);
+    byId.set(id, request);
     return request;
+  };
+
+  /**
+   * A release, a cancellation or a change affects only acquires up to its `acquireId`, which therefore has to follow an acquire's new id.
+   * @param {Request} request @param {number} formerId @param {number} acquireId
+   */
+  const followAcquire = (request, formerId, acquireId) => {
+    const coveredId = request.fields.acquireId ?? 0;
+    if (coveredId < formerId || coveredId >= acquireId) return;
+    request.fields = { ...request.fields, acquireId };
+    request.text = textOf(request.id, request.op, request.fields);
   };
 
   return {
     renumber,
-    get: (/** @type {number} */ id) => pending.get(id),
+    get: (/** @type {number} */ id) => byId.get(id),
+    isPostponed: order.isPostponed,
     all,
     matching,
     start,
@@ -265,8 +327,10 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
       for (const request of all()) {
         const { op, sends, isAbandoned, mustArrive, fields } = request;
         const mayRepeat = !sends || IS_IDEMPOTENT.test(op) || fields.retry;
-        if (isAbandoned || mustArrive || !mayRepeat) abandon(request, "the session ended", true);
-        else renumber(request, idOf(request));
+        const followsAcquire = order.before(request).some((earlier) => earlier.op === "acquireLock");
+        const isKept = mustArrive ? followsAcquire : mayRepeat && !isAbandoned;
+        if (isKept) renumber(request, idOf(request));
+        else abandon(request, "the session ended", true);
       }
     },
   };

@@ -57,7 +57,7 @@ class ModelSession extends Session {
     if (!connection.node.hasQuorum) throw new GatewayRefusal(-14009, "no shard answers");
     const known = this.requests.get(request.id);
     if (known) known.isMuted = false;
-    const trouble = !known && !service.isCalm && world.chance(0.06) && world.pick([-14009, -10021, -14002, -14002]);
+    const trouble = !known && service.troubleWith(request);
     if (trouble) service.refuseFrame(connection, request, new GatewayRefusal(trouble, "trouble"));
     if (trouble && (trouble !== -14002 || world.chance(0.5))) return;
     const ends = request.op === "setLock" ? service.locks.flatMap(({ owners }) => owners.map((owner) => [owner, owner.endsAt])) : [];
@@ -174,6 +174,11 @@ export class ModelServer extends Service {
   }
 
   // Requests
+
+  /** @returns {number | false} the code with which to refuse a request for the moment */
+  troubleWith(_request) {
+    return !this.isCalm && this.world.chance(0.06) && this.world.pick([-14009, -10021, -14002, -14002]);
+  }
 
   onFrame(connection, frame) {
     this.world.onRequest?.(frame);

@@ -20,6 +20,7 @@ export const SEEDS_REACH_RARE_CASES = ARE_FIXED && SIZE === "full";
 export const SIMULATION_SEEDS = { quick: 5, full: 200 };
 export const SAVING_SEEDS = { quick: 5, full: 25, deep: 400 };
 export const RETURN_SEEDS = { quick: 7, full: 17, deep: 41 };
+export const ORDER_SEEDS = { quick: 5, full: 41, deep: 1001 };
 export const FAILOVER_SEEDS = { quick: 5, full: 21, deep: 201 };
 
 /**

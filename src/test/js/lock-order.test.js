@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Tests that a client's calls for one lock take effect in the order in which the app made them, whichever of them the service refuses.
+ * @format
+ */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { OrderSimulation } from "./simulation/simulated-order.js";
+import { sdkOfPage } from "./simulation/simulated-tab.js";
+import { DOC, inMemory } from "./support/in-memory.js";
+import { inWorld, standing } from "./support/page.js";
+import { LOCK, turn } from "./support/scripted-server.js";
+import { ORDER_SEEDS, forEachSeed } from "./support/seeds.js";
+
+const RATE_LIMITED = -10021;
+const OUTCOME_UNKNOWN = -14002;
+const UNAVAILABLE = -14009;
+
+const outcomeOf = (call) =>
+  call.then(
+    () => "ok",
+    (error) => error.errorCode,
+  );
+
+for (const code of [RATE_LIMITED, OUTCOME_UNKNOWN]) {
+  /**
+   * Makes calls without awaiting them, of which the service refuses the first `op` twice. Resolves to their outcomes.
+   * @param {number} gapMs between two calls: with 0, all have left before the refusal arrives
+   */
+  const play = async ({ service, advance }, op, gapMs, calls) => {
+    service.refuseNext(op, code);
+    const outcomes = [];
+    for (const call of calls) {
+      outcomes.push(outcomeOf(call()));
+      if (gapMs) await advance(gapMs);
+    }
+    service.refuseNext(op, code);
+    await advance(20_000);
+    return Promise.all(outcomes);
+  };
+
+  for (const gapMs of [0, 100]) {
+    const scenario = (name, story) => test(`${name}_${code}_${gapMs}MsApart`, inMemory(story));
+
+    for (const retry of [false, true])
+      scenario(`acquireWithRetry${retry}_release_leavesTheLockFree`, async (world) => {
+        const { lock } = world.alice;
+        const calls = [() => lock.acquireLock({ ...DOC, create: true, retry }), () => lock.releaseLock(DOC)];
+        const [, released] = await play(world, "acquireLock", gapMs, calls);
+        assert.deepEqual([released, await world.ownerNow()], ["ok", ""]);
+      });
+
+    scenario("acquireOfAList_release_leavesAllFree", async (world) => {
+      const list = { channel: DOC.channel, lockNames: ["6", "7", "8"] };
+      const { lock } = world.alice;
+      await play(world, "acquireLock", gapMs, [() => lock.acquireLock({ ...list, create: true }), () => lock.releaseLock(list)]);
+      const { locks } = await world.bob.lock.getLock(DOC);
+      assert.deepEqual(
+        locks.map(({ owner }) => owner),
+        ["", "", ""],
+      );
+    });
+
+    scenario("acquire_release_acquire_leavesAValidGrant", async (world) => {
+      const { lock } = world.alice;
+      let grant;
+      const acquire = async () => (grant = await lock.acquireLock({ ...DOC, create: true }));
+      const outcomes = await play(world, "acquireLock", gapMs, [acquire, () => lock.releaseLock(DOC), acquire]);
+      assert.deepEqual([outcomes[2], grant.signal.aborted, (await world.look()).fencingToken], ["ok", false, grant.fencingToken]);
+    });
+
+    for (const op of ["releaseLock", "commitLock"])
+      scenario(`renewal_${op}_leavesTheLockFree`, async (world) => {
+        const { lock } = world.alice;
+        const grant = await lock.acquireLock({ ...DOC, create: true });
+        const [, ended] = await play(world, "acquireLock", gapMs, [() => lock.acquireLock(DOC), () => lock[op](grant)]);
+        assert.deepEqual([ended, await world.ownerNow()], ["ok", ""]);
+      });
+
+    scenario("acquire_cancel_leavesTheQueueEmpty", async (world) => {
+      const { lock } = world.alice;
+      await world.bob.lock.acquireLock({ ...DOC, create: true });
+      const calls = [() => lock.acquireLock({ ...DOC, retry: true, timeoutMs: 15_000 }), () => lock.cancelAcquire(DOC)];
+      const outcomes = play(world, "acquireLock", gapMs, calls);
+      const waiters = [];
+      setTimeout(async () => waiters.push((await world.look()).queue.length), 10_000);
+      assert.deepEqual([await outcomes, waiters], [[-14007, "ok"], [0]]);
+    });
+
+    scenario("set_remove_leavesNoLock", async (world) => {
+      const { lock } = world.alice;
+      const outcomes = await play(world, "setLock", gapMs, [() => lock.setLock(DOC), () => lock.removeLock(DOC)]);
+      assert.deepEqual([outcomes, await world.look()], [["ok", "ok"], undefined]);
+    });
+
+    scenario("twoUpdates_leaveTheSecondTtl", async (world) => {
+      const update = (ttl) => () => world.alice.lock.setLock({ ...DOC, ttl, ifExists: "update" });
+      await play(world, "setLock", gapMs, [update(20), update(30)]);
+      assert.equal((await world.look()).ttl, 30);
+    });
+
+    scenario("set_acquire_release_allSucceed", async (world) => {
+      const { lock } = world.alice;
+      const calls = [() => lock.setLock(DOC), () => lock.acquireLock(DOC), () => lock.releaseLock(DOC)];
+      const [set, , released] = await play(world, "setLock", gapMs, calls);
+      assert.deepEqual([set, released, await world.ownerNow()], ["ok", "ok", ""]);
+    });
+
+    for (const op of ["removeLock", "revokeLock"])
+      scenario(`${op}_acquire_leavesAValidGrant`, async (world) => {
+        const { lock } = world.alice;
+        await (op === "removeLock" ? lock.setLock(DOC) : world.bob.lock.acquireLock({ ...DOC, create: true }));
+        let grant;
+        const acquire = async () => (grant = await lock.acquireLock({ ...DOC, create: true }));
+        const outcomes = await play(world, op, gapMs, [() => lock[op](DOC), acquire]);
+        assert.deepEqual([outcomes, grant.signal.aborted, await world.ownerNow()], [["ok", "ok"], false, "alice"]);
+      });
+  }
+}
+
+test(
+  "release_ofAnOwnedLock_doesNotWaitForAThrottledCall",
+  inMemory(async ({ service, advance, alice, ownerNow }) => {
+    const grant = await alice.lock.acquireLock({ ...DOC, create: true });
+    service.refuseNext("setLock", RATE_LIMITED);
+    const set = alice.lock.setLock({ ...DOC, ifExists: "keep" });
+    await advance(0);
+    await alice.lock.releaseLock(grant);
+    assert.equal(await ownerNow(), "");
+    await advance(2000);
+    await set;
+  }),
+);
+
+test(
+  "release_isAnswered_whileTheRetriedAcquireIsQueued",
+  inMemory(async ({ service, advance, alice, bob }) => {
+    const held = await bob.lock.acquireLock({ ...DOC, create: true });
+    service.refuseNext("acquireLock", RATE_LIMITED);
+    const acquired = alice.lock.acquireLock({ ...DOC, retry: true });
+    const released = outcomeOf(alice.lock.releaseLock(DOC));
+    await advance(2000);
+    assert.equal(await released, -14006);
+    await bob.lock.releaseLock(held);
+    assert.equal((await acquired).signal.aborted, false);
+  }),
+);
+
+test(
+  "acquire_thatOvertookARemoval_andIsAborted_leavesNoGrant",
+  inMemory(async ({ service, advance, alice, ownerNow }) => {
+    const leaving = new AbortController();
+    service.refuseNext("removeLock", RATE_LIMITED);
+    const removed = outcomeOf(alice.lock.removeLock({ ...DOC, onlyIfFree: true }));
+    const acquired = assert.rejects(alice.lock.acquireLock({ ...DOC, create: true, signal: leaving.signal }), { name: "AbortError" });
+    await advance(0);
+    leaving.abort();
+    await advance(5000);
+    await Promise.all([removed, acquired]);
+    assert.equal(await ownerNow(), "");
+  }),
+);
+
+test(
+  "release_refusedAsUnavailable_thenAcquire_isANewGrant",
+  inMemory(async ({ service, advance, alice }) => {
+    const first = await alice.lock.acquireLock({ ...DOC, create: true });
+    service.refuseNext("releaseLock", UNAVAILABLE);
+    const released = alice.lock.releaseLock(first);
+    await advance(100);
+    const acquired = alice.lock.acquireLock(DOC);
+    await advance(5000);
+    await released;
+    assert.ok((await acquired).fencingToken > first.fencingToken);
+  }),
+);
+
+test(
+  "release_answeredBeforeTheAcquireIsRefused_endsTheGrantOfTheRetry",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    const acquired = outcomeOf(rtm.lock.acquireLock(LOCK));
+    const released = outcomeOf(rtm.lock.releaseLock(LOCK));
+    await turn();
+    const acquire = world.last.expect("acquireLock");
+    await world.last.refuse(world.last.expect("releaseLock"), -14006);
+    await world.last.refuse(acquire, OUTCOME_UNKNOWN);
+    await world.time.advance(2000);
+    await world.last.grant(world.last.expect("acquireLock"), 7);
+    world.last.expect("releaseLock", { fencingToken: 7 });
+    assert.deepEqual([await acquired, await released], [-14001, -14006]);
+  }),
+);
+
+test(
+  "release_followsItsAcquire_intoANewSession",
+  inWorld(async (world) => {
+    const rtm = await (await world.page()).loggedIn();
+    outcomeOf(rtm.lock.acquireLock({ ...LOCK, retry: true }));
+    const released = rtm.lock.releaseLock(LOCK);
+    await turn();
+    await world.last.hangUp(1006);
+    await world.time.advance(1000);
+    await world.last.welcome({ resumed: false, sessionId: "s2" });
+    await world.last.grant(world.last.expect("acquireLock"), 7);
+    await world.last.reply(world.last.expect("releaseLock"));
+    assert.equal((await standing(released)).state, "resolved");
+  }),
+);
+
+test("randomCalls_withRandomRefusals_leaveWhatTheyLeaveInTheirOrder", () =>
+  forEachSeed(ORDER_SEEDS, (seed) => new OrderSimulation(seed, sdkOfPage, process.env.RTM_TRACE && console.log).run()));

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A page makes bursts of calls for the same locks without awaiting them, while the service refuses many for the moment, and connections
+ * break. After each burst, the locks and the page's grants must be what the calls leave if they run one after the other.
+ * @format
+ */
+import { SimulatedPage } from "./simulated-tab.js";
+import { Simulation } from "./simulation.js";
+
+const BURSTS = 40;
+const CALLS_MAX = 7;
+/** Few enough that no call reaches its timeout. */
+const REFUSALS_PER_BURST_MAX = 4;
+const SETTLE_MS = 40_000;
+const DEFAULT_TTL = 10;
+const BROKEN = 1006;
+
+/** @typedef {{ ttl: number, isOwned: boolean } | undefined} LockState undefined if the lock does not exist */
+
+/** The state that each call leaves. @type {Record<string, (state: LockState, fields: { ttl?: number }) => LockState>} */
+const EFFECTS = {
+  acquireLock: (state) => ({ ttl: DEFAULT_TTL, ...state, isOwned: true }),
+  releaseLock: (state) => state && { ...state, isOwned: false },
+  commitLock: (state) => state && { ...state, isOwned: false },
+  cancelAcquire: (state) => state,
+  setLock: (state, { ttl }) => ({ isOwned: false, ...state, ttl }),
+  removeLock: () => undefined,
+};
+
+const CALLS_FOR_A_LIST = ["acquireLock", "releaseLock"];
+const CALLS_FOR_ONE_LOCK = [...CALLS_FOR_A_LIST, ...Object.keys(EFFECTS)];
+
+export class OrderSimulation extends Simulation {
+  #refusalsLeft = 0;
+
+  constructor(seed, Sdk, tell) {
+    super(seed, Sdk, tell);
+    this.isCalm = this.server.isCalm = true;
+    this.server.troubleWith = (request) => this.#troubleWith(request);
+    const page = new SimulatedPage(this, "alice", Sdk);
+    page.note = (what, text = "") => this.trace(`alice ${what} ${text}`);
+    const WebSocket = this.isOverHttp ? page.RTM.HttpSocket : page.WebSocket;
+    this.rtm = new page.RTM({ url: "ws://one/rtm", userId: "alice", WebSocket });
+  }
+
+  /** Only a release is retried after -14009. Any other call would fail. */
+  #troubleWith({ op }) {
+    if (!this.#refusalsLeft || !(op in EFFECTS) || !this.chance(0.4)) return false;
+    this.#refusalsLeft--;
+    return this.pick(op === "releaseLock" ? [-10021, -14002, -14009] : [-10021, -14002].slice(op === "cancelAcquire" ? 1 : 0));
+  }
+
+  async run() {
+    this.rtm.login();
+    await this.advance(SETTLE_MS);
+    for (let burst = 0; burst < BURSTS; burst++) await this.#burst(`channel${burst}`);
+  }
+
+  /** @param {string} channel */
+  async #burst(channel) {
+    const isList = this.chance(0.3);
+    const lockNames = isList ? ["a", "b"] : ["a"];
+    const named = isList ? { channel, lockNames } : { channel, lockName: "a" };
+    const grants = [];
+    let openAcquires = 0;
+    /** @type {LockState} */
+    let expected;
+    this.#refusalsLeft = REFUSALS_PER_BURST_MAX;
+    for (let left = this.between(1, CALLS_MAX); left > 0; left--) {
+      const op = this.pick(isList ? CALLS_FOR_A_LIST : CALLS_FOR_ONE_LOCK);
+      // A commit writes what the app has done under a grant, so the app waits for that grant.
+      while (op === "commitLock" && openAcquires > 0) await this.advance(10);
+      const fields = { ...named, ...this.#optionsOf(op, expected) };
+      this.trace(`alice calls ${op} ${JSON.stringify(fields)}`);
+      const onResult = (result) => result.signal && grants.push(result);
+      const outcome = this.rtm.lock[op](fields).then(onResult, (error) => this.trace(`${op} fails: ${error}`));
+      if (op === "acquireLock") {
+        openAcquires++;
+        outcome.then(() => openAcquires--);
+      }
+      expected = EFFECTS[op](expected, fields);
+      if (this.chance(0.03)) for (const connection of this.server.connections) this.server.close(connection, BROKEN);
+      if (this.chance(0.6)) await this.advance(this.between(0, this.pick([50, 500, 2000])));
+    }
+    await this.advance(SETTLE_MS);
+    for (const lockName of lockNames) this.#check({ channel, lockName }, expected, grants);
+    if (this.failure) throw this.failure;
+    this.#refusalsLeft = 0;
+    if (expected?.isOwned) this.rtm.lock.releaseLock(named);
+  }
+
+  /** @param {string} op @param {LockState} state */
+  #optionsOf(op, state) {
+    if (op === "acquireLock") return { retry: this.chance(0.5), create: !state || this.chance(0.5) };
+    return op === "setLock" ? { ifExists: "update", ttl: this.pick([20, 30, 40]) } : {};
+  }
+
+  /** @param {{ channel: string, lockName: string }} ref @param {LockState} expected @param {{ signal: AbortSignal }[]} grants */
+  #check({ channel, lockName }, expected, grants) {
+    const lock = this.server.locks.find(({ ref }) => ref.channel === channel && ref.lockName === lockName);
+    const [actualText, expectedText] = [lock && { ttl: lock.ttl, isOwned: lock.owners.length > 0 }, expected].map((state) =>
+      JSON.stringify(state, ["ttl", "isOwned"]),
+    );
+    const hasGrant = grants.some(({ signal }) => !signal.aborted);
+    if (actualText !== expectedText) this.broken("callsTakeEffectInOrder", `${channel} ${lockName} is ${actualText}, not ${expectedText}`);
+    else if (hasGrant !== !!expected?.isOwned) this.broken("callsTakeEffectInOrder", `the app is wrong about owning ${channel}`);
+  }
+}
