@@ -852,7 +852,8 @@ export interface RTMOptions {
    * Called whenever the client needs a login token: at the first login if there is no `token`, and when a token expires or is refused. It
    * is also called when a request is refused for a missing right. That request is then tried once more with the new token.
    *
-   * The client cannot log in until this function returns, so give its `fetch` a timeout.
+   * The client cannot log in until this function returns, so give its `fetch` a timeout. A client does not call it again while a call is
+   * running, unless that call outlasts an attempt to log in (see `connectTimeoutMs`).
    *
    * If it throws, the client calls it again after a pause, and reports the error as the `reason` of a `linkState` event. Display that
    * reason if the user may have to sign in again. If two new tokens in a row are refused, a handle also reports the refusal in its `error`,

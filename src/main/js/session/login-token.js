@@ -1,17 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The login token of a client. With `getToken`, it is replaced when it is refused, when it expires, and when it lacks a right. */
-import { now } from "../base/clock.js";
+/**
+ * The login token of a client. With `getToken`, it is replaced when it is refused, when it expires, and when it lacks a right.
+ *
+ * Whoever needs a token while `getToken` is running shares that call, because a provider that rotates refresh tokens takes two calls at once
+ * for a theft. A call that seems to hang is not shared.
+ */
+import { now, since } from "../base/clock.js";
 import { NOT_LOGGED_IN, UNDECIDED, codeOf } from "../base/errors.js";
 import { ignore } from "../base/promises.js";
-/** @import { Reply, RTMOptions } from "../rtm-locks.js" */
+/** @import { Settings } from "../base/internal.js" */
+/** @import { Reply } from "../rtm-locks.js" */
 
 /**
- * @param {Pick<RTMOptions, "token" | "getToken">} options
+ * @param {Pick<Settings, "token" | "getToken" | "connectTimeoutMs">} options
  * @param {(token: string) => Promise<Reply>} send renews the token of the connection
  * @param {() => void} onRenewed called after a renewal, unless a missing right caused it: the listeners would then repeat the refused
  *   request, and trigger renewals in an endless loop
  */
-export function createLoginToken({ token, getToken }, send, onRenewed) {
+export function createLoginToken({ token, getToken, connectTimeoutMs }, send, onRenewed) {
   let needsToken = !token;
   /** A new token that the service has not yet accepted or refused. Logins try it first. @type {string | undefined} */
   let offered;
@@ -24,6 +30,22 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
    * @type {{ startedAt: number, done: Promise<unknown> } | undefined}
    */
   let renewal;
+
+  /** The latest call of `getToken`, until it ends. @type {{ startedAt: number, result: Promise<string> } | undefined} */
+  let call;
+
+  const runningCall = () => (call && since(call.startedAt) < connectTimeoutMs ? call.result : undefined);
+
+  /** @param {() => string | Promise<string>} source `getToken` */
+  const fetchFrom = (source) => {
+    const running = runningCall();
+    if (running) return running;
+    const started = { startedAt: now(), result: (async () => source())() };
+    const onEnd = () => call === started && (call = undefined);
+    call = started;
+    started.result.then(onEnd, onEnd);
+    return started.result;
+  };
 
   const current = () => offered ?? token;
 
@@ -70,9 +92,12 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
 
     async prepare() {
       isFresh = needsToken && !!getToken;
-      if (isFresh) [token, offered] = [await getToken?.(), undefined];
+      if (needsToken && getToken) [token, offered] = [await fetchFrom(getToken), undefined];
       needsToken = false;
     },
+
+    /** An open socket has waited for `getToken` until its attempt timed out, so the next attempt calls it again. */
+    onTimeout: () => void (call = undefined),
 
     /** Discards a token that the service has refused. @returns whether the next login has another one */
     discard() {
@@ -81,7 +106,7 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
       return needsToken || current() !== used;
     },
 
-    onWillExpire: () => void (getToken && renew(Promise.resolve().then(getToken)).catch(console.error)),
+    onWillExpire: () => void (getToken && renew(Promise.resolve(getToken).then(fetchFrom)).catch(console.error)),
 
     /**
      * Renews the token after a request was refused for a missing right, because the user may have gained that right since the token was
@@ -89,9 +114,13 @@ export function createLoginToken({ token, getToken }, send, onRenewed) {
      * @param {number} madeAt when the app made the request
      */
     onForbidden(madeAt) {
-      if (getToken && !(renewal && renewal.startedAt > madeAt))
-        renewal = { startedAt: now(), done: replace(Promise.resolve().then(getToken)).catch(ignore) };
-      return renewal?.done;
+      const isRecent = renewal && renewal.startedAt > madeAt;
+      if (!getToken || isRecent) return renewal?.done;
+      // A call that is already running may have asked before the user gained the right.
+      const fetchAnew = () => fetchFrom(getToken);
+      const renewed = Promise.resolve(runningCall()).then(fetchAnew, fetchAnew);
+      renewal = { startedAt: now(), done: replace(renewed).catch(ignore) };
+      return renewal.done;
     },
   };
 }

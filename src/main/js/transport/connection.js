@@ -52,8 +52,8 @@ const BACKLOG_MS = 1000;
  * @property {() => { reloadMs?: number }} loginFrame the first frame of each socket
  * @property {(send: (text: string) => boolean) => void} onLoginSent may send frames right behind the login
  * @property {(reply: WireLoginReply, sentAt: number) => void} onLogin
- * @property {{ discard: () => boolean, isFresh: () => boolean }} token the login token; it is *fresh* if it has just come from `getToken`,
- *   so that fetching another at once would not help
+ * @property {{ discard: () => boolean, isFresh: () => boolean, onTimeout: () => void }} token the login token; it is *fresh* if it has
+ *   just come from `getToken`, so that fetching another at once would not help
  * @property {() => boolean} isUrgent whether the session has locks or waits for some, or somebody waits for its login
  * @property {import("./failover.js").Stakes} stakes
  * @property {() => void} onLoginRefused
@@ -171,7 +171,12 @@ export function createConnection(options, hooks) {
     return hooks.token.isFresh() ? "fresh" : "old";
   };
 
-  const limitAttempt = () => setTimer(attemptEndsAt - now(), () => lose(COMES_BACK, "no answer"));
+  const onAttemptTimeout = () => {
+    if (socket?.readyState === OPEN) hooks.token.onTimeout();
+    lose(COMES_BACK, "no answer");
+  };
+
+  const limitAttempt = () => setTimer(attemptEndsAt - now(), onAttemptTimeout);
 
   /** Waits for the socket to open, or for the reply to its login. @param {string} url */
   const awaitAnswer = (url) =>
