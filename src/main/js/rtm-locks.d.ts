@@ -1739,6 +1739,9 @@ export default class RTM {
    * Ends the session, which immediately releases its locks and cancels its waits. Handles with unsaved edits save them first. The promise
    * always resolves, within two seconds after those saves. Later calls are refused with -10002 until you call `login`, or a method that
    * logs in by itself, such as `keepLock`.
+   *
+   * If the network is silent, a Node.js process can end three seconds later. The exception is Node's built-in `WebSocket`, which cannot be
+   * aborted: pass the class of the package `ws` instead, or call `process.exit`.
    * @example await rtm.logout();
    */
   logout(): Promise<Reply>;

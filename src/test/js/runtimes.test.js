@@ -189,3 +189,29 @@ test("locksAndWaits_thatOnlyALaterLoginLists_areGivenBack", inWorld(async (world
   world.last.expect("releaseLock", HELD);
   world.last.expect("cancelAcquire", { acquireId: 3 });
 }));
+
+test("logoutOnASilentNetwork_terminatesASocketThatWaitsForTheClosingHandshake", inWorld(async (world) => {
+  const { rtm } = await holding(world);
+  let terminations = 0;
+  world.last.terminate = () => terminations++;
+  const out = rtm.logout();
+  await world.time.advance(2000);
+  await out;
+  assert.deepEqual([world.last.closedWith, terminations], [4001, 0]);
+  await world.time.advance(3000);
+  assert.equal(terminations, 1);
+}));
+
+test("logoutOnASilentNetwork_overHttp_leavesNoRequestOpen", inWorld(async (world) => {
+  const page = await world.page();
+  const signals = [];
+  const welcome = { id: 1, errorCode: 0, resumeToken: "r1", heartbeatMs: 5000, offlineAfterMs: 15_000 };
+  globalThis.fetch = async (_url, { signal }) =>
+    signals.push(signal) > 1 ? new Promise(() => {}) : new Response(`{"connectionId":"x"}\n${JSON.stringify(welcome)}\n`);
+  const rtm = page.client({ WebSocket: page.module("http.js").HttpSocket });
+  await rtm.login();
+  const out = rtm.logout();
+  await world.time.advance(5000);
+  await out;
+  assert.deepEqual([signals.length > 2, signals.every((signal) => signal?.aborted)], [true, true]);
+}));

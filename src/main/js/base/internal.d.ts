@@ -13,6 +13,7 @@ export type Timer = ReturnType<typeof setTimeout> | undefined;
 export interface Runtime {
   Zone?: { current: { wrap<T>(callback: T, source: string): T } };
   __zone_symbol__setTimeout?: typeof setTimeout;
+  process?: unknown;
   document?: Document & { prerendering?: boolean; wasDiscarded?: boolean };
 }
 
@@ -38,6 +39,8 @@ export interface Socket {
   onerror: ((event: object) => void) | null;
   send(text: string): void;
   close(code?: number): void;
+  /** Ends a closed socket without waiting for the other side. The package `ws` has it, and the HTTP socket in Node.js. */
+  terminate?: () => void;
   /**
    * Set by the client. Returns whether the client can do without a connection for a moment. The HTTP fallback asks this before it ends its
    * connection to switch back to a WebSocket.

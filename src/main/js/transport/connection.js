@@ -34,7 +34,7 @@ import { toForm } from "./http-form.js";
 import { createLoginFailures } from "./login-failures.js";
 import { unpack } from "./packed.js";
 import { afterDisconnect, afterLogin, afterLoss, afterOpen, atNextUrl, atSpareUrl, emptyHistory, isFinal } from "./reconnect-policy.js";
-import { OPEN, openSocket } from "./sockets.js";
+import { OPEN, closeSocket, openSocket } from "./sockets.js";
 /** @import { Json, Settings, Socket, Timer, WireLoginReply } from "../base/internal.js" */
 
 const MOVING = "moving to another node";
@@ -130,8 +130,8 @@ export function createConnection(options, hooks) {
     }
   };
 
-  const closeSocket = (/** @type {Socket | undefined} */ previous, code = COMES_BACK) =>
-    previous?.close(hooks.mayOrphanLocks() ? PAGE_LEFT : code);
+  const leaveSocket = (/** @type {Socket | undefined} */ previous, code = COMES_BACK) =>
+    closeSocket(previous, hooks.mayOrphanLocks() ? PAGE_LEFT : code);
 
   /** @param {State} next @param {string} reason @param {Cause} [cause] */
   const stop = (next, reason, cause, code = COMES_BACK) => {
@@ -141,7 +141,7 @@ export function createConnection(options, hooks) {
     timer = undefined;
     isYielding = false;
     history = afterDisconnect(history, now());
-    closeSocket(previousSocket, code);
+    leaveSocket(previousSocket, code);
     closeSpare(code);
     failover.stop();
     setState(next, reason, cause);
@@ -227,7 +227,7 @@ export function createConnection(options, hooks) {
   function closeSpare(code = COMES_BACK) {
     const previous = spare;
     spare = undefined;
-    previous?.socket.close(code);
+    closeSocket(previous?.socket, code);
   }
 
   const loseSpare = () => {
@@ -240,7 +240,7 @@ export function createConnection(options, hooks) {
     const [previous, next] = [socket, spare?.socket];
     history = afterDisconnect(history, now());
     [socket, spare] = [next, undefined];
-    closeSocket(previous);
+    leaveSocket(previous);
     attemptEndsAt = now() + attemptMs;
     limitAttempt();
     setState("DISCONNECTED", reason, cause);

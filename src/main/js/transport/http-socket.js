@@ -14,13 +14,14 @@
  * | a request fails twice, or the service does not have the connection | closes with 1006 |
  * | a dialog stops the code of the page | a worker posts pongs, as a browser answers pings; the service decides for how long they count |
  * | `close` | tells the service the code, together with any unsent frames |
+ * | `terminate`, in Node.js | aborts the requests that are still unanswered |
  */
 import { now, since, startTimer } from "../base/clock.js";
 import { ignore } from "../base/promises.js";
 import { toHttp } from "../base/urls.js";
 import { BROKEN, PAGE_LEFT, TOO_LARGE } from "./close-codes.js";
 import { toForm } from "./http-form.js";
-/** @import { Socket, Timer } from "../base/internal.js" */
+/** @import { Runtime, Socket, Timer } from "../base/internal.js" */
 
 const CLOSED = 3;
 const BAD_REQUEST = 400;
@@ -118,6 +119,8 @@ export const createHttpSocket = (url) => {
   let closeCode = 0;
   /** Aborts the wait for frames, or the pause after it. */
   let receiving = new AbortController();
+  const isInNode = !!(/** @type {Runtime} */ (globalThis).process) && !globalThis.document;
+  const termination = isInNode ? new AbortController() : undefined;
   let isPausing = false;
   let sendsForms = true;
   let lateMs = BEGINS_WITHIN_MS;
@@ -135,7 +138,7 @@ export const createHttpSocket = (url) => {
   /** @returns {Promise<Response>} */
   const post = async (/** @type {string} */ lines, options = {}) => {
     const body = encode(lines);
-    const response = await fetch(toHttp(url), { ...postOptions(withCookies), body, ...options });
+    const response = await fetch(toHttp(url), { ...postOptions(withCookies), body, signal: termination?.signal, ...options });
     if (response.status === BAD_REQUEST && body !== lines) {
       sendsForms = false;
       return post(lines, options);
@@ -299,6 +302,7 @@ export const createHttpSocket = (url) => {
     onmessage: null,
     onclose: null,
     onerror: null,
+    terminate: termination && (() => termination.abort()),
 
     send(text) {
       if (socket.readyState === CLOSED) return;

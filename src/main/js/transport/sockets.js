@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Opens sockets. A page that learns its user from the login token cannot create a client yet, but it can open the client's socket.
+ * Opens and closes sockets. A page that learns its user from the login token cannot create a client yet, but it can open the client's socket.
  * @format
  */
+import { startTimer } from "../base/clock.js";
 /** @import { Socket, SocketClass } from "../base/internal.js" */
 
 /** The `readyState` of a socket. */
 export const OPEN = 1;
 const PROTOCOL = "rtm-locks.v1";
+/** How long the service has to confirm that a socket is closed. */
+const CLOSING_MS = 3000;
 
 /** The sockets of `preconnect` that no client has taken yet, by URL. @type {Map<string, Socket>} */
 const unused = new Map();
@@ -41,4 +44,17 @@ export function openSocket(Class, url) {
   unused.delete(url);
   if (socket.readyState === OPEN) queueMicrotask(() => socket.onopen?.({}));
   return socket;
+}
+
+/**
+ * Closes a socket. On a silent network, the closing handshake would keep a Node.js process running, so it is cut short where possible.
+ * @param {Socket | undefined} socket
+ * @param {number} code
+ */
+export function closeSocket(socket, code) {
+  socket?.close(code);
+  if (!socket?.terminate) return;
+  const timer = startTimer(() => socket.terminate?.(), CLOSING_MS);
+  // The timer itself must not keep the process running.
+  Object(timer).unref?.();
 }
