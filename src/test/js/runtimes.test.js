@@ -38,6 +38,50 @@ test("prerenderedPage_connectsWhenItIsOpened_withTheSessionOfThePageBefore", inW
   connection.expect("acquireLock");
 }));
 
+/** Each opens a prerendered page of this tab, which logs in. */
+const OPENINGS = {
+  whileItIsPrerendered: async (world, storage) => {
+    const document = (globalThis.document = Object.assign(new EventTarget(), { prerendering: true }));
+    (await world.page(storage)).client().login();
+    document.prerendering = false;
+    document.dispatchEvent(new Event("prerenderingchange"));
+  },
+  onceItIsOpen: async (world, storage) => {
+    globalThis.document = new EventTarget();
+    const activationStart = performance.now();
+    performance.getEntriesByType = () => [{ activationStart }];
+    (await world.page(storage)).client().login();
+    delete performance.getEntriesByType;
+  },
+};
+
+for (const [when, open] of Object.entries(OPENINGS)) {
+  test(`prerenderedPage_thatLogsIn_${when}_waitsForTheBusyPageBefore`, inWorld(async (world) => {
+    const { page } = await holding(world);
+    // In Chromium, a page does not see what another process writes to `sessionStorage` later.
+    await open(world, page.storage.copy());
+    await turn();
+    const connection = world.last;
+    await connection.accept();
+    await world.time.advance(4000);
+    page.fire("pagehide", { persisted: true });
+    await world.time.advance(50);
+    connection.expect("login", { resumeToken: "r1" });
+    (await world.page(page.storage)).client().login();
+    assert.equal((await world.last.welcome()).resumeToken, undefined, "only one page gets the session");
+  }));
+
+  test(`prerenderedPage_thatLogsIn_${when}_beginsItsOwnSession_ifTheStoredOneIsNeverPassedOn`, inWorld(async (world) => {
+    const { page } = await holding(world);
+    await open(world, page.storage.copy());
+    await turn();
+    const connection = world.last;
+    await connection.accept();
+    await world.time.advance(5000);
+    connection.expect("login", { resumeToken: undefined });
+  }));
+}
+
 test("hiddenPage_savesAtOnce", inWorld(async (world) => {
   const page = await world.page();
   const rtm = await page.loggedIn();

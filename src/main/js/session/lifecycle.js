@@ -39,6 +39,7 @@
  */
 import { isVisible, startTimer } from "../base/clock.js";
 import { isInFrame } from "../base/storage.js";
+import { LEAVING_MS_MAX } from "./stored-session.js";
 
 const { addEventListener, removeEventListener } = globalThis;
 
@@ -61,6 +62,13 @@ const { navigator } = globalThis;
  * Chromium carries it over from the previous page, so if it is set from the start, use `isActive`, which covers only recent actions.
  */
 const userSign = navigator?.userActivation?.hasBeenActive ? "isActive" : "hasBeenActive";
+
+/** Whether this page was prerendered, and the user has opened it so recently that the tab's previous page may still be running. */
+const isJustActivated = () => {
+  const entries = globalThis.document ? performance.getEntriesByType?.("navigation") : undefined;
+  const { activationStart = 0 } = /** @type {{ activationStart?: number }} */ (entries?.[0] ?? {});
+  return activationStart > 0 && performance.now() - activationStart < LEAVING_MS_MAX;
+};
 
 /**
  * Estimates how many milliseconds the page needs to come back after a reload. The estimate is based on this load: the time until the first
@@ -154,7 +162,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
     /** Called when the client logs in. Opens the stored session, and starts to watch the page. @param {boolean} wasPrerendered */
     enter(wasPrerendered) {
       if (state === "OUT" && (wasPrerendered || navigator?.userActivation?.[userSign])) idleMs = performance.now() - scriptAtMs;
-      if (state === "OUT" && wasPrerendered) onBack();
+      if (state === "OUT" && (wasPrerendered || isJustActivated())) onBack();
       // A frozen page has offered its session to the tab's next page. Take it back here too, because a timer may call `login` before the
       // `resume` event arrives.
       if (state === "FROZEN") storedSession.takeBack();

@@ -153,7 +153,7 @@ export function createSession(options, emit) {
     },
     onBack() {
       isBack = true;
-      adopting = storedSession.adoptAgain();
+      adopting = storedSession.adoptAgain(connectTimeoutMs / 2);
     },
   });
 

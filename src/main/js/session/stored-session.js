@@ -7,6 +7,10 @@
  * browsers copy `sessionStorage` into duplicated tabs and into tabs that `window.open` creates. If the original page is still running, the
  * copy has no code. If a code is copied, only the first tab can redeem it, because redeemed codes are recorded in `localStorage`.
  *
+ * A prerendered page runs in another process, and can be shown before the previous page has unloaded. Chromium then never shows it what
+ * that page still writes to `sessionStorage`. A page therefore stores its next code in advance, and *offers* it in `localStorage` when it
+ * unloads.
+ *
  * Each client of a page has its own *slot* (a key in `sessionStorage`), so a second client of the same user does not adopt the first one's
  * session. A client that a hot reload has recreated takes the slot of the client that it replaces. Frames have their own slots too,
  * separate from those of the top page.
@@ -21,6 +25,7 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
  * @property {string} [sessionKey]
  * @property {number} [attempts]
  * @property {string} [ticket] the one-time transfer code that lets the next page adopt the session
+ * @property {string} [nextTicket] the transfer code that the page will use, which counts only once it is offered
  * @property {number} [savedAt]
  * @property {number} nextId
  * @property {string} [address]
@@ -29,23 +34,25 @@ import { isInFrame, keysIn, tryTo } from "../base/storage.js";
  * @property {import("../locks/own-tokens.js").StoredTokens} [tokens]
  */
 
+/** The keys of two lists of transfer codes (one-time codes for adopting a session) in `localStorage`. */
+const OFFERED = "rtm-locks:offered";
 const REDEEMED = "rtm-locks:redeemed";
-/**
- * How many used transfer codes (one-time codes for adopting a session) to remember, so that a duplicated tab cannot use one again. The
- * limit exceeds the number of tabs that could have a copy.
- */
-const REDEEMED_MAX = 100;
+/** How many codes a list has. So that a duplicated tab cannot use one again, this exceeds the number of tabs that could have a copy. */
+const CODES_MAX = 100;
 /** Request ids start at the time of the page's load in microseconds, so they are higher than those of all earlier pages. */
 const IDS_PER_MS = 1000;
 /** The upper limit of the `attempt` field in a login frame. */
 const ATTEMPTS_MAX = 1000;
 
 /**
- * A page that returns from the back/forward cache polls at this interval, and for at most this long, until the page that it replaces has
- * passed the session on. That page may run in another process, and get its `pagehide` late.
+ * A page that was prerendered, or returns from the back/forward cache, polls at this interval until the page that it replaces has passed
+ * the session on. That page may run in another process, and get its `pagehide` late.
  */
 const LEAVING_MS = 50;
-const LEAVING_MS_MAX = 1000;
+/** How long it polls if the stored session has been passed on, but cannot be adopted. The stored copy may just be out of date. */
+const OUTDATED_MS_MAX = 1000;
+/** How long it polls while the stored session is still in use. A busy page can take seconds to get its `pagehide`. */
+export const LEAVING_MS_MAX = 5000;
 
 const SECOND_CLIENT = "rtm-locks: this page has created two clients";
 
@@ -55,14 +62,19 @@ const SECOND_CLIENT = "rtm-locks: this page has created two clients";
  */
 const slots = new Map();
 
-/** Marks the one-time code for adopting a stored session as used. Returns false if another page has already used it. */
-const redeem = (/** @type {string} */ ticket) => {
-  /** @type {string[]} */
-  const redeemed = tryTo(() => JSON.parse(localStorage.getItem(REDEEMED) ?? "[]")) ?? [];
-  if (redeemed.includes(ticket)) return false;
-  tryTo(() => localStorage.setItem(REDEEMED, JSON.stringify([...redeemed, ticket].slice(-REDEEMED_MAX))));
+/** @param {string} key @returns {string[]} */
+const codesIn = (key) => tryTo(() => JSON.parse(localStorage.getItem(key) ?? "[]")) ?? [];
+
+/** Adds a code to a list. Returns false if the list has it already. @param {string} key @param {string} code */
+const addCode = (key, code) => {
+  const codes = codesIn(key);
+  if (codes.includes(code)) return false;
+  tryTo(() => localStorage.setItem(key, JSON.stringify([...codes, code].slice(-CODES_MAX))));
   return true;
 };
+
+/** Marks the one-time code for adopting a stored session as used. Returns false if another page has already used it. */
+const redeem = (/** @type {string} */ ticket) => addCode(REDEEMED, ticket);
 
 /** The scripts on the current call stack, as a map from each address to its query string. */
 const runningModules = () => {
@@ -132,6 +144,8 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
   let sessionKey;
   /** @type {string | undefined} */
   let ticket;
+  /** @type {string | undefined} */
+  let nextTicket;
   let slot = "";
   let nextId = 1;
   /** The number of logins that this page and earlier ones have sent since the last reply. */
@@ -144,12 +158,20 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
 
   const save = () => {
     const locks = { hasLocks: hadLocks || hasLocks(), hasNoWaits: !!ticket && !mayWait(), tokens: ownTokens.save() };
+    if (storage && !ticket) nextTicket ??= tryTo(randomId);
     /** @type {Stored} */
-    const stored = { resumeToken, sessionKey, attempts, ticket, savedAt: Date.now(), nextId, address: pageAddress(), ...locks };
+    const stored = { resumeToken, sessionKey, attempts, ticket, nextTicket, savedAt: Date.now(), nextId, address: pageAddress(), ...locks };
     tryTo(() => slot && storage?.setItem(slot, JSON.stringify(stored)));
   };
 
   const read = () => readSlot(storage, slot);
+
+  /** Like `read`, but also finds a transfer code that has been offered since this page's copy of `sessionStorage` was made. */
+  const readWithOffer = () => {
+    const stored = read();
+    const isOffered = stored?.nextTicket && codesIn(OFFERED).includes(stored.nextTicket);
+    return isOffered ? { ...stored, ticket: stored.nextTicket } : stored;
+  };
 
   const takeSlot = () => {
     if (!name) return;
@@ -221,8 +243,10 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
 
     /** Lets the next page of this tab adopt the session, because this page is unloading or may never run again. */
     passOn() {
-      ticket ??= randomId();
+      ticket ??= nextTicket ?? randomId();
+      nextTicket = undefined;
       save();
+      if (storage && slot) addCode(OFFERED, ticket);
     },
 
     /** Takes the session back when the page runs again, unless another page has adopted it meanwhile. */
@@ -243,23 +267,28 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
     /**
      * For a page that was prerendered or restored from the back/forward cache. Waits until the tab's latest page has left, and adopts the
      * session that it passes on.
+     * @param {number} patienceMs how long the login can wait for a page that is still running
      */
-    async adoptAgain() {
+    async adoptAgain(patienceMs) {
       if (!slot) takeSlot();
       const ownTicket = ticket;
       resumeToken = sessionKey = ticket = undefined;
-      for (let waitedMs = 0; read() && !canResume() && waitedMs < LEAVING_MS_MAX; waitedMs += LEAVING_MS) {
-        adopt(read());
-        if (!canResume()) await new Promise((resolve) => startTimer(resolve, LEAVING_MS, undefined));
+      for (let waitedMs = 0; ; waitedMs += LEAVING_MS) {
+        const stored = readWithOffer();
+        adopt(stored);
+        const isInUse = !!stored && !isLeft(stored);
+        const limitMs = Math.max(OUTDATED_MS_MAX, isInUse ? Math.min(patienceMs, LEAVING_MS_MAX) : 0);
+        if (canResume() || !stored || waitedMs >= limitMs) break;
+        await new Promise((resolve) => startTimer(resolve, LEAVING_MS, undefined));
       }
-      if (!canResume() || read()?.ticket !== ownTicket) onOtherPage();
+      if (!canResume() || readWithOffer()?.ticket !== ownTicket) onOtherPage();
       save();
     },
 
     /** Deletes the stored session so that nobody adopts it, because it has ended or belongs to another page. */
     remove() {
       tryTo(() => storage?.removeItem(slot));
-      ticket = undefined;
+      ticket = nextTicket = undefined;
       leaveSlot();
     },
 
