@@ -6,8 +6,8 @@
  * retried release can end a later grant. An acquire that crosses a release of its lock therefore never becomes a grant for the app, and the
  * lock that it got is released.
  *
- * lock-order.js repeats a release that has overtaken a refused acquire. That does not help if the release names the token of an older grant,
- * or is answered before the acquire is refused, and a commit is never repeated. The retried acquire then counts as crossing too.
+ * lock-order.js repeats a release that has overtaken a refused acquire. That does not help if the release names the token of an older
+ * grant, or is answered before the acquire is refused, and a commit is never repeated. The retried acquire then counts as crossing too.
  */
 import { keyOf, lockRefOf } from "../base/lock-ref.js";
 /** @import { GrantRef, Ref, StatedGrant } from "../base/internal.js" */

@@ -2,8 +2,8 @@
 /**
  * The login token of a client. With `getToken`, it is replaced when it is refused, when it expires, and when it lacks a right.
  *
- * Whoever needs a token while `getToken` is running shares that call, because a provider that rotates refresh tokens takes two calls at once
- * for a theft. A call that seems to hang is not shared.
+ * Whoever needs a token while `getToken` is running shares that call, because a provider that rotates refresh tokens may sign the user
+ * out if it gets two at once. A call that seems to hang is not shared.
  */
 import { now, since } from "../base/clock.js";
 import { NOT_LOGGED_IN, UNDECIDED, codeOf } from "../base/errors.js";

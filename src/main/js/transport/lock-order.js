@@ -77,7 +77,12 @@ export function createLockOrder(transmit) {
 
   /** Lets the next request that is held back for each of its locks try again, once the reply at hand has been handled. */
   const resumeAfter = (/** @type {Request} */ request) => {
-    const next = neighbours(request, (queue, index) => queue.slice(index + 1).filter(isHeldBack).slice(0, 1));
+    const next = neighbours(request, (queue, index) =>
+      queue
+        .slice(index + 1)
+        .filter(isHeldBack)
+        .slice(0, 1),
+    );
     for (const each of next) queueMicrotask(() => isHeldBack(each) && transmit(each));
   };
 
@@ -144,7 +149,8 @@ export function createLockOrder(transmit) {
     /** Whether this final reply came out of turn, so that the request has to be repeated. @param {Request} request @param {Json} reply */
     needsRepeat(request, reply) {
       const overtaken = [...(places.get(request)?.overtaken ?? [])];
-      const isEndOfWait = mayBeQueued(request) && (reply.waitedMs > 0 || (reply.errorCode === BUSY && !OWNS_OTHERWISE.includes(causeOf(reply))));
+      const isEndOfWait =
+        mayBeQueued(request) && (reply.waitedMs > 0 || (reply.errorCode === BUSY && !OWNS_OTHERWISE.includes(causeOf(reply))));
       if (hadNoEffect(reply)) return overtaken.length > 0 && !isEndOfWait;
       return overtaken.some((earlier) => UNDONE_BY[request.op].includes(earlier.op) && (!isEndOfWait || isPostponed(earlier)));
     },

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Opens and closes sockets. A page that learns its user from the login token cannot create a client yet, but it can open the client's socket.
+ * Opens and closes sockets. A page that learns its user from the login token cannot create a client yet, but it can open the client's
+ * socket.
  * @format
  */
 import { startTimer } from "../base/clock.js";
