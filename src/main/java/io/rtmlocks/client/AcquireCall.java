@@ -222,6 +222,8 @@ final class AcquireCall {
         boolean isProven = true;
         boolean isRough = false;
         for (LockTurns lock : turns) {
+            // The request has a new id if it was repeated.
+            lock.onAcquiring(sent);
             Frame grant = granted.getOrDefault(lock.lock().lockName(), reply);
             LatestEnd end = lock.latestEndOf(grant);
             end.onGranted(sent, reply, grant);

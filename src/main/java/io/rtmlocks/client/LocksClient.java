@@ -60,6 +60,10 @@ import org.jspecify.annotations.Nullable;
  * <p>By default, the service lets a client acquire 1,000 locks in a burst, and then 10 per second. The client queues faster requests, and
  * logs a warning if that goes on for 10 seconds. Releases and renewals do not wait in that queue. If your program needs more, raise
  * {@code limits.acquirePerSecond} on the nodes, or use several clients.
+ *
+ * <p>Requests that change the same lock keep their order, even if you do not wait for their futures. While one is queued or retried, later
+ * ones wait for it, apart from releases and renewals. A request that was already on its way is repeated afterwards, except a renewal, or a
+ * revocation or commit that has succeeded.
  */
 public final class LocksClient implements AutoCloseable {
     /** The operations that {@link #request} refuses, because the client has methods for them or sends them automatically. */

@@ -2,7 +2,9 @@
 package io.rtmlocks.client;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * PENDING | the client is connected                    | SENT
  * SENT    | the connection ends                        | PENDING
  * SENT    | a temporary refusal, such as a rate limit  | PENDING after a delay, if retried
+ * SENT    | a reply that came out of turn (LockOrder)  | PENDING with a new id
  * SENT    | any other reply                            | done
  * any     | its timeout passes                         | failed
  * any     | new session, and a resend would be unsafe  | failed
@@ -41,7 +44,7 @@ final class Requests {
 
     /** A request, which is also the future for its own reply. The future completes on the event loop. */
     static final class Request extends CompletableFuture<Frame> {
-        private final long id;
+        private long id;
         private final String operation;
         private final Map<String, Object> frame;
         private String text;
@@ -70,6 +73,20 @@ final class Requests {
             return id;
         }
 
+        String operation() {
+            return operation;
+        }
+
+        /** The locks that the request names. */
+        List<LockRef> locks() {
+            return LockRef.allOf(frame).stream().distinct().toList();
+        }
+
+        /** Whether this is an acquire that the service may put into a lock's queue. */
+        boolean mayBeQueued() {
+            return operation.equals("acquireLock") && Boolean.TRUE.equals(frame.get("retry"));
+        }
+
         Purpose purpose() {
             return purpose;
         }
@@ -82,6 +99,10 @@ final class Requests {
         /** The value of {@link Requests#sendCount} just after this request was first sent. */
         long sendNumber() {
             return sendNumber;
+        }
+
+        boolean isInFlight() {
+            return isInFlight;
         }
 
         boolean wasSent() {
@@ -134,9 +155,11 @@ final class Requests {
     private final Connection connection;
     private final RequestPace acquirePace;
     private final RequestPace otherPace;
+    private final LockOrder order;
     private final long timeoutMillis;
     private final Consumer<LocksException> retryListener;
-    private final Map<Long, Request> pending = new LinkedHashMap<>();
+    private final Set<Request> pending = new LinkedHashSet<>();
+    private final Map<Long, Request> byId = new HashMap<>();
     private long lastId;
     private long sendCount;
     private long roundTripMillis;
@@ -151,6 +174,7 @@ final class Requests {
         this.connection = connection;
         this.acquirePace = new RequestPace(scheduler.loop(), "limits.acquirePerSecond", this::send);
         this.otherPace = new RequestPace(scheduler.loop(), "limits.opsPerSecond", this::send);
+        this.order = new LockOrder(scheduler.loop(), this::transmit);
         this.timeoutMillis = timeoutMillis;
     }
 
@@ -204,7 +228,9 @@ final class Requests {
     Request startWithoutTimeout(Purpose purpose, String operation, Map<String, ?> fields) {
         Request request = new Request(nextId(), purpose, operation, fields);
         if (endReason == null) {
-            pending.put(request.id, request);
+            pending.add(request);
+            byId.put(request.id, request);
+            order.add(request);
             transmit(request);
         } else {
             request.completeExceptionally(endReason);
@@ -214,7 +240,9 @@ final class Requests {
 
     private void transmit(Request request) {
         RequestPace pace = paceOf(request);
-        if (pace == null || !pace.holdsBack(request)) {
+        if (pace != null && pace.holdsBack(request)) {
+            order.onPaced(request);
+        } else {
             send(request);
         }
     }
@@ -227,7 +255,8 @@ final class Requests {
     }
 
     private boolean send(Request request) {
-        if (!pending.containsKey(request.id) || request.isInFlight || !connection.send(request.text)) {
+        boolean isDue = pending.contains(request) && !request.isInFlight && !order.holdsBack(request);
+        if (!isDue || !connection.send(request.text)) {
             return false;
         }
         request.isInFlight = true;
@@ -235,12 +264,13 @@ final class Requests {
             request.sentMillis = scheduler.loop().nowMillis();
             request.sendNumber = ++sendCount;
         }
+        order.onSent(request);
         request.afterSend.run();
         return true;
     }
 
     void onReply(Frame reply) {
-        Request request = pending.get(reply.number("id"));
+        Request request = byId.get(reply.number("id"));
         if (request == null) {
             return;
         }
@@ -253,6 +283,10 @@ final class Requests {
             onUndecided(request, refusal, pace);
             return;
         }
+        if (order.needsRepeat(request, reply)) {
+            repeatInTurn(request, reply);
+            return;
+        }
         forget(request);
         if (refusal == null) {
             long tookMillis = scheduler.loop().nowMillis() - request.sentMillis - reply.number("waitedMs");
@@ -260,6 +294,25 @@ final class Requests {
             request.complete(reply);
         } else {
             request.completeExceptionally(refusal);
+        }
+    }
+
+    /** Sends a request again that has overtaken an earlier one for its lock. It needs a new id, because the service has cached this reply. */
+    private void repeatInTurn(Request request, Frame reply) {
+        boolean hasSucceeded = reply.number("errorCode") == 0;
+        boolean isGrant = hasSucceeded && request.operation.equals("acquireLock");
+        // An acquire that was granted still counts as sent, so that a caller who gives up releases the lock.
+        request.sends = isGrant ? 1 : 0;
+        request.isInFlight = false;
+        byId.remove(request.id);
+        request.id = nextId();
+        byId.put(request.id, request);
+        request.frame.put("id", request.id);
+        request.text = Frame.write(request.frame);
+        order.postpone(request);
+        transmit(request);
+        if (hasSucceeded && !isGrant) {
+            request.complete(reply);
         }
     }
 
@@ -278,6 +331,7 @@ final class Requests {
         // An attempt that certainly had no effect does not count as sent, because wasSent() is used to decide whether
         // the request may have taken effect.
         request.sends -= refusal.isWithoutEffect() ? 1 : 0;
+        order.postpone(request);
         // A rate-limited request normally goes into its pacing queue, which then slows down. The exception is a request
         // of otherPace that the per-user work limit has refused. That one gets its own retry timer below, because
         // otherPace also serves releases and confirmations, which the work limit never refuses.
@@ -303,7 +357,7 @@ final class Requests {
 
     void onDisconnected(String reason) {
         outage = reason;
-        for (Request request : pending.values()) {
+        for (Request request : pending) {
             request.isInFlight = false;
             request.unavailableReplies = 0;
         }
@@ -329,7 +383,7 @@ final class Requests {
 
     void onConnected() {
         outage = null;
-        pending.values().removeIf(request -> !request.isRetried);
+        all().stream().filter(request -> !request.isRetried).forEach(this::forget);
         all().forEach(this::transmit);
     }
 
@@ -365,7 +419,9 @@ final class Requests {
 
     /** Stops resending the request, and ignores its reply. The request's future is not completed. */
     void forget(Request request) {
-        pending.remove(request.id);
+        pending.remove(request);
+        byId.remove(request.id);
+        order.remove(request);
     }
 
     private void fail(Request request, String reason) {
@@ -380,6 +436,6 @@ final class Requests {
 
     /** A copy, because a request that completes may start others. */
     private List<Request> all() {
-        return List.copyOf(pending.values());
+        return List.copyOf(pending);
     }
 }

@@ -1,0 +1,191 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import io.rtmlocks.client.Requests.Purpose;
+import io.rtmlocks.client.Requests.Request;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the requests that change a lock in the order in which they were made, although some are paced, or refused and retried. Requests
+ * leave without waiting for each other as long as none is delayed.
+ *
+ * <p>A request is <i>postponed</i> from its delay until its reply. An acquire that waits may be queued for hours, so it is postponed only
+ * until it has been sent.
+ *
+ * <pre>
+ * a later request for the same lock | what happens to it
+ * ----------------------------------+--------------------------------------------------------------------
+ * has not been sent yet             | it is held back, and so is postponed too
+ * keeps the lock                    | it only waits until an earlier request that keeps the lock is sent
+ * frees the lock or ends a wait     | it is sent at once; AcquireCall and Renewal undo an acquire that follows
+ * has overtaken, and failed         | it is repeated in its turn, and its caller gets the second reply
+ * has overtaken, and succeeded      | it is repeated in its turn if the postponed request may undo it
+ * </pre>
+ *
+ * The SDK has the same rules in {@code lock-order.js}. Confined to the event loop.
+ */
+final class LockOrder {
+    /**
+     * The operations that change a lock, each with those that undo its success if they take effect afterwards. A revocation or a commit
+     * must not happen twice.
+     */
+    private static final Map<String, Set<String>> UNDONE_BY = Map.of(
+            "setLock", Set.of("setLock", "removeLock"),
+            "removeLock", Set.of("setLock", "acquireLock"),
+            "acquireLock", Set.of("removeLock", "revokeLock"),
+            "askForLock", Set.of("askForLock"),
+            "changeWait", Set.of(),
+            "revokeLock", Set.of(),
+            "releaseLock", Set.of(),
+            "commitLock", Set.of());
+
+    /** The place of a request in the queues of its locks. */
+    private static final class Place {
+        private final Request request;
+        private final List<LockRef> locks;
+
+        /** The earlier requests that may take effect after the attempts under the request's current id. */
+        private final Set<Place> overtaken = new HashSet<>();
+
+        private boolean isPostponed;
+        private boolean isHeldBack;
+
+        Place(Request request, List<LockRef> locks) {
+            this.request = request;
+            this.locks = locks;
+        }
+
+        boolean waitsFor(Place earlier) {
+            return earlier.isPostponed
+                    && switch (request.purpose()) {
+                        case WORK -> true;
+                        case KEEPS_LOCK -> earlier.request.purpose() == Purpose.KEEPS_LOCK && !earlier.request.isInFlight();
+                        case FREES_LOCK -> false;
+                    };
+        }
+    }
+
+    private final EventLoop loop;
+    private final Consumer<Request> transmit;
+    private final Map<Request, Place> places = new HashMap<>();
+
+    /** The pending requests of each lock, oldest first. */
+    private final Map<LockRef, List<Place>> queues = new HashMap<>();
+
+    /** @param transmit sends a request that was held back */
+    LockOrder(EventLoop loop, Consumer<Request> transmit) {
+        this.loop = loop;
+        this.transmit = transmit;
+    }
+
+    void add(Request request) {
+        if (UNDONE_BY.containsKey(request.operation())) {
+            Place place = new Place(request, request.locks());
+            places.put(request, place);
+            place.locks.forEach(lock ->
+                    queues.computeIfAbsent(lock, key -> new ArrayList<>()).add(place));
+        }
+    }
+
+    void remove(Request request) {
+        Place place = places.remove(request);
+        if (place == null) {
+            return;
+        }
+        if (place.isPostponed) {
+            place.isPostponed = false;
+            resumeAfter(place);
+        }
+        for (LockRef lock : place.locks) {
+            queues.computeIfPresent(lock, (key, queue) -> queue.remove(place) && queue.isEmpty() ? null : queue);
+        }
+    }
+
+    /** Decides whether a request that is due has to wait for an earlier one. If not, the caller sends it. */
+    boolean holdsBack(Request request) {
+        Place place = places.get(request);
+        if (place == null) {
+            return false;
+        }
+        place.isHeldBack = before(place).anyMatch(place::waitsFor);
+        place.isPostponed |= place.isHeldBack;
+        return place.isHeldBack;
+    }
+
+    void onSent(Request request) {
+        Place place = places.get(request);
+        if (place != null && place.isPostponed) {
+            place.isPostponed = !request.mayBeQueued();
+            resumeAfter(place);
+        }
+    }
+
+    /** The request waits in the queue of a {@link RequestPace}. */
+    void onPaced(Request request) {
+        Place place = places.get(request);
+        if (place != null) {
+            place.isPostponed = true;
+            place.isHeldBack = false;
+        }
+    }
+
+    /** The service has answered a request that will be sent again. */
+    void postpone(Request request) {
+        Place place = places.get(request);
+        if (place == null) {
+            return;
+        }
+        place.isPostponed = true;
+        if (!request.wasSent()) {
+            place.overtaken.clear();
+        }
+        after(place).filter(later -> later.request.wasSent()).forEach(later -> later.overtaken.add(place));
+    }
+
+    /** Whether this final reply came out of turn, so that the request has to be repeated. */
+    boolean needsRepeat(Request request, Frame reply) {
+        Place place = places.get(request);
+        if (place == null || request.purpose() != Purpose.WORK) {
+            return false;
+        }
+        long code = reply.number("errorCode");
+        boolean isEndOfWait =
+                request.mayBeQueued() && (reply.number("waitedMs") > 0 || code == LocksException.NOT_ACQUIRED);
+        Set<String> undoing = UNDONE_BY.getOrDefault(request.operation(), Set.of());
+        // If one lock of a list were removed, the service would refuse to grant the list again.
+        boolean isUndone = place.locks.size() == 1
+                && place.overtaken.stream()
+                        .filter(earlier -> !isEndOfWait || earlier.isPostponed)
+                        .anyMatch(earlier -> undoing.contains(earlier.request.operation()));
+        boolean needsRepeat = code == 0 ? isUndone : !place.overtaken.isEmpty() && !isEndOfWait;
+        place.overtaken.clear();
+        return needsRepeat;
+    }
+
+    /** Lets the later requests that were held back try again, once the reply at hand has been handled. */
+    private void resumeAfter(Place place) {
+        List<Place> heldBack = after(place).filter(later -> later.isHeldBack).toList();
+        loop.execute(() -> heldBack.stream()
+                .filter(later -> later.isHeldBack && before(later).noneMatch(later::waitsFor))
+                .forEach(later -> transmit.accept(later.request)));
+    }
+
+    private Stream<Place> before(Place place) {
+        return queuesOf(place).flatMap(queue -> queue.stream().takeWhile(other -> !other.equals(place)));
+    }
+
+    private Stream<Place> after(Place place) {
+        return queuesOf(place).flatMap(queue -> queue.stream().skip(queue.indexOf(place) + 1L));
+    }
+
+    private Stream<List<Place>> queuesOf(Place place) {
+        return place.locks.stream().map(lock -> queues.getOrDefault(lock, List.of()));
+    }
+}

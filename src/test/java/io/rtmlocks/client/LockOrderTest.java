@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The requests for one lock take effect in the order in which they were made, whichever of them the service refuses for the moment. */
+class LockOrderTest {
+    private static final Map<String, Object> LOCK = Map.of("channel", "c", "lockName", "l");
+    private static final List<Integer> TEMPORARY_REFUSALS = List.of(-10021, -14002, -14009);
+    private static final int RUNS = 500;
+
+    private final ScriptedNode node = new ScriptedNode();
+    private final LocksClient client = node.loggedIn();
+
+    @ParameterizedTest
+    @ValueSource(ints = {-10021, -14002, -14009})
+    void acquire_waitsForARefusedSetLock(int code) {
+        client.request("setLock", LOCK);
+        node.refuse(node.expect("setLock"), code);
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        node.loop.advance(1_000);
+
+        JsonObject retry = node.expect("setLock");
+        node.expectNothing();
+        node.reply(retry, Map.of());
+        node.expect("acquireLock");
+    }
+
+    @Test
+    void acquire_thatOvertookARemoval_isRepeated_andItsReleaseNamesTheNewId() {
+        client.request("removeLock", LOCK);
+        CompletableFuture<Grant> grant = client.acquireAsync("c", "l", AcquireOptions.CREATE);
+        node.refuse(node.expect("removeLock"), -10021);
+        node.grant(node.expect("acquireLock"), 7, 30);
+        node.loop.advance(1_000);
+        node.lockLost("REMOVED", 7);
+        node.reply(node.expect("removeLock"), Map.of());
+        JsonObject repeat = node.expect("acquireLock");
+        node.grant(repeat, 8, 30);
+
+        assertThat(grant.join().token()).isEqualTo(8);
+        grant.join().releaseAsync();
+        assertThat(node.expect("releaseLock").getLong("acquireId")).isEqualTo(repeat.getLong("id"));
+    }
+
+    @Test
+    void messageToTheOwner_followsTheRetryOfAWaitingAcquire_withoutWaitingForItsReply() {
+        client.acquireAsync("c", "l", AcquireOptions.EXISTING);
+        node.refuse(node.expect("acquireLock"), -10021);
+        client.request("askForLock", LOCK);
+        node.expectNothing();
+        node.loop.advance(1_000);
+
+        node.expect("acquireLock");
+        node.expect("askForLock");
+    }
+
+    @Test
+    void renewal_waitsForARefusedRenewal_butAReleaseDoesNot() {
+        Grant grant = node.acquire(client, 7, 300);
+        grant.renewAsync(AcquireOptions.EXISTING.note("first"));
+        node.refuse(node.expect("acquireLock"), -14009);
+        grant.renewAsync(AcquireOptions.EXISTING.note("second"));
+        node.expectNothing();
+
+        grant.releaseAsync();
+        node.expect("releaseLock");
+    }
+
+    /** One lock at a service that has no other client. */
+    private static final class Model {
+        private int ttl;
+        private boolean isOwned;
+
+        /** Applies a request, and returns its error code. A ttl of 0 means that the lock does not exist. */
+        int apply(String operation, int newTtl) {
+            boolean existed = ttl > 0;
+            switch (operation) {
+                case "setLock" -> ttl = newTtl;
+                case "acquireLock" -> {
+                    ttl = existed ? ttl : 10;
+                    isOwned = true;
+                }
+                default -> {
+                    ttl = 0;
+                    isOwned = false;
+                    return existed ? 0 : -14008;
+                }
+            }
+            return 0;
+        }
+    }
+
+    @Test
+    void randomRequests_withRandomRefusals_leaveWhatTheyLeaveInTheirOrder() {
+        for (int seed = 0; seed < RUNS; seed++) {
+            new RandomRun(seed).check();
+        }
+    }
+
+    private static final class RandomRun {
+        private final ScriptedNode node = new ScriptedNode();
+        private final LocksClient client = node.loggedIn();
+        private final Model service = new Model();
+        private final List<String> trace = new ArrayList<>();
+        private final SplittableRandom random;
+
+        /** Fewer than make the client try another node. */
+        private int refusalsLeft = 2;
+
+        RandomRun(int seed) {
+            random = new SplittableRandom(seed);
+            trace.add("seed " + seed);
+        }
+
+        void check() {
+            Model expected = new Model();
+            int acquireAt = random.nextInt(6);
+            for (int i = 0; i < 5; i++) {
+                String operation = i == acquireAt ? "acquireLock" : random.nextBoolean() ? "setLock" : "removeLock";
+                call(operation, 20 + i);
+                expected.apply(operation, 20 + i);
+                serveFor(random.nextBoolean() ? 0 : random.nextInt(500));
+            }
+            serveFor(4_000);
+            assertThat(service).as("%s", trace).usingRecursiveComparison().isEqualTo(expected);
+        }
+
+        private void call(String operation, int ttl) {
+            trace.add("call " + operation);
+            switch (operation) {
+                case "acquireLock" -> client.acquireAsync("c", "l", AcquireOptions.CREATE);
+                case "setLock" ->
+                    client.request(
+                            operation, Map.of("channel", "c", "lockName", "l", "ifExists", "update", "ttl", ttl));
+                default -> client.request(operation, LOCK);
+            }
+        }
+
+        private void serveFor(int millis) {
+            for (int passed = 0; passed < millis; passed += 50) {
+                for (JsonObject request = node.poll(); request != null; request = node.poll()) {
+                    trace.add(request.encode());
+                    answer(request);
+                }
+                node.loop.advance(50);
+            }
+        }
+
+        private void answer(JsonObject request) {
+            if (refusalsLeft > 0 && random.nextBoolean()) {
+                refusalsLeft--;
+                trace.add("refused");
+                node.refuse(request, TEMPORARY_REFUSALS.get(random.nextInt(TEMPORARY_REFUSALS.size())));
+                return;
+            }
+            int code = service.apply(request.getString("op"), request.getInteger("ttl", 0));
+            if (code == 0) {
+                node.grant(request, request.getLong("id"), 300);
+            } else {
+                node.refuse(request, code);
+            }
+        }
+    }
+}
