@@ -491,7 +491,10 @@ final class ExecCommand extends ConsoleCommand implements Callable<Integer> {
     private @Nullable SSLContext tlsFor(List<String> urls, NodeAccess access, ServiceLink link) {
         try {
             boolean needsTls = urls.stream().anyMatch(url -> url.matches("(?i)(https|wss):.*"));
-            return needsTls ? OutboundTls.context(access.tlsAuthority(), link::onUnknownAuthority) : null;
+            return needsTls
+                    ? OutboundTls.context(
+                            access.tlsAuthority(), reason -> link.onUnknownAuthority(reason, access.authorityAdvice()))
+                    : null;
         } catch (GeneralSecurityException | IOException e) {
             throw usageError(String.valueOf(e.getMessage()));
         }

@@ -22,9 +22,11 @@ final class ManagementClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final OutboundClient client;
+    private final String authorityAdvice;
 
     ManagementClient(HttpUrl url, NodeAccess access) {
         client = new OutboundClient(url, new OutboundSettings(access.tlsAuthority(), "", List.of()), TIMEOUT);
+        authorityAdvice = url.isTls() ? access.authorityAdvice() : "";
     }
 
     /** @param body of a POST; null for a GET */
@@ -36,7 +38,8 @@ final class ManagementClient {
             String advice = body != null && mayHaveBeenSent(e)
                     ? OUTCOME_UNKNOWN
                     : "Check that --url is the management port of a running node.";
-            throw new ConsoleCommand.FailedException("No answer from " + OutboundClient.messageOf(e) + ". " + advice);
+            throw new ConsoleCommand.FailedException(
+                    "No answer from " + OutboundClient.messageOf(e) + ". " + advice + authorityAdvice);
         }
     }
 

@@ -44,11 +44,12 @@ final class ServiceLink {
         }
     }
 
-    synchronized void onUnknownAuthority(UnknownAuthorityException reason) {
+    /** @param advice the end of the message */
+    synchronized void onUnknownAuthority(UnknownAuthorityException reason, String advice) {
         untrustedServers.add(reason.server());
         if (!wasConnected && untrustedServers.size() == servers) {
             distrust.complete(new SSLException("cannot connect to " + reason.server() + ": " + reason.getMessage()
-                    + ". Name its PEM file in RTM_OUTBOUND_TLS_AUTHORITY."));
+                    + ". Name its PEM file in RTM_OUTBOUND_TLS_AUTHORITY." + advice));
         }
     }
 

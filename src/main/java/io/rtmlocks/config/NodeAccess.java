@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
+import java.io.File;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,9 +35,21 @@ public final class NodeAccess {
         return url(scheme, ConfigKey.HTTP_HOST, ConfigKey.HTTP_PORT) + "rtm";
     }
 
-    /** A PEM file, or empty for none. */
+    /**
+     * A PEM file, or empty for none. A file that this user cannot read counts as none, because it may be meant only for the node's own
+     * requests. A command then trusts only Java's authorities.
+     */
     public String tlsAuthority() {
-        return settings.validText(ConfigKey.OUTBOUND_TLS_AUTHORITY);
+        String file = settings.validText(ConfigKey.OUTBOUND_TLS_AUTHORITY);
+        return new File(file).canRead() ? file : "";
+    }
+
+    /** A sentence, with a leading space, to add to the message for an untrusted server. Empty unless the authority was left out. */
+    public String authorityAdvice() {
+        String file = settings.validText(ConfigKey.OUTBOUND_TLS_AUTHORITY);
+        return file.equals(tlsAuthority())
+                ? ""
+                : " This user cannot read outbound.tlsAuthority, which is " + file + ".";
     }
 
     private String url(String scheme, ConfigKey host, ConfigKey port) {

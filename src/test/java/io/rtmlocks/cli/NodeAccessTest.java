@@ -66,6 +66,34 @@ class NodeAccessTest {
     }
 
     @Test
+    void authorityThatOnlyTheNodeCanRead_isLeftOut_andNamedIfTheServerIsNotTrusted() throws Exception {
+        TestCertificate certificate = new TestCertificate(directory, "localhost");
+        Path unreadable = directory.resolve("private/authority.pem");
+        Path file =
+                Files.writeString(directory.resolve("node.yaml"), "outbound:\n  tlsAuthority: " + unreadable + "\n");
+        try (RunningNode node = RunningNode.with(
+                "http.tlsCertificate",
+                certificate.certificate().toString(),
+                "http.tlsKey",
+                certificate.privateKey().toString())) {
+            String options = " -c " + file + " --url %s://localhost:" + node.port();
+            for (String command : List.of(
+                    "exec" + options.formatted("wss") + "/rtm" + LOCKED,
+                    "health" + options.formatted("https"),
+                    "nodes list" + options.formatted("https"))) {
+                err.getBuffer().setLength(0);
+
+                assertThat(run(Map.of(), command)).isNotZero();
+
+                assertThat(err.toString())
+                        .as("the command has got as far as the server's certificate")
+                        .contains("This user cannot read outbound.tlsAuthority, which is " + unreadable)
+                        .doesNotContain("cannot be used");
+            }
+        }
+    }
+
+    @Test
     void brokenFile_isAnError() throws IOException {
         Path file = Files.writeString(directory.resolve("node.yaml"), "management:\n  prot: 9181\n");
 
