@@ -55,7 +55,7 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
     /** The locks by name, in the order in which they were last obtained. */
     private final Map<String, Obtained> locks = new LinkedHashMap<>();
 
-    private record Obtained(RtmLock lock, long nanos) {}
+    private record Obtained(RegisteredLock lock, long nanos) {}
 
     /**
      * Creates a registry that names each lock after the string form of its key, see {@link LockNames#of}.
@@ -73,30 +73,46 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
     @Override
     public synchronized RtmLock obtain(Object lockKey) {
         String name = LockNames.of(lockKey.toString());
-        Obtained known = locks.remove(name);
+        return register(known(name).orElseGet(() -> newLock(name)));
+    }
+
+    private RegisteredLock newLock(String name) {
+        return HAS_DISTRIBUTED_LOCKS ? SpringLock.create(this, name) : new RegisteredLock(this, client, channel, name);
+    }
+
+    /** Makes this the lock that was obtained last. */
+    private RegisteredLock register(RegisteredLock lock) {
+        locks.remove(lock.name());
         for (Iterator<Obtained> oldest = locks.values().iterator(); locks.size() >= LOCKS_MAX && oldest.hasNext(); ) {
-            if (!oldest.next().lock.isInUse()) {
+            if (oldest.next().lock.mayBeForgotten()) {
                 oldest.remove();
             }
         }
-        RtmLock lock = known == null ? newLock(name) : known.lock;
-        locks.put(name, new Obtained(lock, System.nanoTime()));
+        locks.put(lock.name(), new Obtained(lock, System.nanoTime()));
         return lock;
     }
 
-    private RtmLock newLock(String name) {
-        return HAS_DISTRIBUTED_LOCKS ? SpringLock.create(client, channel, name) : new RtmLock(client, channel, name);
+    synchronized Optional<RegisteredLock> known(String name) {
+        return Optional.ofNullable(locks.get(name)).map(Obtained::lock);
+    }
+
+    /** Returns the known lock with the name of the given one, which becomes the known lock if there is none. */
+    synchronized RegisteredLock beginAcquisition(RegisteredLock lock) {
+        RegisteredLock known = known(lock.name()).orElseGet(() -> register(lock));
+        known.beginAcquisition();
+        return known;
     }
 
     /**
      * Forgets the unused locks that were last obtained at least {@code age} milliseconds ago. Calling this is optional, because the
-     * registry also forgets unused locks when it has too many.
+     * registry also forgets unused locks when it has too many. A forgotten lock that you still have keeps working.
      */
     @Override
     public synchronized void expireUnusedOlderThan(long age) {
         long nowNanos = System.nanoTime();
         locks.values()
-                .removeIf(each -> nowNanos - each.nanos >= TimeUnit.MILLISECONDS.toNanos(age) && !each.lock.isInUse());
+                .removeIf(each ->
+                        nowNanos - each.nanos >= TimeUnit.MILLISECONDS.toNanos(age) && each.lock.mayBeForgotten());
     }
 
     /** Returns the current thread's grant, with its fencing token, or empty if the thread does not hold the lock or has lost it. */
@@ -128,13 +144,13 @@ public final class RtmLockRegistry extends LockedExecution implements RenewableL
     }
 
     /** A separate class, so that Java loads it only if this version of Spring Integration has {@code DistributedLock}. */
-    private static final class SpringLock extends RtmLock implements DistributedLock {
-        private SpringLock(LocksClient client, String channel, String name) {
-            super(client, channel, name);
+    private static final class SpringLock extends RegisteredLock implements DistributedLock {
+        private SpringLock(RtmLockRegistry registry, String name) {
+            super(registry, registry.client, registry.channel, name);
         }
 
-        static RtmLock create(LocksClient client, String channel, String name) {
-            return new SpringLock(client, channel, name);
+        static RegisteredLock create(RtmLockRegistry registry, String name) {
+            return new SpringLock(registry, name);
         }
     }
 }

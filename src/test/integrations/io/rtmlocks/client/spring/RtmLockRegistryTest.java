@@ -10,14 +10,18 @@ import io.rtmlocks.client.LocksException;
 import io.rtmlocks.client.concurrent.RtmLock;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.integration.support.locks.DistributedLock;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
@@ -185,5 +189,37 @@ class RtmLockRegistryTest {
         lock.unlock();
         lock.lock(Duration.ofSeconds(60));
         assertThat(registry.grant("l").orElseThrow().ttl()).hasSeconds(60);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true"})
+    void lockThatTheRegistryHasForgotten_isStillTheLockOfItsKey(boolean isExpired, boolean isObtainedAgain) {
+        RtmLock kept = registry.obtain("stock");
+        if (isExpired) {
+            registry.expireUnusedOlderThan(0);
+        } else {
+            IntStream.range(0, 10_000).forEach(order -> registry.obtain("order-" + order));
+        }
+        if (isObtainedAgain) {
+            assertThat(registry.obtain("stock")).isNotSameAs(kept);
+        }
+
+        kept.lock();
+        registry.expireUnusedOlderThan(0);
+
+        assertThat(registry.grant("stock")).isPresent().isEqualTo(kept.grant());
+        registry.renewLock("stock");
+        assertThat(registry.obtain("stock").tryLock()).isTrue();
+        kept.unlock();
+        registry.obtain("stock").unlock();
+        assertThat(otherRegistry.obtain("stock").tryLock()).isTrue();
+    }
+
+    @Test
+    void registeredLock_passesOnEveryCallThatHasState() {
+        assertThat(RegisteredLock.class.getMethods())
+                .filteredOn(method -> method.getDeclaringClass() == RtmLock.class)
+                .extracting(Method::getName)
+                .containsExactlyInAnyOrder("newCondition", "toString");
     }
 }
