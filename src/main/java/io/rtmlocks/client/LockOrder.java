@@ -66,7 +66,8 @@ final class LockOrder {
             return earlier.isPostponed
                     && switch (request.purpose()) {
                         case WORK -> true;
-                        case KEEPS_LOCK -> earlier.request.purpose() == Purpose.KEEPS_LOCK && !earlier.request.isInFlight();
+                        case KEEPS_LOCK ->
+                            earlier.request.purpose() == Purpose.KEEPS_LOCK && !earlier.request.isInFlight();
                         case FREES_LOCK -> false;
                     };
         }
