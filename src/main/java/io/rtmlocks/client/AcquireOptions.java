@@ -6,6 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AcquireOptions {
     /** Acquires an existing lock in exclusive mode, with no timeout. */
-    public static final AcquireOptions EXISTING = new AcquireOptions(Map.of(), null, Listeners.NONE, null);
+    public static final AcquireOptions EXISTING = new AcquireOptions(Map.of(), null, Listeners.NONE, Work.NONE);
 
     /** Like {@link #EXISTING}, but creates the lock if necessary. Such a lock is removed a few minutes after its last use. */
     public static final AcquireOptions CREATE = EXISTING.with("create", true);
@@ -33,24 +35,28 @@ public final class AcquireOptions {
     private final Map<String, Object> fields;
     private final @Nullable Duration timeout;
     private final Listeners listeners;
-    private final @Nullable Thread worker;
+    private final Work work;
+
+    /** The work under a lock, which a closing client waits for: a thread, a future, both or neither. */
+    record Work(@Nullable Thread thread, CompletableFuture<Void> end) {
+        private static final Work NONE = new Work(null, CompletableFuture.completedFuture(null));
+    }
 
     /** The listeners of one call. */
     record Listeners(Consumer<QueuePlace> onWaiting, Consumer<LockWanted> onWanted, Consumer<LockEnding> onEnding) {
         private static final Listeners NONE = new Listeners(place -> {}, wanted -> {}, ending -> {});
 
-        void onOwnerEvent(Grant grant, Frame event) {
+        void onOwnerEvent(Grant grant, Frame event, long delayMillis) {
             if (event.text("type").equals("LOCK_WANTED")) {
                 onWanted.accept(LockWanted.of(grant, event));
             } else {
-                onEnding.accept(LockEnding.of(grant, event));
+                onEnding.accept(LockEnding.of(grant, event, delayMillis));
             }
         }
     }
 
-    private AcquireOptions(
-            Map<String, Object> fields, @Nullable Duration timeout, Listeners listeners, @Nullable Thread worker) {
-        this.worker = worker;
+    private AcquireOptions(Map<String, Object> fields, @Nullable Duration timeout, Listeners listeners, Work work) {
+        this.work = work;
         this.fields = fields;
         this.timeout = timeout;
         this.listeners = listeners;
@@ -63,16 +69,16 @@ public final class AcquireOptions {
     private AcquireOptions with(String name, @Nullable Object value) {
         Map<String, Object> copy = new LinkedHashMap<>(fields);
         copy.compute(name, (key, former) -> value);
-        return new AcquireOptions(copy, timeout, listeners, worker);
+        return new AcquireOptions(copy, timeout, listeners, work);
     }
 
     private AcquireOptions with(Listeners next) {
-        return new AcquireOptions(fields, timeout, next, worker);
+        return new AcquireOptions(fields, timeout, next, work);
     }
 
     /** Sets the maximum time to wait for the lock. A lock that is free is granted even if the reply takes a little longer. */
     public AcquireOptions timeout(@Nullable Duration limit) {
-        return new AcquireOptions(fields, limit == null ? null : Scheduler.clamp(limit), listeners, worker);
+        return new AcquireOptions(fields, limit == null ? null : Scheduler.clamp(limit), listeners, work);
     }
 
     /**
@@ -80,7 +86,21 @@ public final class AcquireOptions {
      * as lost, but nobody else gets the lock until the grant is closed or this thread has ended.
      */
     public AcquireOptions usedBy(@Nullable Thread thread) {
-        return new AcquireOptions(fields, timeout, listeners, thread);
+        return new AcquireOptions(fields, timeout, listeners, new Work(thread, work.end()));
+    }
+
+    /**
+     * Like {@link #usedBy}, for work that is not bound to one thread. If any thread closes the client, nobody else gets the lock until the
+     * grant is closed or this stage has completed.
+     */
+    public AcquireOptions usedUntil(@Nullable CompletionStage<?> endOfWork) {
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        if (endOfWork == null) {
+            end.complete(null);
+        } else {
+            var unused = endOfWork.whenComplete((value, failure) -> end.complete(null));
+        }
+        return new AcquireOptions(fields, timeout, listeners, new Work(work.thread(), end));
     }
 
     /**
@@ -163,6 +183,9 @@ public final class AcquireOptions {
     /**
      * Sets a listener that is warned when this client is about to lose the lock, because the maximum hold time is running out or somebody
      * is {@linkplain #takeOver taking it over}.
+     *
+     * <p>The listeners of a client run one at a time, so a slow one uses up the notice of the client's other locks. Do slow work, such as
+     * saving, on another thread.
      */
     public AcquireOptions onEnding(@Nullable Consumer<LockEnding> listener) {
         return with(new Listeners(listeners.onWaiting, listeners.onWanted, orNone(listener)));
@@ -255,9 +278,8 @@ public final class AcquireOptions {
         return timeout;
     }
 
-    @Nullable
-    Thread worker() {
-        return worker;
+    Work work() {
+        return work;
     }
 
     Listeners listeners() {

@@ -283,7 +283,11 @@ public final class Grant implements AutoCloseable {
         String type = event.text("type");
         // LOCK_KEPT is also sent when the maximum hold time changes. Pass it on only if it cancels an earlier warning.
         if (isEnding || !type.equals("LOCK_KEPT")) {
-            locks.scheduler().callListener(() -> options.listeners().onOwnerEvent(this, event));
+            EventLoop loop = locks.scheduler().loop();
+            long arrivalMillis = loop.nowMillis();
+            locks.scheduler()
+                    .callListener(
+                            () -> options.listeners().onOwnerEvent(this, event, loop.nowMillis() - arrivalMillis));
         }
         isEnding = type.equals("LOCK_WANTED") ? isEnding : type.equals("LOCK_ENDING");
         return true;

@@ -144,8 +144,12 @@ final class LockTurns {
      * release to that thread.
      */
     boolean isInUse() {
-        Thread worker = state == State.HELD && grant != null ? grant.options().worker() : null;
-        return worker != null && worker.isAlive() && !locks.isClosedBy(worker);
+        if (state != State.HELD || grant == null) {
+            return false;
+        }
+        AcquireOptions.Work work = grant.options().work();
+        Thread worker = work.thread();
+        return !work.end().isDone() || (worker != null && worker.isAlive() && !locks.isClosedBy(worker));
     }
 
     /** Whether the client has the lock or a call waits for it, so that the client needs a connection soon. */

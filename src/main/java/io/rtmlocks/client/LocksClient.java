@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * {@code RtmLock} is.
  *
  * <p>Listeners, token suppliers and dependent stages run with the class loader of the thread that created the client. They may block
- * without delaying {@link Grant#onLost}. With Vert.x, convert a future with {@code Future.fromCompletionStage}.
+ * without delaying {@link Grant#onLost}. All other listeners of a client run one at a time, in the order of their events, so one that
+ * blocks delays the rest. With Vert.x, convert a future with {@code Future.fromCompletionStage}.
  *
  * <h2>Invalid arguments</h2>
  *
@@ -349,7 +350,8 @@ public final class LocksClient implements AutoCloseable {
      * fail, and the client's threads end.
      *
      * <p>A lock that {@linkplain AcquireOptions#usedBy another thread is using} is released only when that thread is done with it, and the
-     * session lasts until then. That includes the lock of a {@code LeaderElection}, an {@code RtmLock} or a ShedLock task. This method
+     * session lasts until then. That includes the lock of a {@code LeaderElection} or an {@code RtmLock}. The same holds for
+     * {@linkplain AcquireOptions#usedUntil work on any thread}, such as a ShedLock task that has not been unlocked. This method
      * waits for at most 10 seconds, after which the client finishes in the background. To wait without a limit, call
      * {@code closeAsync().join()}.
      *

@@ -242,7 +242,7 @@ final class SessionLocks {
      * for example if a take-over was withdrawn at the last moment. The application was told that the service took the lock, and so may
      * never close the grant.
      *
-     * <p>While the client is closing, also releases the locks of threads that have died.
+     * <p>While the client is closing, also releases the locks whose work has ended.
      */
     private void releaseExpired() {
         for (LockTurns lock : List.copyOf(locks.values())) {

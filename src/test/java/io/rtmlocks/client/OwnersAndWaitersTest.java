@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** An owner learns who waits, and no lock is lost or kept by mistake when it is handed over. */
@@ -150,6 +151,29 @@ class OwnersAndWaitersTest {
         assertThat(events.get(1)).isEqualTo(new LockEnding(grant.join(), Optional.empty(), Optional.empty()));
         node.say(event("LOCK_KEPT").put("fencingToken", 6));
         assertThat(events).hasSize(2);
+    }
+
+    @Test
+    void warningsBehindASlowListener_haveTheTimeThatIsLeftThen() {
+        List<Duration> left = new ArrayList<>();
+        Consumer<LockEnding> slowSave = ending -> {
+            left.add(ending.left().orElseThrow());
+            node.loop.suspend(3_000);
+        };
+        List<String> names = List.of("7", "8", "9");
+        for (String name : names) {
+            client.acquireAsync("c", name, AcquireOptions.EXISTING.onEnding(slowSave));
+            node.grant(node.expect("acquireLock"), 7, 30);
+        }
+
+        node.sayAtOnce(names.stream()
+                .map(name -> event("LOCK_ENDING")
+                        .put("lockName", name)
+                        .put("fencingToken", 7)
+                        .put("endsInMs", 5_000))
+                .toList());
+
+        assertThat(left).containsExactly(Duration.ofSeconds(5), Duration.ofSeconds(2), Duration.ZERO);
     }
 
     @Test

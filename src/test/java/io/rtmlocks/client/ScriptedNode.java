@@ -139,7 +139,12 @@ final class ScriptedNode implements Transport {
     }
 
     void say(JsonObject frame) {
-        last().listener.onText(frame.encode());
+        sayAtOnce(List.of(frame));
+    }
+
+    /** All frames arrive before the client handles the first. */
+    void sayAtOnce(List<JsonObject> frames) {
+        frames.forEach(frame -> last().listener.onText(frame.encode()));
         loop.run();
     }
 

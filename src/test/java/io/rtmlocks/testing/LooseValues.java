@@ -69,7 +69,13 @@ final class LooseValues {
         options = sometimes(options, oneIn(2) ? AcquireOptions::keep : AcquireOptions::minHold, this::seconds);
         options = sometimes(options, AcquireOptions::note, this::note);
         options = sometimes(options, AcquireOptions::timeout, this::timeout);
-        return isLoose ? options.onWaiting(null).onWanted(null).onEnding(null).usedBy(null) : options;
+        return isLoose
+                ? options.onWaiting(null)
+                        .onWanted(null)
+                        .onEnding(null)
+                        .usedBy(null)
+                        .usedUntil(null)
+                : options;
     }
 
     private <T> AcquireOptions sometimes(

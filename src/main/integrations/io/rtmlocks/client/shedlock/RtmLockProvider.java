@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -25,9 +26,12 @@ import net.javacrumbs.shedlock.support.LockException;
  * Lets ShedLock run a scheduled task in only one process at a time.
  *
  * <p>A process that hangs, dies or loses its network keeps the lock for {@code lockAtMostFor}, but no longer than the service's maximum
- * ttl. A warning is logged if that maximum is the shorter of the two. After a task has finished, the service keeps its lock until
- * {@code lockAtLeastFor} has passed, even if the client is closed. A task that is running when the client is closed keeps its lock until
- * it has finished.
+ * ttl. A warning is logged if that maximum is the shorter of the two. A task that is running when the client is closed keeps its lock until
+ * it has finished, on whichever thread it runs.
+ *
+ * <p>After a task has finished, its lock stays taken until {@code lockAtLeastFor} has passed. If the client is closed in that time, the
+ * service keeps the lock, but for at most one day, or for its {@code lock.keepMaxSeconds} if that is shorter. A warning is logged if
+ * {@code lockAtLeastFor} is longer than that. If the process dies while the service cannot cover the rest, the lock ends after its ttl.
  *
  * <p>A task keeps running if its lock is revoked, so a long task should check {@link #grant}. Locks can be extended, also by
  * {@code KeepAliveLockProvider}. A task's name that is not a valid lock name is hashed.
@@ -39,9 +43,16 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private static final System.Logger LOG = System.getLogger(RtmLockProvider.class.getName());
 
     /**
-     * The longest minimum hold time that the service accepts. For a longer {@code lockAtLeastFor}, this process delays the release itself.
+     * The longest minimum hold time that the service accepts. For a longer {@code lockAtLeastFor}, this process delays the release itself,
+     * and keeps renewing the minimum hold time.
      */
     private static final Duration MIN_HOLD_MAX = Duration.ofDays(1);
+
+    /** A minimum hold time that is too short is renewed this many times in its length, but at most once a second. */
+    private static final int RENEWALS_PER_HOLD = 10;
+
+    /** A closing client waits for the rest of {@code lockAtLeastFor} if it is this short, because the service counts whole seconds. */
+    private static final Duration AWAITED_REST_MAX = Duration.ofSeconds(5);
 
     /** The tasks that run in a thread, the innermost one last. */
     private static final ThreadLocal<Deque<Task>> TASKS = new ThreadLocal<>();
@@ -50,14 +61,12 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private final String channel;
 
     /**
-     * Runs the timers that release locks. Its thread ends when no lock is held, unlike the timer thread of {@link CompletableFuture}, which
+     * Runs the timers that renew and release locks. Its thread ends when no lock is held, unlike the timer thread of {@link CompletableFuture}, which
      * would keep the application's class loader alive forever.
      */
-    private final ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "rtm-locks-shedlock");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor timers;
+
+    private final AtomicBoolean hasWarnedOfShortHold = new AtomicBoolean();
 
     /** The service's maximum ttl. It is unknown, and treated as unlimited, until the service has capped the ttl of a task. */
     private volatile Duration longestTtl = Duration.ofSeconds(Long.MAX_VALUE);
@@ -68,8 +77,17 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
      * @param channel the channel that contains the locks
      */
     public RtmLockProvider(LocksClient client, String channel) {
+        this(client, channel, new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, "rtm-locks-shedlock");
+            thread.setDaemon(true);
+            return thread;
+        }));
+    }
+
+    RtmLockProvider(LocksClient client, String channel, ScheduledThreadPoolExecutor timers) {
         this.client = client;
         this.channel = channel;
+        this.timers = timers;
         timers.setRemoveOnCancelPolicy(true);
         timers.setKeepAliveTime(1, TimeUnit.SECONDS);
         timers.allowCoreThreadTimeOut(true);
@@ -89,7 +107,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String name = LockNames.of(configuration.getName());
-        AcquireOptions terms = terms(configuration).usedBy(Thread.currentThread());
+        CompletableFuture<Void> endOfWork = new CompletableFuture<>();
+        AcquireOptions terms = terms(configuration).usedUntil(endOfWork);
         Optional<Grant> acquired = Optional.empty();
         try {
             acquired = client.tryAcquireUninterruptibly(channel, name, terms);
@@ -98,7 +117,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
                 acquired.get().close();
                 return Optional.empty();
             }
-            return acquired.map(grant -> new HeldLock(configuration, new Task(grant)));
+            return acquired.map(grant -> new HeldLock(configuration, new Task(grant, endOfWork)));
         } catch (LocksException e) {
             acquired.ifPresent(Grant::close);
             throw new LockException("cannot lock " + configuration.getName() + ": " + e.getMessage(), e);
@@ -110,9 +129,13 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         Duration atMost = Duration.ofSeconds(configuration.getLockAtMostFor().toSeconds() + 1);
         Duration ttl = atMost.compareTo(longestTtl) < 0 ? atMost : longestTtl;
         AcquireOptions terms = AcquireOptions.CREATE.maxHold(atMost).ttl(ttl);
-        Duration atLeast = Duration.ofSeconds(configuration.getLockAtLeastFor().toSeconds());
-        boolean isKeptByService = !atLeast.isZero() && atLeast.compareTo(MIN_HOLD_MAX) <= 0;
-        return isKeptByService ? terms.minHold(atLeast) : terms;
+        return withMinHold(terms, configuration.getLockAtLeastFor());
+    }
+
+    /** Asks the service for as much of this time as it accepts. */
+    private static AcquireOptions withMinHold(AcquireOptions terms, Duration time) {
+        long seconds = Math.min(time.toSeconds(), MIN_HOLD_MAX.toSeconds());
+        return seconds > 0 ? terms.minHold(Duration.ofSeconds(seconds)) : terms;
     }
 
     /** Raises the ttl to {@code lockAtMostFor} if the lock already existed with a shorter one, and warns if the service caps it. */
@@ -138,8 +161,12 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         private final Grant grant;
         private final Deque<Task> tasksOfThread;
 
-        Task(Grant grant) {
+        /** Until this completes, closing the client does not release the lock. */
+        private final CompletableFuture<Void> endOfWork;
+
+        Task(Grant grant, CompletableFuture<Void> endOfWork) {
             this.grant = grant;
+            this.endOfWork = endOfWork;
             if (TASKS.get() == null) {
                 TASKS.set(new ConcurrentLinkedDeque<>());
             }
@@ -170,12 +197,66 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
          */
         private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
+        private volatile Future<?> renewal = CompletableFuture.completedFuture(null);
+        private volatile boolean isUnlocked;
+
         HeldLock(LockConfiguration configuration, Task task) {
             super(configuration);
             this.task = task;
-            var unused = end.thenCompose(
-                    releases -> releases ? task.grant.releaseAsync() : CompletableFuture.completedFuture(null));
+            var unused = end.thenCompose(releases -> {
+                renewal.cancel(false);
+                return releases ? task.grant.releaseAsync() : CompletableFuture.completedFuture(null);
+            });
             endAfter(configuration.getLockAtMostFor());
+            if (isHoldTooShort()) {
+                warnOfShortHold();
+                scheduleRenewal();
+            }
+        }
+
+        private Duration restOfMinimum() {
+            return Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
+        }
+
+        /** Whether the service would free the lock before {@code lockAtLeastFor} has passed, apart from rounding. */
+        private boolean isHoldTooShort() {
+            return restOfMinimum().minus(task.grant.keptFor()).toSeconds() > 1;
+        }
+
+        private void warnOfShortHold() {
+            if (!hasWarnedOfShortHold.getAndSet(true)) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "The task {0} may run again too early if this process stops: lockAtLeastFor is {1}, but the service"
+                                + " keeps the lock of a closed client for only {2} (lock.keepMaxSeconds, at most one day)",
+                        lockConfiguration.getName(),
+                        lockConfiguration.getLockAtLeastFor(),
+                        Duration.ofSeconds(task.grant.keptFor().plusMillis(999).toSeconds()));
+            }
+        }
+
+        private void scheduleRenewal() {
+            long delayMillis =
+                    Math.max(TimeUnit.SECONDS.toMillis(1), task.grant.keptFor().toMillis() / RENEWALS_PER_HOLD);
+            renewal = timers.schedule(this::renewWhileTooShort, delayMillis, TimeUnit.MILLISECONDS);
+            if (end.isDone()) {
+                renewal.cancel(false);
+            }
+        }
+
+        private void renewWhileTooShort() {
+            if (!end.isDone() && isHoldTooShort() && !task.grant.validFor().isZero()) {
+                var unused = renewHold().whenComplete((isRenewed, failure) -> scheduleRenewal());
+            }
+        }
+
+        /** Restarts the minimum hold time. The maximum hold time frees the lock if this process hangs or dies. */
+        private CompletableFuture<Boolean> renewHold() {
+            Duration rest = restOfMinimum();
+            Duration needed =
+                    isUnlocked ? rest : Duration.between(ClockProvider.now(), lockConfiguration.getLockAtMostUntil());
+            Duration maxHold = Duration.ofSeconds(Math.max(0, needed.toSeconds()) + 1);
+            return task.grant.renewAsync(withMinHold(AcquireOptions.EXISTING.maxHold(maxHold), rest));
         }
 
         private void endAfter(Duration delay) {
@@ -186,17 +267,19 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         @Override
         protected void doUnlock() {
             task.end();
-            Duration left = Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
+            isUnlocked = true;
+            Duration left = restOfMinimum();
             // Compare whole milliseconds, because ShedLock's clock is truncated to them while a task's start time may
             // not be.
             if (left.toMillis() <= task.grant.keptFor().toMillis()) {
                 task.grant.close();
                 end.complete(true);
             } else {
-                // Hold the lock for the remaining time. The maximum hold time frees it if this process dies before
-                // then.
-                var unused = task.grant.renewAsync(AcquireOptions.EXISTING.maxHold(left.plusSeconds(1)));
+                var unused = renewHold();
                 endAfter(left);
+                if (left.compareTo(AWAITED_REST_MAX) > 0) {
+                    task.endOfWork.complete(null);
+                }
             }
         }
 

@@ -12,9 +12,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Logger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -38,6 +46,7 @@ class ScheduledTaskTest {
     @AfterEach
     void close() {
         node.close();
+        ClockProvider.setClock(Clock.systemUTC());
     }
 
     private static LockConfiguration task(String name, Duration atMostFor) {
@@ -149,5 +158,99 @@ class ScheduledTaskTest {
         lock.unlock();
         assertThat(secondProvider.lock(task)).isPresent();
         timer.shutdownNow();
+    }
+
+    /** Lets the time pass for the service and for ShedLock. */
+    private void advance(Duration time) {
+        ClockProvider.setClock(Clock.fixed(ClockProvider.now().plus(time), ZoneOffset.UTC));
+        node.advance(time);
+    }
+
+    private static LockConfiguration weekly() {
+        return new LockConfiguration(ClockProvider.now(), "t", Duration.ofDays(6), Duration.ofDays(6));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void lockAtLeastForAboveADay_lastsADayAfterTheClientIsClosed(boolean isClosedByAnotherThread) {
+        firstProvider.lock(weekly()).orElseThrow().unlock();
+
+        CompletableFuture<Void> closed = isClosedByAnotherThread
+                ? CompletableFuture.supplyAsync(first::closeAsync).join()
+                : first.closeAsync();
+        node.advance(Duration.ofHours(23));
+
+        assertThat(closed).isDone();
+        assertThat(secondProvider.lock(weekly())).isEmpty();
+        node.advance(Duration.ofHours(2));
+        assertThat(secondProvider.lock(weekly())).isPresent();
+    }
+
+    @Test
+    void lockAtLeastForAboveADay_isRenewedWhileTheClientIsOpen() {
+        Deque<Runnable> renewals = new ArrayDeque<>();
+        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                if (unit.toHours(delay) < 3) {
+                    renewals.add(task);
+                }
+                return super.schedule(() -> {}, 0, unit);
+            }
+        };
+        new RtmLockProvider(first, "tasks", timers).lock(weekly()).orElseThrow().unlock();
+
+        for (int renewal = 0; renewal < 2; renewal++) {
+            advance(Duration.ofHours(3));
+            renewals.remove().run();
+            node.advance(Duration.ZERO);
+        }
+        first.close();
+        advance(Duration.ofHours(23));
+
+        assertThat(secondProvider.lock(weekly())).isEmpty();
+    }
+
+    @Test
+    void lockAtLeastForAboveADay_isReportedOnce() {
+        List<String> warnings = new ArrayList<>();
+        Logger logger = Logger.getLogger(RtmLockProvider.class.getName());
+        logger.setFilter(line -> !line.getMessage().contains("lockAtLeastFor") || !warnings.add(line.getMessage()));
+        try {
+            for (int hours : List.of(24, 25, 26)) {
+                Duration time = Duration.ofHours(hours);
+                firstProvider
+                        .lock(new LockConfiguration(ClockProvider.now(), "t" + hours, time, time))
+                        .orElseThrow()
+                        .unlock();
+                assertThat(warnings).hasSize(hours > 24 ? 1 : 0);
+            }
+        } finally {
+            logger.setFilter(null);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void taskThatRunsOnAnotherThread_keepsItsLockAtClose(boolean hasLockingThreadEnded) throws InterruptedException {
+        LockConfiguration task = task("t", Duration.ofMinutes(2));
+        CompletableFuture<SimpleLock> lock = new CompletableFuture<>();
+        Runnable locking = () -> lock.complete(firstProvider.lock(task).orElseThrow());
+        if (hasLockingThreadEnded) {
+            Thread thread = new Thread(locking);
+            thread.start();
+            thread.join();
+        } else {
+            locking.run();
+        }
+
+        CompletableFuture<Void> closed = first.closeAsync();
+        node.advance(Duration.ofSeconds(30));
+        assertThat(secondProvider.lock(task)).isEmpty();
+
+        lock.join().unlock();
+        node.advance(Duration.ZERO);
+        assertThat(closed).isDone();
+        assertThat(secondProvider.lock(task)).isPresent();
     }
 }
