@@ -149,8 +149,8 @@ for (const errorCode of [0, -14006])
   test(`listThatCrossesARepeatedRelease_answered${-errorCode}_isGivenBack`, loggedIn(async ({ world, time, rtm, service }) => {
     rtm.lock.releaseLock(LOCK).catch(() => {});
     const release = service.expect("releaseLock");
-    await service.refuse(release, -14009);
     const acquired = rtm.lock.acquireLock({ channel: "c", lockNames: ["first", "l"], retry: true });
+    await service.refuse(release, -14009);
     const outcome = assert.rejects(acquired, { detail: { cause: "LOST" } });
     await time.advance(1000);
     await service.hangUp(1001);
@@ -158,7 +158,7 @@ for (const errorCode of [0, -14006])
     await world.last.comeBack();
     await world.last.refuse(world.last.expect("releaseLock", { acquireId: release.id }), errorCode);
     const locks = [{ lockName: "first", fencingToken: 6, ttl: 30 }, { lockName: "l", fencingToken: 7, ttl: 30 }];
-    await world.last.reply(world.last.expect("acquireLock"), { channel: "c", channelType: "MESSAGE", waitedMs: 0, locks });
+    await world.last.reply(world.last.expect("acquireLock"), { channel: "c", channelType: "MESSAGE", waitedMs: 500, locks });
     await outcome;
     await turn();
     assert.deepEqual(world.last.received.map(({ op, fencingToken }) => `${op} ${fencingToken}`).sort(), ["releaseLock 6", "releaseLock 7"]);

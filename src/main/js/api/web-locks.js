@@ -74,7 +74,8 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
   /** @param {ClaimOptions} lock @param {Work} work @param {AbortController} stealing */
   const removeAndRun = async (lock, work, stealing) => {
     for (;;) {
-      const removal = start("removeLock", lock);
+      // A grant that overtakes the removal makes it needless, and a refusal that overtakes it starts the next round.
+      const removal = start("removeLock", lock, { mayBeOvertaken: true });
       removal.promise.catch((error) => codeOf(error) !== NO_SUCH_LOCK && abort(stealing, error));
       const runStolen = (/** @type {Grant} */ grant) => {
         requests.abandon(removal, "granted");

@@ -36,6 +36,9 @@ export function createReleases({ requests, grants, start, onReleased }) {
       .flatMap((op) => requests.matching(op, lock))
       .filter(({ fields }) => (fields.fencingToken ?? Infinity) >= lock.fencingToken);
 
+  /** Whether an acquire may have been executed some time ago, so that its retry gets the cached reply. @param {Request} acquire */
+  const mayGetOldReply = (acquire) => acquire.sends > (requests.isPostponed(acquire) ? 0 : 1);
+
   /** Records that a release has ended, so that a retry of an earlier acquire would undo it. @param {Ref} lock @param {Request} release */
   const markEarlier = (lock, release) => {
     for (const acquire of requests.matching("acquireLock", lock).filter(({ serial }) => serial < release.serial)) {
@@ -47,8 +50,7 @@ export function createReleases({ requests, grants, start, onReleased }) {
   /** @param {LockRef & Ref} lock @param {Request} release @param {string} [to] */
   const onEnded = (lock, release, to) => {
     const { acquireId = release.id } = release.fields;
-    const mayHaveComeFirst = (/** @type {Request} */ acquire) => acquire.id <= acquireId || acquire.sends > 1 || acquire.backoff;
-    markCrossing(lock, release, (acquire) => acquire.sends && mayHaveComeFirst(acquire));
+    markCrossing(lock, release, (acquire) => mayGetOldReply(acquire) || (acquire.sends && acquire.id <= acquireId));
     markEarlier(lock, release);
     onReleased(lock);
     grants.lose({ ...lock, fencingToken: lock.fencingToken ?? Infinity }, { cause: "RELEASED", to });
@@ -73,8 +75,8 @@ export function createReleases({ requests, grants, start, onReleased }) {
       const onRefusal = (/** @type {Request} */ request) => {
         if (to) return;
         // If the release was retried, an earlier attempt may have succeeded although the last one was refused. It may then have ended the
-        // grant of an acquire whose reply was lost, so mark the acquires that were sent more than once.
-        if (request.postponements) markCrossing(lock, request, ({ sends }) => sends > 1);
+        // grant of an acquire whose reply was lost, so mark the acquires that are being retried.
+        if (request.postponements) markCrossing(lock, request, mayGetOldReply);
         if (!lock.fencingToken) markEarlier(lock, request);
       };
       if (endsAtOnce) grants.lose({ ...lock, fencingToken: heldToken ?? 0 }, { cause: "RELEASED" });

@@ -93,7 +93,7 @@ export function createLockOrder(transmit) {
 
     /** @param {Request} request */
     add(request) {
-      if (!(request.op in UNDONE_BY)) return;
+      if (request.mayBeOvertaken || !(request.op in UNDONE_BY)) return;
       const keys = [...new Set(keysOf(request.fields))];
       places.set(request, { keys, isPostponed: false, isHeldBack: false, overtaken: new Set() });
       for (const key of keys) queues.set(key, [...(queues.get(key) ?? []), request]);

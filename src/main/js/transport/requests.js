@@ -62,6 +62,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {boolean} mustArrive
  * @property {boolean} [isPatient] it is retried after every error that is not final
  * @property {number} postponements how often it was answered and then had to be sent again
+ * @property {boolean} [mayBeOvertaken] its caller orders it among the other requests for its lock, instead of lock-order.js
  * @property {boolean} [wasForbidden]
  * @property {{ key: string, token: number, isGuarded: boolean }[]} [crossed] for an acquire: the releases that may have ended its grant,
  *   each with the lock and the highest fencing token that it affects, and whether its `acquireId` guards this acquire
