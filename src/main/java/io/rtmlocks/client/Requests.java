@@ -297,7 +297,7 @@ final class Requests {
         }
     }
 
-    /** Sends a request again that has overtaken an earlier one for its lock. It needs a new id, because the service has cached this reply. */
+    /** Repeats a request that has overtaken an earlier one for its lock. It needs a new id, because the service has cached this reply. */
     private void repeatInTurn(Request request, Frame reply) {
         boolean hasSucceeded = reply.number("errorCode") == 0;
         boolean isGrant = hasSucceeded && request.operation.equals("acquireLock");

@@ -61,8 +61,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     private final String channel;
 
     /**
-     * Runs the timers that renew and release locks. Its thread ends when no lock is held, unlike the timer thread of {@link CompletableFuture}, which
-     * would keep the application's class loader alive forever.
+     * Runs the timers that renew and release locks. Its thread ends when no lock is held, unlike the timer thread of
+     * {@link CompletableFuture}, which would keep the application's class loader alive forever.
      */
     private final ScheduledThreadPoolExecutor timers;
 

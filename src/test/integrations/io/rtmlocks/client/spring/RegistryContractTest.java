@@ -152,7 +152,7 @@ class RegistryContractTest {
         @BeforeAll
         void start() throws Exception {
             startOurs(spring6());
-            assertThat(lockOf(0, "l").getClass().getSimpleName()).isEqualTo("RtmLock");
+            assertThat(lockOf(0, "l").getClass().getSimpleName()).isEqualTo("RegisteredLock");
         }
     }
 
