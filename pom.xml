@@ -6,7 +6,7 @@
 
   <groupId>io.rtmlocks</groupId>
   <artifactId>rtm-locks</artifactId>
-  <version>1.3.0</version>
+  <version>1.4.0</version>
   <name>rtm-locks</name>
   <description>A distributed lock service for browser applications.</description>
   <licenses>

@@ -5,7 +5,7 @@
 set -eu
 cd "$(dirname "$0")/../.."
 
-commit=dad90913
+commit=60c69e81
 [ "${1:-}" != --commit ] || exec echo "$commit"
 
 commit=${1:-$commit}
