@@ -17,6 +17,7 @@ import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.raft.RaftSettings;
 import io.rtmlocks.shard.raft.ReplicaStorage;
+import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.shard.webhook.WebhookEndpoint;
 import io.rtmlocks.shard.webhook.Webhooks;
 import io.rtmlocks.sim.invariant.InvariantViolation;
@@ -31,6 +32,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -189,6 +191,11 @@ public class SimulatedNode {
 
     protected final ReplicaStorage storageOf(int shard) {
         return Objects.requireNonNull(data).replicas().get(shard);
+    }
+
+    /** The copies of its disk that this run of the node has set aside. */
+    public final List<SimulatedDisk> setAside() {
+        return data == null ? List.of() : data.backups();
     }
 
     protected final Vertx vertx() {

@@ -54,6 +54,10 @@ final class SimulatedStorage implements MemberStorage, ReplicaRecovery.Backups {
         return Future.succeededFuture();
     }
 
+    List<SimulatedDisk> backups() {
+        return backups;
+    }
+
     @Override
     public boolean isStalled() {
         return folder.isStalled() || folder.log().status() == StorageStatus.STALLED;

@@ -10,6 +10,7 @@ import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.log.ReplicaStatus;
@@ -79,6 +80,8 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
     private final Map<Integer, String> folderIds = new HashMap<>();
     private final Map<String, Handler<Object>> repliers = new HashMap<>();
     private final List<SimulatedWebSocket> sockets = new ArrayList<>();
+    private final Map<String, Integer> formats = new HashMap<>();
+    private int installedFormat = FormatVersion.CURRENT;
     private @Nullable Path notes;
 
     /** @param settings of every node, keys and values in turn; with any {@code data.dir}, each node gets a simulated disk */
@@ -127,6 +130,21 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
         folderIds.remove(number);
     }
 
+    /** Gives a stopped node a disk that was prepared elsewhere. */
+    void installDisk(int number, String folderId, SimulatedDisk disk) {
+        disks.put(number, disk);
+        folderIds.put(number, folderId);
+    }
+
+    SimulatedDisk disk(int number) {
+        return disks.get(number);
+    }
+
+    /** The nodes that start from now on have this {@link FormatVersion}. */
+    void installFormat(int version) {
+        installedFormat = version;
+    }
+
     /** Starts stopped nodes with their names and disks, and waits until the cluster has settled. */
     public void start(int... numbers) {
         IntStream.of(numbers).forEach(this::launch);
@@ -157,6 +175,7 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
                 hasFolder ? new SimulatedDataFolder(process, disk, nodeRandom, process::kill, process::kill) : null,
                 nodeRandom);
         nodes.put(number, node);
+        formats.put(process.name(), installedFormat);
         node.startWhole(webhooks, notes);
         runFor(0);
     }
@@ -419,6 +438,11 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
                 network.transmit(from, to, address, message.length, () -> network.sendInOrder(from, to, arrival));
             }
         }
+    }
+
+    @Override
+    public int versionOf(String node) {
+        return formats.get(node);
     }
 
     @Override
