@@ -8,6 +8,7 @@
  *   <li>Who may join? {@link JoinAuthenticator}, after a handshake that is based on {@code cluster.secret}
  *   <li>Which nodes belong to the cluster, and which are present? {@link Roster}, {@link PresentMembers}
  *   <li>How do nodes without any state bootstrap a shard? {@link BootstrapProtocol}
+ *   <li>What happens when two clusters meet? {@link SplitClusterGuard}
  *   <li>Where should the replicas of a shard be? {@link PlacementPlan}; the leader moves them with {@code shard.raft.MembershipRepair}
  *   <li>When may a node stop? {@link HealthRules}
  * </ul>
