@@ -5,7 +5,7 @@ import io.rtmlocks.cluster.MemberReport.ShardStatus;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ReplicaStatus;
-import java.util.Comparator;
+import io.rtmlocks.shard.log.Suspension;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +64,9 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
     /** How long a replica that was a voter before a restart counts as one while it loads, unless a leader says that it was removed. */
     static final long RESTORE_MILLIS_MAX = 600_000;
 
+    /** How long a node waits for missing reports before it adopts a bootstrap, because one of them may be from another cluster. */
+    private static final long REPORTS_MILLIS_MAX = 1_000;
+
     private static final long NEVER = -1;
 
     private final Member self;
@@ -85,6 +88,7 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
         private boolean isRestoring;
         private boolean isCopyOutdated;
         private boolean hasHeardOthers;
+        private long offeredSinceMillis = NEVER;
         private long restoringSinceMillis = NEVER;
         private long quorumLostSinceMillis = NEVER;
 
@@ -125,13 +129,18 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
         this.shard = shard;
         this.idSupplier = idSupplier;
         this.reports = new ShardReports(self);
-        this.guard = new SplitClusterGuard(self, reports, this, known == null ? "" : known.rival());
+        this.guard = new SplitClusterGuard(self, reports, this, known == null ? Suspension.NONE : known.suspension());
         if (known != null) {
             lastBootstrap = known.bootstrap();
             adoption = new Adoption(known.bootstrap());
             adoption.isRestoring = known.isVoter();
             adoption.group = known.group();
         }
+    }
+
+    @Override
+    public int number() {
+        return shard;
     }
 
     @Override
@@ -150,7 +159,7 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
                 adoption.isVoter(),
                 adoption.replica.isStopped() ? ShardStatus.STOPPED : ownTerm(),
                 bootstrap() == null ? null : adoption.group,
-                guard.rival());
+                guard.suspension());
     }
 
     /** The nodes with a replica of the shard, as far as this node knows. */
@@ -251,12 +260,27 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
         reports.onStatus(member, status);
     }
 
+    /** This shard's part of a {@link Census}. */
+    List<Census.Group> groups() {
+        return Stream.concat(Stream.ofNullable(bootstrap()), reports.bootstraps())
+                .distinct()
+                .map(each -> {
+                    Map<Member, ShardStatus> nodes = reports.nodesOf(each);
+                    if (each.equals(bootstrap())) {
+                        nodes.put(self, status());
+                    }
+                    return new Census.Group(each, groupOf(each).voters(), nodes, guard.hasGivenWay(each));
+                })
+                .toList();
+    }
+
     /** @param replicaHere the replica of the shard on this node */
-    void onTick(long nowMillis, ReplicaStatus replicaHere, Conditions currentConditions) {
+    void onTick(long nowMillis, ReplicaStatus replicaHere, Conditions currentConditions, Census census) {
         conditions = currentConditions;
         adoption.onReplica(replicaHere, nowMillis);
         ShardBootstrap previous = bootstrap();
-        ShardBootstrap next = previous == null ? findOrCreate() : keepOrReplace(previous, nowMillis);
+        ShardBootstrap next =
+                previous == null ? findOrCreate(census, nowMillis) : keepOrReplace(previous, census, nowMillis);
         if (!Objects.equals(previous, next)) {
             adopt(next);
         }
@@ -265,13 +289,12 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
             adoption.isRestoring &= leader() == null || adoption.group.nodes().contains(self.name());
             adoption.hasHeardOthers |=
                     reports.areComplete() && (reports.members().size() > 1 || !expectsOthers(next));
-            guard.update(next);
+            guard.update(next, census);
         }
     }
 
-    /** The node of another cluster because of which this node must not serve the shard; empty for none. */
-    String rivalNode() {
-        return guard.rival();
+    Suspension suspension() {
+        return guard.suspension();
     }
 
     private void adopt(@Nullable ShardBootstrap next) {
@@ -302,12 +325,21 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
         return reports.groupsOf(wanted).reduce(latest, ReplicaGroup::latest);
     }
 
-    private @Nullable ShardBootstrap findOrCreate() {
+    private @Nullable ShardBootstrap findOrCreate(Census census, long nowMillis) {
+        if (adoption.offeredSinceMillis == NEVER
+                && reports.bootstraps().findAny().isPresent()) {
+            adoption.offeredSinceMillis = nowMillis;
+        }
+        if (!reports.areComplete() && nowMillis - adoption.offeredSinceMillis < REPORTS_MILLIS_MAX) {
+            return null;
+        }
         return reports.bootstraps()
+                .distinct()
                 .filter(guard::mayAdopt)
                 .filter(each -> !hasAbandoned(each) || isActiveAgain(each))
                 .filter(each -> reports.bootstraps().noneMatch(other -> other.supersedes(each)))
-                .min(Comparator.comparing(reports::isLeaderless).thenComparing(ShardBootstrap.OLDEST_FIRST))
+                .sorted(ShardBootstrap.OLDEST_FIRST)
+                .reduce((one, other) -> guard.choose(one, other, census))
                 .orElseGet(() -> canCreate() ? new ShardBootstrap(idSupplier.get(), reports.members()) : null);
     }
 
@@ -343,12 +375,12 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
                 && reports.members().get(0).equals(self);
     }
 
-    private @Nullable ShardBootstrap keepOrReplace(ShardBootstrap current, long nowMillis) {
+    private @Nullable ShardBootstrap keepOrReplace(ShardBootstrap current, Census census, long nowMillis) {
         for (ShardBootstrap other :
                 reports.bootstraps().filter(each -> !each.equals(current)).toList()) {
             if (other.supersedes(current)
                     ? isOutcomeKnown(other)
-                    : guard.mayReplace(current, other, conditions.nodeCount(), leader() != null)) {
+                    : guard.mayReplace(current, other, census, conditions.nodeCount(), leader() != null)) {
                 abandonedIds.add(current.id());
                 return other;
             }

@@ -310,6 +310,8 @@ public final class Cluster extends VerticleBase {
         currentByName.put(self.name(), self);
         membersByName = Map.copyOf(currentByName);
         state.onMembers(isInactive ? List.of() : currentMembers);
+        state.setCommonVersion(
+                currentMembers.stream().map(membership::versionOf).reduce(FormatVersion.CURRENT, Math::min));
         updateBootstraps();
         broadcastReport();
     }

@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ShardLog;
+import io.rtmlocks.shard.log.Suspension;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param laggingVoters by each node that has reported recently, the voters that lag in any shard that it leads
  * @param unconfirmedShards the shards that this node must not serve as their only voter yet, because its disk may have been rolled back to
  *     a time before other voters joined; see {@link ShardLog#setMayServeAlone}
- * @param rivals the shards that this node must not serve because a second cluster does, each with a node of that cluster
+ * @param suspensions the shards that this node must not serve because it has met a second cluster
  */
 public record ClusterMap(
         List<ClusterNode> nodes,
@@ -36,7 +37,7 @@ public record ClusterMap(
         Map<String, Fitness> fitness,
         Map<String, List<String>> laggingVoters,
         Set<Integer> unconfirmedShards,
-        Map<Integer, String> rivals) {
+        Map<Integer, Suspension> suspensions) {
 
     /** Leadership moves to a voter that leads at least this many fewer shards. */
     private static final int LEADERS_DIFFERENCE = 2;
@@ -85,7 +86,7 @@ public record ClusterMap(
             boolean isConfirmed = !unconfirmedShards.contains(shard);
             // An only voter must keep the learners in its log, because they show that the cluster has other nodes.
             boolean mayChange = isConfirmed || groupOf(shard).voters().size() > 1;
-            replica.setRival(rivals.getOrDefault(shard, ""));
+            replica.setSuspension(suspensions.getOrDefault(shard, Suspension.NONE));
             replica.setMayServeAlone(isConfirmed);
             replica.onPlan(groupOf(shard), mayChange ? nextNodesOf(shard) : Set.of(), leaders.containsKey(shard));
         }

@@ -7,6 +7,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ReplicaStatus;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -41,6 +42,7 @@ public final class ClusterState {
     private final Map<Member, Fitness> fitnessOfOthers = new HashMap<>();
     private final Map<Member, Integer> beginSizes = new HashMap<>();
     private int memberCount;
+    private int commonVersion = FormatVersion.CURRENT;
     private Fitness fitness = Fitness.FAST;
     private Map<String, MemberReport.Health> healthByNode = Map.of();
 
@@ -132,6 +134,11 @@ public final class ClusterState {
         return syncRequests.onReport(report.member(), report.disk());
     }
 
+    /** @param version the highest {@link FormatVersion} that all members support */
+    void setCommonVersion(int version) {
+        commonVersion = version;
+    }
+
     void setFitness(Fitness own) {
         fitness = own;
     }
@@ -187,10 +194,14 @@ public final class ClusterState {
         Map<Integer, Set<String>> stopped = new HashMap<>();
         Set<String> replicaNodes = new HashSet<>();
         Set<Integer> unconfirmedShards = new HashSet<>();
-        Map<Integer, String> rivals = new TreeMap<>();
+        Map<Integer, Suspension> suspensions = new TreeMap<>();
+        Census census = new Census(
+                self.name(),
+                protocols.stream().map(BootstrapProtocol::groups).toList(),
+                commonVersion < FormatVersion.STORED_VOTERS_DECIDE);
         for (int shard = 0; shard < protocols.size(); shard++) {
             BootstrapProtocol protocol = protocols.get(shard);
-            protocol.onTick(nowMillis, replicas.getOrDefault(shard, ReplicaStatus.NONE), conditions);
+            protocol.onTick(nowMillis, replicas.getOrDefault(shard, ReplicaStatus.NONE), conditions, census);
             ShardBootstrap bootstrap = protocol.bootstrap();
             if (bootstrap != null) {
                 bootstraps.put(shard, bootstrap);
@@ -200,9 +211,8 @@ public final class ClusterState {
             if (!protocol.mayServeAlone()) {
                 unconfirmedShards.add(shard);
             }
-            String rival = protocol.rivalNode();
-            if (!rival.isEmpty()) {
-                rivals.put(shard, rival);
+            if (!protocol.suspension().isActive()) {
+                suspensions.put(shard, protocol.suspension());
             }
             Member leader = protocol.leader();
             if (leader != null) {
@@ -219,7 +229,15 @@ public final class ClusterState {
         Map<String, List<String>> lagging = new HashMap<>();
         healthByNode.forEach((node, each) -> lagging.put(node, each.laggingVoters()));
         map = new ClusterMap(
-                roster.nodes(), bootstraps, groups, plan, leaders, fitnessByNode(), lagging, unconfirmedShards, rivals);
+                roster.nodes(),
+                bootstraps,
+                groups,
+                plan,
+                leaders,
+                fitnessByNode(),
+                lagging,
+                unconfirmedShards,
+                suspensions);
         health = new HealthRules(self.name(), map, healthByNode).evaluate();
         return map;
     }

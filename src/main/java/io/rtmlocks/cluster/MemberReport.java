@@ -3,6 +3,7 @@ package io.rtmlocks.cluster;
 
 import io.rtmlocks.lock.version.Since;
 import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
 import io.rtmlocks.wire.binary.BinaryCodecs;
@@ -69,17 +70,32 @@ record MemberReport(
      * @param isVoter whether the member has a voting replica of the shard
      * @param term the term in which the member leads the shard, 0 if it does not, or {@link #STOPPED}
      * @param group the latest membership of the shard's Raft group that the member knows, or null
-     * @param rival the node of another cluster because of which the member is suspended; empty for none
+     * @param rival the {@link Suspension#rival}
+     * @param state the {@link Suspension#state}; null in a format before 21
      */
     record ShardStatus(
             @Nullable ShardBootstrap bootstrap,
             boolean isVoter,
             int term,
             @Nullable ReplicaGroup group,
-            @Since(20) String rival) {
+            @Since(20) String rival,
+            @Since(21) Suspension.@Nullable State state) {
 
         /** Sent instead of a term when the replica has stopped. An older release reads it as a voter that does not lead. */
         static final int STOPPED = -1;
+
+        ShardStatus(
+                @Nullable ShardBootstrap bootstrap,
+                boolean isVoter,
+                int term,
+                @Nullable ReplicaGroup group,
+                Suspension suspension) {
+            this(bootstrap, isVoter, term, group, suspension.rival(), suspension.state());
+        }
+
+        Suspension suspension() {
+            return state == null ? Suspension.by(rival) : new Suspension(state, rival);
+        }
 
         boolean isStopped() {
             return term == STOPPED;
@@ -109,7 +125,8 @@ record MemberReport(
             boolean isVoter,
             int term,
             @Nullable ReplicaGroup group,
-            @Since(20) String rival) {
+            @Since(20) String rival,
+            @Since(21) Suspension.@Nullable State state) {
 
         /** @param bootstraps the bootstrap of the status is added to this list if it is missing */
         static ShardChange of(int shard, ShardStatus status, List<ShardBootstrap> bootstraps) {
@@ -122,14 +139,16 @@ record MemberReport(
                     status.isVoter,
                     status.term,
                     status.group,
-                    status.rival);
+                    status.rival,
+                    status.state);
         }
 
         ShardStatus toStatus(List<ShardBootstrap> bootstraps) throws BadMessageException {
             if (bootstrap >= bootstraps.size()) {
                 throw new BadMessageException("the report has no bootstrap " + bootstrap);
             }
-            return new ShardStatus(bootstrap < 0 ? null : bootstraps.get(bootstrap), isVoter, term, group, rival);
+            return new ShardStatus(
+                    bootstrap < 0 ? null : bootstraps.get(bootstrap), isVoter, term, group, rival, state);
         }
     }
 

@@ -2,6 +2,7 @@
 package io.rtmlocks.cluster;
 
 import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.rtmlocks.wire.binary.BinaryCodec;
@@ -41,9 +42,9 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
      *
      * @param isVoter whether the disk also has a voting replica of the shard
      * @param group the latest group that the node knew
-     * @param rival a node of the cluster to which the node has given way; empty for none
      */
-    public record StoredBootstrap(ShardBootstrap bootstrap, boolean isVoter, ReplicaGroup group, String rival) {}
+    public record StoredBootstrap(
+            ShardBootstrap bootstrap, boolean isVoter, ReplicaGroup group, Suspension suspension) {}
 
     public ShardBootstrap {
         initialMembers = List.copyOf(initialMembers);
@@ -63,6 +64,11 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
     /** Whether this initial Raft group replaces the other one, because recoveries derived it from that. Each recovery extends the id. */
     public boolean supersedes(ShardBootstrap other) {
         return id.startsWith(other.id + RECOVERED);
+    }
+
+    /** Whether the two are equal, or one supersedes the other. Otherwise they belong to separate clusters. */
+    boolean sharesHistoryWith(ShardBootstrap other) {
+        return equals(other) || supersedes(other) || other.supersedes(this);
     }
 
     /**

@@ -55,6 +55,13 @@ final class ShardReports {
         return statusByMember.values().stream().map(ShardStatus::bootstrap).filter(Objects::nonNull);
     }
 
+    /** The nodes that run this bootstrap, in a new map. */
+    Map<Member, ShardStatus> nodesOf(ShardBootstrap wanted) {
+        Map<Member, ShardStatus> nodes = new HashMap<>(statusByMember);
+        nodes.values().removeIf(each -> !wanted.equals(each.bootstrap()));
+        return nodes;
+    }
+
     Stream<ReplicaGroup> groupsOf(@Nullable ShardBootstrap wanted) {
         return statusByMember.values().stream()
                 .filter(each -> Objects.equals(wanted, each.bootstrap()))

@@ -3,6 +3,9 @@ package io.rtmlocks.cluster;
 
 import io.rtmlocks.cluster.MemberReport.ShardStatus;
 import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.Suspension;
+import io.rtmlocks.shard.log.Suspension.State;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -10,26 +13,36 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps two clusters from serving the same shard once they have met.
+ * Keeps two clusters from serving the same shard once they have met. It owns this node's {@link Suspension} for the shard, and decides
+ * which cluster the node may join. A {@link Meeting} gives the verdict on two clusters.
  *
  * <pre>
- * state     | reports of the other nodes                                            | next state
- * ----------+-----------------------------------------------------------------------+-----------
- * any       | a cluster with a leader has more nodes up, or as many and is older    | SUSPENDED
- * ACTIVE    | this node's own cluster has given way                                 | SUSPENDED
- * SUSPENDED | its own cluster has not given way, and has a leader                   | ACTIVE
- * SUSPENDED | the rival has joined this cluster, and no other cluster is left       | ACTIVE
- * SUSPENDED | each cluster has given way to the other, and this one is the older    | ACTIVE
+ * state     | reports of the other nodes                                           | next state
+ * ----------+----------------------------------------------------------------------+-----------
+ * any       | all nodes that are up have reported, and a verdict is more severe    | that of the verdict
+ * any       | this node's own cluster has given way                                | SUSPENDED
+ * any       | this node joins another cluster                                      | ACTIVE
+ * WAITING   | no verdict demands it any more                                       | ACTIVE
+ * PAUSED    | its own cluster outranks all others that are up                      | ACTIVE
+ * PAUSED    | no other cluster is up, and its own has a leader or all its voters,  | ACTIVE
+ *           |   or the rival has joined it                                         |
+ * SUSPENDED | its own cluster has not given way, and has a leader                  | ACTIVE
+ * SUSPENDED | the rival has joined this cluster, and no other cluster is left      | ACTIVE
+ * SUSPENDED | each cluster has given way to the other, and this one is the older   | ACTIVE
  * </pre>
  *
- * <p>A suspended replica keeps its data, but takes no part in its Raft group. If that leaves the group without a majority, the cluster has
- * <em>given way</em>: it displaces no other cluster, and new nodes do not join it. That outlasts a restart, a recovery and the
- * disappearance of the other cluster, whose clients may still own locks. Pure; confined to one context.
+ * <p>A cluster has <em>given way</em> when so many voters are SUSPENDED that the others are no majority. It then displaces no other
+ * cluster, and new nodes do not join it. That outlasts a restart, a recovery and the disappearance of the other cluster, whose clients may
+ * still own locks. Pure; confined to one context.
  */
 final class SplitClusterGuard {
 
+    private static final Comparator<Suspension> BY_SEVERITY = Comparator.comparing(Suspension::state);
+
     /** What this node knows about the shard, apart from the reports. */
     interface Shard {
+        int number();
+
         /** The bootstrap that this node uses. */
         @Nullable
         ShardBootstrap bootstrap();
@@ -46,46 +59,83 @@ final class SplitClusterGuard {
     private final Member self;
     private final ShardReports reports;
     private final Shard shard;
+    private Suspension suspension;
 
-    /** Empty in the state ACTIVE. */
-    private String rival;
-
-    SplitClusterGuard(Member self, ShardReports reports, Shard shard, String storedRival) {
+    SplitClusterGuard(Member self, ShardReports reports, Shard shard, Suspension stored) {
         this.self = self;
         this.reports = reports;
         this.shard = shard;
-        this.rival = storedRival;
+        this.suspension = stored;
     }
 
-    /** The node of another cluster because of which this node must not serve the shard; empty for none. */
-    String rival() {
-        return rival;
+    Suspension suspension() {
+        return suspension;
     }
 
     /** Called when this node has left its cluster. A recovery does not count as that. */
     void reset() {
-        rival = "";
+        suspension = Suspension.NONE;
     }
 
-    void update(ShardBootstrap own) {
+    void update(ShardBootstrap own, Census census) {
+        List<ShardBootstrap> others = reports.bootstraps()
+                .distinct()
+                .filter(each -> isSeparate(each, own))
+                .toList();
+        Suspension demanded = others.stream()
+                .filter(other -> !hasGivenWay(other))
+                .map(other -> demandedBy(other, own, census))
+                .max(BY_SEVERITY)
+                .orElse(Suspension.NONE);
+        boolean isPremature = !reports.areComplete() && BY_SEVERITY.compare(demanded, suspension) > 0;
+        if (isPremature) {
+            demanded = suspension;
+        }
+        Suspension remaining = remaining(own, others, census);
+        suspension = BY_SEVERITY.compare(remaining, demanded) > 0 ? remaining : demanded;
+    }
+
+    /** The rival is the other cluster's leader, or else its first node. */
+    private Suspension demandedBy(ShardBootstrap other, ShardBootstrap own, Census census) {
+        State state = census.verdict(shard.number(), own, other).state();
+        if (state == State.ACTIVE) {
+            return Suspension.NONE;
+        }
+        Map<Member, ShardStatus> nodes = reports.nodesOf(other);
+        Comparator<Map.Entry<Member, ShardStatus>> leaderFirst = Comparator.comparing(
+                        (Map.Entry<Member, ShardStatus> each) -> each.getValue().term() <= 0)
+                .thenComparing(each -> each.getKey().name());
+        Member rival = nodes.entrySet().stream().min(leaderFirst).orElseThrow().getKey();
+        return new Suspension(state, rival.name());
+    }
+
+    /** What remains of earlier verdicts, on this node or on the other nodes of its cluster. */
+    private Suspension remaining(ShardBootstrap own, List<ShardBootstrap> others, Census census) {
         if (hasGivenWay(own)) {
-            rival = Stream.concat(Stream.of(rival), rivalsOf(own).values().stream())
-                    .filter(each -> !each.isEmpty() && !hasYielded(each, own))
+            Stream<String> ownRival = suspension.isFinal() ? Stream.of(suspension.rival()) : Stream.empty();
+            return Stream.concat(ownRival, rivalsOf(own).values().stream())
+                    .filter(each -> !hasYielded(each, own))
                     .findFirst()
-                    .orElse("");
-        } else if (!reports.isLeaderless(own) || hasYielded(rival, own)) {
-            rival = "";
+                    .map(Suspension::by)
+                    .orElse(Suspension.NONE);
         }
-        for (Member member : reports.members()) {
-            ShardStatus status = reports.byMember().get(member);
-            if (status == null || status.term() <= 0 || !reports.areComplete()) {
-                continue;
-            }
-            ShardBootstrap other = status.bootstrap();
-            if (other != null && outranks(other, own) && !hasGivenWay(other)) {
-                rival = member.name();
-            }
+        boolean ends = switch (suspension.state()) {
+            case ACTIVE, WAITING -> true;
+            case PAUSED -> mayResume(own, others, census);
+            case SUSPENDED -> !reports.isLeaderless(own) || hasYielded(suspension.rival(), own);
+        };
+        return ends ? Suspension.NONE : suspension;
+    }
+
+    /** The other cluster may be only restarting or cut off, so its absence alone does not end a pause. */
+    private boolean mayResume(ShardBootstrap own, List<ShardBootstrap> others, Census census) {
+        if (others.isEmpty()) {
+            return !reports.isLeaderless(own)
+                    || census.isWhole(shard.number(), own)
+                    || isNodeOf(own, suspension.rival());
         }
+        return others.stream()
+                .allMatch(other -> census.verdict(shard.number(), own, other).outranks());
     }
 
     /**
@@ -100,57 +150,53 @@ final class SplitClusterGuard {
         return isKnownWell && (!mayHaveGivenWay(other) || isLastCluster);
     }
 
+    /** Which of two separate bootstraps a node without one takes. */
+    ShardBootstrap choose(ShardBootstrap one, ShardBootstrap other, Census census) {
+        return census.verdict(shard.number(), one, other).isPreferred() ? one : other;
+    }
+
     /**
      * Whether this node sets its data aside, and joins the other cluster.
      *
      * @param nodeCount the number of nodes that this node knows, present or not
      * @param hasLeader whether its own bootstrap has a leader
      */
-    boolean mayReplace(ShardBootstrap own, ShardBootstrap other, int nodeCount, boolean hasLeader) {
-        boolean isUsedByMajority = reports.bootstraps().filter(other::equals).count() > nodeCount / 2;
-        boolean isLeftBehind = !hasLeader && other.beganAfter(own) && isExpectedIn(other);
-        return isSeparate(other, own) && !mayHaveGivenWay(other) && (isUsedByMajority || isLeftBehind);
+    boolean mayReplace(ShardBootstrap own, ShardBootstrap other, Census census, int nodeCount, boolean hasLeader) {
+        if (!isSeparate(other, own) || mayHaveGivenWay(other)) {
+            return false;
+        }
+        boolean isUsedByMajority = reports.nodesOf(other).size() > nodeCount / 2;
+        boolean isOutranked = !census.verdict(shard.number(), own, other).outranks();
+        return (isUsedByMajority && isOutranked) || (!hasLeader && isLeftBehind(own, other, census));
     }
 
     /** A node whose disk has gone back to before a restore cannot wait for a majority, because it counts nodes that are long gone. */
-    private boolean isExpectedIn(ShardBootstrap other) {
-        return reports.bootstraps().allMatch(other::equals)
+    private boolean isLeftBehind(ShardBootstrap own, ShardBootstrap other, Census census) {
+        return other.beganAfter(own)
                 && reports.areComplete()
-                && reports.byMember().values().stream()
-                        .filter(each -> each.term() > 0)
-                        .map(ShardStatus::group)
-                        .anyMatch(group -> group != null && group.voters().contains(self.name()));
+                && reports.bootstraps().allMatch(other::equals)
+                && census.isExpectedIn(shard.number(), other);
     }
 
     private boolean isSeparate(ShardBootstrap other, ShardBootstrap own) {
-        return !other.equals(own) && !other.supersedes(own) && !own.supersedes(other) && !shard.hasAbandoned(other);
+        return !other.sharesHistoryWith(own) && !shard.hasAbandoned(other);
     }
 
-    private boolean outranks(ShardBootstrap other, ShardBootstrap own) {
-        if (!isSeparate(other, own)) {
-            return false;
-        }
-        long ownNodes = 1 + reports.bootstraps().filter(own::equals).count();
-        long otherNodes = reports.bootstraps().filter(other::equals).count();
-        return ownNodes == otherNodes ? ShardBootstrap.OLDEST_FIRST.compare(other, own) < 0 : otherNodes > ownNodes;
-    }
-
-    /** The suspended nodes of a bootstrap, each with the node to which it has given way. */
+    /** The SUSPENDED nodes of a bootstrap, each with its rival. */
     private Map<String, String> rivalsOf(ShardBootstrap wanted) {
         Map<String, String> rivals = new TreeMap<>();
         reports.byMember().forEach((member, status) -> {
-            if (!status.rival().isEmpty() && wanted.equals(status.bootstrap())) {
+            if (status.suspension().isFinal() && wanted.equals(status.bootstrap())) {
                 rivals.put(member.name(), status.rival());
             }
         });
-        if (!rival.isEmpty() && wanted.equals(shard.bootstrap())) {
-            rivals.put(self.name(), rival);
+        if (suspension.isFinal() && wanted.equals(shard.bootstrap())) {
+            rivals.put(self.name(), suspension.rival());
         }
         return rivals;
     }
 
-    /** Whether so many voters are suspended that the others are no majority. */
-    private boolean hasGivenWay(ShardBootstrap wanted) {
+    boolean hasGivenWay(ShardBootstrap wanted) {
         Map<String, String> suspended = rivalsOf(wanted);
         if (suspended.isEmpty()) {
             return false;
@@ -165,14 +211,15 @@ final class SplitClusterGuard {
     }
 
     /** Whether the rival has joined this cluster and left none behind, or both gave way at once and this cluster is the older one. */
-    private boolean hasYielded(String node, ShardBootstrap own) {
+    private boolean hasYielded(String rival, ShardBootstrap own) {
         for (Map.Entry<Member, ShardStatus> each : reports.byMember().entrySet()) {
-            ShardBootstrap other = each.getValue().bootstrap();
-            if (other != null && each.getKey().name().equals(node)) {
+            ShardStatus status = each.getValue();
+            ShardBootstrap other = status.bootstrap();
+            if (other != null && each.getKey().name().equals(rival)) {
+                boolean hasGivenWayToo = status.suspension().isFinal() && isNodeOf(own, status.rival());
                 return own.equals(other)
                         ? isOnlyBootstrap(own)
-                        : ShardBootstrap.OLDEST_FIRST.compare(own, other) < 0
-                                && isNodeOf(own, each.getValue().rival());
+                        : hasGivenWayToo && ShardBootstrap.OLDEST_FIRST.compare(own, other) < 0;
             }
         }
         return false;
@@ -180,9 +227,8 @@ final class SplitClusterGuard {
 
     private boolean isNodeOf(ShardBootstrap own, String node) {
         return node.equals(self.name())
-                || reports.byMember().entrySet().stream()
-                        .anyMatch(each -> each.getKey().name().equals(node)
-                                && own.equals(each.getValue().bootstrap()));
+                || reports.nodesOf(own).keySet().stream()
+                        .anyMatch(each -> each.name().equals(node));
     }
 
     private boolean isOnlyBootstrap(ShardBootstrap wanted) {

@@ -214,7 +214,7 @@ final class ClusterTasks {
                 cluster.olderFormat(),
                 cluster.relayedNodes(),
                 cluster.wouldBeginSecondCluster(),
-                Set.copyOf(cluster.map().rivals().values()),
+                Set.copyOf(cluster.map().suspensions().values()),
                 cluster.health());
     }
 

@@ -291,7 +291,7 @@ final class DataFolder extends VerticleBase implements MemberStorage {
                                 decodeBootstrap(replica.bootstrap()),
                                 replica.isVoter(),
                                 replica.group(),
-                                replica.rival()));
+                                replica.suspension()));
             }
         }
         return bootstraps;

@@ -4,16 +4,19 @@ package io.rtmlocks.node;
 import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.telemetry.ServiceState.Problem;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +85,7 @@ final class ServiceRules {
      * @param olderFormat which nodes or shards are too old for this node; empty for none
      * @param relayedNodes those that this node reaches only through a third
      * @param listsOnlyItself whether {@code cluster.members} names none of the other nodes
-     * @param rivalNodes nodes of a second cluster, which serves instead of this one
+     * @param suspensions those of the shards that this node does not serve because it has met a second cluster
      */
     record Peers(
             boolean hasQuorum,
@@ -95,7 +98,7 @@ final class ServiceRules {
             String olderFormat,
             Set<String> relayedNodes,
             boolean listsOnlyItself,
-            Set<String> rivalNodes,
+            Set<Suspension> suspensions,
             ClusterHealth health) {
 
         /** For a single node. */
@@ -176,13 +179,8 @@ final class ServiceRules {
         if (peers.isDuplicateName) {
             reasons.put(Condition.DUPLICATE_NAME, "another node has the same node.name");
         }
-        if (!peers.rivalNodes.isEmpty()) {
-            reasons.put(
-                    Condition.SECOND_CLUSTER,
-                    "this node and " + new TreeSet<>(peers.rivalNodes)
-                            + " began separate clusters, so this one has stopped serving, and its data is kept. To join the other cluster,"
-                            + " set cluster.size, and restart this node with an empty data folder. If the other cluster is gone for good,"
-                            + " wait until its locks have expired, stop this one, and run 'data restore' on its folders");
+        if (!peers.suspensions.isEmpty()) {
+            reasons.put(Condition.SECOND_CLUSTER, secondCluster(peers.suspensions));
         }
         if (node.disk == DiskState.STALLED || node.disk == DiskState.HUNG) {
             reasons.put(Condition.DISK_STALLED, "the disk with data.dir is not responding");
@@ -217,6 +215,20 @@ final class ServiceRules {
             reasons.put(
                     Condition.CATCHING_UP, "catching up: the other nodes have not confirmed its replicas yet" + hint);
         }
+    }
+
+    private static String secondCluster(Set<Suspension> suspensions) {
+        Set<String> rivals = suspensions.stream().map(Suspension::rival).collect(Collectors.toCollection(TreeSet::new));
+        Suspension.State state =
+                Collections.max(suspensions.stream().map(Suspension::state).toList());
+        String toKeepThisOne = state == Suspension.State.SUSPENDED
+                ? "If the other cluster is gone for good, wait until its locks have expired, stop this one, and run"
+                        + " 'data restore' on its folders"
+                : "The verdict is not final: if this cluster's missing nodes start, it may replace the other one";
+        return "this node and " + rivals
+                + " began separate clusters, so this one has stopped serving, and its data is kept. " + toKeepThisOne
+                + ". To join the other cluster, which lacks this one's locks and storage, stop this node, move its data folder to a safe"
+                + " place, set cluster.size, and start it again";
     }
 
     private static void addLimitations(Observation node, Map<Condition, String> reasons) {

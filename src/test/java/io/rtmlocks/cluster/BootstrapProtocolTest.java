@@ -7,6 +7,7 @@ import io.rtmlocks.cluster.MemberReport.ShardStatus;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ReplicaStatus;
+import io.rtmlocks.shard.log.Suspension;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,11 @@ class BootstrapProtocolTest {
 
     private static BootstrapProtocol voterOf(ShardBootstrap bootstrap, ReplicaGroup stored) {
         return new BootstrapProtocol(
-                members("a").get(0), 0, new StoredBootstrap(bootstrap, true, stored, ""), () -> "new@9");
+                members("a").get(0), 0, new StoredBootstrap(bootstrap, true, stored, Suspension.NONE), () -> "new@9");
+    }
+
+    private static void tick(BootstrapProtocol protocol, long nowMillis, ReplicaStatus replica) {
+        protocol.onTick(nowMillis, replica, FIVE_NODES, new Census("a", List.of(protocol.groups()), false));
     }
 
     @Test
@@ -40,11 +45,11 @@ class BootstrapProtocolTest {
         BootstrapProtocol protocol = voterOf(bootstrap, stale);
         protocol.onMembers(members("abcde"));
         members("bcde")
-                .forEach(each ->
-                        protocol.onStatus(each, new ShardStatus(bootstrap, "bc".contains(each.name()), 0, stale, "")));
+                .forEach(each -> protocol.onStatus(
+                        each, new ShardStatus(bootstrap, "bc".contains(each.name()), 0, stale, Suspension.NONE)));
 
-        protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
-        protocol.onTick(2 * BootstrapProtocol.RECOVERY_MILLIS, ReplicaStatus.NONE, FIVE_NODES);
+        tick(protocol, 0, ReplicaStatus.NONE);
+        tick(protocol, 2 * BootstrapProtocol.RECOVERY_MILLIS, ReplicaStatus.NONE);
 
         assertThat(protocol.bootstrap()).isEqualTo(bootstrap);
     }
@@ -56,9 +61,10 @@ class BootstrapProtocolTest {
         ShardBootstrap bootstrap = new ShardBootstrap("first@1", members("abc"));
         BootstrapProtocol protocol = voterOf(bootstrap, group(0, "abc"));
         protocol.onMembers(members("ab"));
-        protocol.onStatus(members("b").get(0), new ShardStatus(bootstrap, true, term, group(40, voters), ""));
+        protocol.onStatus(
+                members("b").get(0), new ShardStatus(bootstrap, true, term, group(40, voters), Suspension.NONE));
 
-        protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
+        tick(protocol, 0, ReplicaStatus.NONE);
 
         assertThat(protocol.status().isVoter()).isEqualTo(counts);
     }
@@ -69,10 +75,9 @@ class BootstrapProtocolTest {
         ShardBootstrap bootstrap = new ShardBootstrap("first@1", members("a"));
         BootstrapProtocol protocol = voterOf(bootstrap, group(9, "b"));
         protocol.onMembers(members("ab"));
-        protocol.onStatus(members("b").get(0), new ShardStatus(bootstrap, true, 2, group(9, "b"), ""));
+        protocol.onStatus(members("b").get(0), new ShardStatus(bootstrap, true, 2, group(9, "b"), Suspension.NONE));
 
-        protocol.onTick(
-                0, new ReplicaStatus(bootstrap.id(), false, false, true, 0, group(0, "a"), List.of()), FIVE_NODES);
+        tick(protocol, 0, new ReplicaStatus(bootstrap.id(), false, false, true, 0, group(0, "a"), List.of()));
 
         assertThat(protocol.mayChangeGroup()).isTrue();
     }
@@ -84,13 +89,17 @@ class BootstrapProtocolTest {
         ShardBootstrap own = new ShardBootstrap(ownId, members("a"));
         ShardBootstrap other = new ShardBootstrap("other@2", members("b"));
         BootstrapProtocol protocol = new BootstrapProtocol(
-                members("a").get(0), 0, new StoredBootstrap(own, true, group(0, "a"), "b"), () -> "new@9");
+                members("a").get(0),
+                0,
+                new StoredBootstrap(own, true, group(0, "a"), Suspension.by("b")),
+                () -> "new@9");
         protocol.onMembers(members("ab"));
-        protocol.onStatus(members("b").get(0), new ShardStatus(other, true, 0, group(0, "b"), rivalOfRival));
+        protocol.onStatus(
+                members("b").get(0), new ShardStatus(other, true, 0, group(0, "b"), Suspension.by(rivalOfRival)));
 
-        protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
+        tick(protocol, 0, ReplicaStatus.NONE);
 
-        assertThat(protocol.rivalNode()).isEqualTo(rival);
+        assertThat(protocol.suspension().rival()).isEqualTo(rival);
     }
 
     @ParameterizedTest
@@ -108,9 +117,11 @@ class BootstrapProtocolTest {
         protocol.onMembers(members("abc"));
         members("bc")
                 .forEach(each -> protocol.onStatus(
-                        each, new ShardStatus(other, true, each.name().equals("b") ? 3 : 0, group(0, "abc"), "")));
+                        each,
+                        new ShardStatus(
+                                other, true, each.name().equals("b") ? 3 : 0, group(0, "abc"), Suspension.NONE)));
 
-        protocol.onTick(0, ReplicaStatus.NONE, FIVE_NODES);
+        tick(protocol, 0, ReplicaStatus.NONE);
 
         assertThat(protocol.bootstrap()).isEqualTo(follows ? other : own);
     }

@@ -10,6 +10,7 @@ import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.shard.log.ShardLog;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
@@ -91,7 +92,7 @@ class ClusterStateTest {
         if (former != null) {
             former.map().bootstraps().forEach((shard, bootstrap) -> {
                 boolean isVoter = bootstrap.initialMembersOf(shard).containsValue(folder);
-                stored.put(shard, new StoredBootstrap(bootstrap, isVoter, ReplicaGroup.NONE, ""));
+                stored.put(shard, new StoredBootstrap(bootstrap, isVoter, ReplicaGroup.NONE, Suspension.NONE));
             });
         }
         return stored;
@@ -563,7 +564,7 @@ class ClusterStateTest {
                             0,
                             new Stub()
                                     .answer("bootstrapId", none -> id)
-                                    .run("setRival", given -> {})
+                                    .run("setSuspension", given -> {})
                                     .run("setMayServeAlone", given -> {})
                                     .run("onPlan", given -> planned.add(id))
                                     .as(ShardLog.class));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.cluster.MemberReport.Changes;
 import io.rtmlocks.cluster.MemberReport.ShardStatus;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,7 +26,7 @@ class StatusExchangeTest {
     private final StatusExchange sender = new StatusExchange();
     private final StatusExchange receiver = new StatusExchange();
     private final List<ShardStatus> statuses =
-            new ArrayList<>(Collections.nCopies(SHARDS, new ShardStatus(null, false, 0, null, "")));
+            new ArrayList<>(Collections.nCopies(SHARDS, new ShardStatus(null, false, 0, null, Suspension.NONE)));
     private final Map<Integer, ShardStatus> known = new TreeMap<>();
 
     StatusExchangeTest() {
@@ -58,7 +59,8 @@ class StatusExchangeTest {
         for (int step = 1; step <= 5_000; step++) {
             ShardBootstrap bootstrap = new ShardBootstrap("id" + random.nextInt(2), BOTH);
             switch (random.nextInt(12)) {
-                case 0, 1, 2 -> statuses.set(random.nextInt(SHARDS), new ShardStatus(bootstrap, true, step, null, ""));
+                case 0, 1, 2 ->
+                    statuses.set(random.nextInt(SHARDS), new ShardStatus(bootstrap, true, step, null, Suspension.NONE));
                 case 3, 4, 5 -> sent.add(sender.changesFor(RECEIVER.name(), statuses));
                 case 6, 7, 8 -> deliver(sent.get(sent.size() - 1 - random.nextInt(Math.min(4, sent.size()))));
                 case 9 -> receiverForgetsSender();

@@ -15,6 +15,7 @@ import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.LocalReplicas;
 import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.shard.raft.RaftSettings;
 import io.rtmlocks.shard.raft.ReplicaStorage;
 import io.rtmlocks.shard.storage.SimulatedDisk;
@@ -118,7 +119,8 @@ public class SimulatedNode {
     /** Lets the node know from its start how the cluster began, and fails the run if any shard begins anew. */
     protected final void fixBootstrap(ShardBootstrap bootstrap) {
         for (int shard = 0; shard < config.cluster().shards(); shard++) {
-            storedBootstraps.putIfAbsent(shard, new StoredBootstrap(bootstrap, false, ReplicaGroup.NONE, ""));
+            storedBootstraps.putIfAbsent(
+                    shard, new StoredBootstrap(bootstrap, false, ReplicaGroup.NONE, Suspension.NONE));
         }
         process().every(NodePulses.PERIOD_MILLIS, () -> {
             if (!cluster().map().bootstraps().values().stream().allMatch(bootstrap::equals)) {

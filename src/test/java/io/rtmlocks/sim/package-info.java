@@ -7,6 +7,7 @@
  *       crashes, partitions and pauses, while nodes join, leave and die. {@code -Drtm.sim.nodes=5} simulates more nodes than a shard has
  *       replicas.
  *   <li>{@code PastSimulationTest}: one cluster lives through lost and reverted disks, restores, an upgrade and old nodes that return.
+ *   <li>{@code MeetingSimulationTest}: two clusters with separate histories meet, and their nodes start in any order.
  *   <li>{@code GroupScriptTest}: what the replicas of a shard do when a node returns, dies, leaves or is replaced.
  *   <li>{@code FailoverSimulationTest}: real clients keep their grants and places when one node is killed, frozen, unplugged or cut off.
  *   <li>{@code BrokenLinksTest}, {@code ElectionSimulationTest}: links that are cut or drop large packets; distant nodes and slow disks.

@@ -113,6 +113,9 @@ public final class FormatVersion {
     /** From this version on, a session that moves between the gateways of one node gets no extra time to reconnect. */
     public static final int MOVES_WITHIN_A_NODE = 20;
 
+    /** From this version on, two clusters that meet compare their stored voters, and not the nodes that are up. */
+    public static final int STORED_VOTERS_DECIDE = 21;
+
     private FormatVersion() {}
 
     /**

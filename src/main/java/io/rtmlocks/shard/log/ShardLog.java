@@ -116,13 +116,8 @@ public interface ShardLog {
      */
     default void setMayServeAlone(boolean mayServe) {}
 
-    /**
-     * Suspends the replica, also across restarts, or ends that. A suspended replica keeps its data, but neither serves clients, nor votes,
-     * nor replicates entries.
-     *
-     * @param node a node of the cluster to which this one has given way; empty for none
-     */
-    default void setRival(String node) {}
+    /** Suspends the replica, also across restarts, or ends that. */
+    default void setSuspension(Suspension suspension) {}
 
     /** The id of the bootstrap (the initial configuration of the Raft group), or an empty string on a single node. */
     default String bootstrapId() {

@@ -4,6 +4,7 @@ package io.rtmlocks.shard.raft;
 import io.microraft.persistence.RestoredRaftState;
 import io.rtmlocks.shard.log.AppliedMark;
 import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.shard.storage.DurableLog;
 import io.rtmlocks.shard.storage.FolderCheck;
 import io.rtmlocks.shard.storage.ShardContents;
@@ -49,7 +50,14 @@ public final class ReplicaStorage {
     private static final int IDENTITIES = 2_048;
 
     private static final int IDENTITY_KEY = 0;
+
+    /** The rival of a final {@link Suspension}. */
     private static final int RIVAL_KEY = 1;
+
+    /** Any other suspension, which release 1.3.0 must not take for a final one. */
+    private static final int SUSPENSION_KEY = 2;
+
+    private static final BinaryCodec<Suspension> SUSPENSION = BinaryCodecs.of(Suspension.class);
     private static final BinaryCodec<Identity> IDENTITY = BinaryCodecs.of(Identity.class);
 
     /** Why the state of a replica is not needed any more. */
@@ -79,7 +87,7 @@ public final class ReplicaStorage {
     private int restarts;
     private boolean isVoter;
     private ReplicaGroup group = ReplicaGroup.NONE;
-    private String rival;
+    private Suspension suspension;
 
     /** What the disk had when the process started, until a replica has restored it. */
     private @Nullable ShardContents contents;
@@ -104,8 +112,8 @@ public final class ReplicaStorage {
         this.identity = disk.shard(IDENTITIES + shard, Runnable::run);
         this.log = disk.shard(shard, task -> executor.execute(task));
         Map<Integer, byte[]> stored = identity.restore().state();
-        this.rival = new String(stored.getOrDefault(RIVAL_KEY, new byte[0]), StandardCharsets.UTF_8);
         try {
+            suspension = suspensionIn(stored);
             readIdentity(stored.get(IDENTITY_KEY));
         } catch (BadMessageException e) {
             throw new StorageException(
@@ -116,6 +124,12 @@ public final class ReplicaStorage {
         } catch (DamagedShardException e) {
             LogEvent.REPLICA_DAMAGED.log(LOG, "shard", shard, "what", e.damage());
         }
+    }
+
+    private static Suspension suspensionIn(Map<Integer, byte[]> stored) throws BadMessageException {
+        String rival = new String(stored.getOrDefault(RIVAL_KEY, new byte[0]), StandardCharsets.UTF_8);
+        byte[] other = stored.get(SUSPENSION_KEY);
+        return other == null || !rival.isEmpty() ? Suspension.by(rival) : SUSPENSION.decode(new BinaryReader(other));
     }
 
     private void readIdentity(byte @Nullable [] value) throws BadMessageException {
@@ -166,16 +180,22 @@ public final class ReplicaStorage {
         }
     }
 
-    /** A node of the cluster to which this replica has given way; empty for none. */
-    public String rival() {
-        return rival;
+    public Suspension suspension() {
+        return suspension;
     }
 
-    void saveRival(String node) {
-        if (!node.equals(rival)) {
-            identity.saveState(RIVAL_KEY, node.getBytes(StandardCharsets.UTF_8));
-            rival = node;
+    /** A rival overrules the other key, and is cleared last, so that a crash between the writes leaves the old or the new state. */
+    void saveSuspension(Suspension next) {
+        if (next.equals(suspension)) {
+            return;
         }
+        if (!next.isFinal()) {
+            identity.saveState(
+                    SUSPENSION_KEY, new BinaryWriter().value(next, SUSPENSION).toBytes());
+        }
+        String rival = next.isFinal() ? next.rival() : "";
+        identity.saveState(RIVAL_KEY, rival.getBytes(StandardCharsets.UTF_8));
+        suspension = next;
     }
 
     /**
@@ -231,7 +251,7 @@ public final class ReplicaStorage {
         bootstrap = newBootstrap.clone();
         group = ReplicaGroup.NONE;
         restarts = firstRestarts;
-        saveRival("");
+        saveSuspension(Suspension.NONE);
         writeIdentity();
         awaitEndpoint();
     }

@@ -4,6 +4,7 @@ package io.rtmlocks.shard.raft;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ShardLog;
+import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.shard.log.TableFetch;
 import io.rtmlocks.shard.raft.ReplicaStorage.DiscardReason;
 import io.rtmlocks.shard.storage.LogUnavailableException;
@@ -386,12 +387,12 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     }
 
     @Override
-    public void setRival(String node) {
+    public void setSuspension(Suspension suspension) {
         if (storage != null) {
-            storage.saveRival(node);
+            storage.saveSuspension(suspension);
         }
         if (log != null) {
-            log.setSuspended(!node.isEmpty());
+            log.setSuspended(!suspension.isActive());
         }
     }
 

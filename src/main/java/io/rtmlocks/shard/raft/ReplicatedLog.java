@@ -159,7 +159,7 @@ public final class ReplicatedLog {
                 this::onRemoved);
         this.lastIndexAtStart = raft.lastIndex();
         this.mayServeAlone = lastIndexAtStart == 0;
-        this.isSuspended = storage != null && !storage.rival().isEmpty();
+        this.isSuspended = storage != null && !storage.suspension().isActive();
         this.readBarrier = new ReadBarrier(raft, executor, reads, stateMachine::onCommandsDropped);
         this.quorumCheck = new QuorumCheck(raft);
         this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());

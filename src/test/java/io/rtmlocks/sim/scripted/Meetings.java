@@ -4,6 +4,7 @@ package io.rtmlocks.sim.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Member;
@@ -34,7 +35,7 @@ import java.util.stream.Stream;
  * Gives the nodes of a {@link SimulatedCluster} separate histories, lets them meet, and checks what the manual promises.
  *
  * <ul>
- *   <li>OneClusterGrants: a few seconds after the last start, all leaders belong to one history.
+ *   <li>OneClusterGrants: a few seconds after the nodes have noticed the last start or stop, all leaders belong to one history.
  *   <li>WinnerServes: in the end the expected history serves all shards with its own leases. Every other node has joined it or says why
  *       it has stopped.
  *   <li>CopiesAreKept: each shard that a history had on a disk at the meeting is still on a disk, or has been set aside.
@@ -71,15 +72,17 @@ final class Meetings {
 
     private record Copy(int node, SimulatedDisk disk) {}
 
-    final SimulatedCluster cluster;
-
+    private final SimulatedCluster cluster;
     private final int shards;
     private final boolean hasFolders;
     private final List<History> histories = new ArrayList<>();
     private final Set<Integer> running = new TreeSet<>();
     private final Set<Integer> withDisk = new TreeSet<>();
     private final List<Copy> setAside = new ArrayList<>();
-    private long lastChangeMillis = Long.MAX_VALUE;
+    private boolean haveMet;
+
+    /** When all nodes know of the latest start or stop. */
+    private long lastChangeMillis;
 
     Meetings(long seed, int shards, boolean hasFolders) {
         this.shards = shards;
@@ -119,7 +122,7 @@ final class Meetings {
     }
 
     private void awaitService(History history, List<Integer> nodes) {
-        cluster.await("a serving cluster", () -> nodes.stream().allMatch(this::isReady));
+        cluster.await("a serving cluster", () -> nodes.stream().allMatch(each -> isReady(each) && isPlaced(each)));
         mapOf(nodes.get(0)).bootstraps().values().forEach(each -> history.bootstrapIds.add(each.id()));
     }
 
@@ -185,6 +188,8 @@ final class Meetings {
             cluster.installDisk(node, "copy" + node, restoredDisk("n" + node, bootstrap, tables));
             withDisk.add(node);
         }
+        // A restore takes longer than the other nodes need to notice that a node has stopped.
+        cluster.runFor(NodePulses.ABSENT_MILLIS + 1_000);
         return restored;
     }
 
@@ -208,6 +213,12 @@ final class Meetings {
         return disk;
     }
 
+    void loseDisk(int node) {
+        stop(node);
+        withDisk.remove(node);
+        cluster.replaceDisk(node);
+    }
+
     /** The nodes that vote in any shard, as a running node knows them. */
     Set<Integer> votersKnownTo(int node) {
         return IntStream.range(0, shards)
@@ -228,7 +239,8 @@ final class Meetings {
     void meet() {
         histories.forEach(history -> history.shardsOnDisk.addAll(shardsWithCopyOf(history)));
         cluster.network().heal();
-        lastChangeMillis = nowMillis();
+        haveMet = true;
+        lastChangeMillis = Math.max(lastChangeMillis, nowMillis());
     }
 
     void start(int node) {
@@ -245,6 +257,7 @@ final class Meetings {
         if (running.remove(node)) {
             cluster.node(node).setAside().forEach(disk -> setAside.add(new Copy(node, disk)));
             cluster.kill(node);
+            lastChangeMillis = Math.max(lastChangeMillis, nowMillis() + NodePulses.ABSENT_MILLIS);
         }
     }
 
@@ -259,7 +272,7 @@ final class Meetings {
     void runFor(long millis) {
         for (long left = millis; left > 0; left -= STEP_MILLIS) {
             cluster.runFor(Math.min(left, STEP_MILLIS));
-            boolean isDecided = nowMillis() - lastChangeMillis >= VERDICT_MILLIS;
+            boolean isDecided = haveMet && nowMillis() - lastChangeMillis >= VERDICT_MILLIS;
             require(!isDecided || granting().size() <= 1, "OneClusterGrants", "both have leaders");
         }
     }
@@ -275,7 +288,7 @@ final class Meetings {
 
     /** Waits until the winner serves, and then checks the data of all histories. */
     void assertGoesOn(History winner) {
-        runFor(VERDICT_MILLIS);
+        runFor(Math.max(0, lastChangeMillis - nowMillis()) + VERDICT_MILLIS);
         for (int millis = 0; !isSettledFor(winner); millis += STEP_MILLIS) {
             require(millis < HEALING_MILLIS_MAX, "WinnerServes", "waited in vain for " + winner);
             runFor(STEP_MILLIS);
@@ -314,8 +327,18 @@ final class Meetings {
                 && mapOf(node).leaders().size() == shards;
     }
 
+    /** Whether no replica is moving, and the node has deleted those that it has given away. */
+    private boolean isPlaced(int node) {
+        ClusterMap map = mapOf(node);
+        return replicasOf(node).entrySet().stream().allMatch(each -> {
+            Set<String> voters = Set.copyOf(map.groupOf(each.getKey()).voters());
+            return map.nextNodesOf(each.getKey()).equals(voters)
+                    && each.getValue().isVoter() == voters.contains("n" + node);
+        });
+    }
+
     boolean hasStopped(int node) {
-        return mapOf(node).rivals().size() == shards && reasonOf(node).contains("began separate clusters");
+        return mapOf(node).suspensions().size() == shards && reasonOf(node).contains("began separate clusters");
     }
 
     String reasonOf(int node) {
@@ -364,7 +387,8 @@ final class Meetings {
         return histories.stream()
                 .filter(each -> each.includes(bootstrapId))
                 .findFirst()
-                .orElseThrow(() -> new InvariantViolation("CopiesAreKept", "a shard has started empty"));
+                .orElseThrow(
+                        () -> new InvariantViolation("CopiesAreKept", "a shard has started empty as " + bootstrapId));
     }
 
     private ClusterMap mapOf(int node) {
@@ -392,6 +416,6 @@ final class Meetings {
                 .map(each -> historyOf(each.id()))
                 .toList();
         return "\nn" + node + " " + byShard + " voters " + votersKnownTo(node) + " leaders " + map.leaders()
-                + " rivals " + map.rivals() + ": " + reasonOf(node);
+                + " suspensions " + map.suspensions() + ": " + reasonOf(node);
     }
 }

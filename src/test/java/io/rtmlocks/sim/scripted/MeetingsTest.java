@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.sim.scripted.Meetings.History;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,5 +73,100 @@ class MeetingsTest {
         withLoss.meet();
 
         withLoss.assertGoesOn(production);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"012", "210", "0142", "03142", "01234"})
+    void threeOfFiveNodesAreRestored_theOldOnesJoinThemInAnyOrder(String startOrder) {
+        History old = meetings.begin("old", nodes("01234"));
+        History restored = meetings.restore(old, 0, nodes("012"), nodes("012"));
+        nodes(startOrder).forEach(meetings::stop);
+        meetings.meet();
+
+        meetings.startInTurn(nodes(startOrder));
+
+        meetings.assertGoesOn(restored);
+        assertThat(meetings.nodesOf(restored)).hasSize(5);
+    }
+
+    @Test
+    void oneRestoredNodeStartsWithAnEmptyFolder_itJoinsTheRestoredCluster() {
+        History old = meetings.begin("old", nodes("01234"));
+        History restored = meetings.restore(old, 0, nodes("012"), nodes("012"));
+        meetings.loseDisk(1);
+        meetings.meet();
+
+        meetings.startInTurn(nodes("012"));
+
+        meetings.assertGoesOn(restored);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"012, 345, 2, true", "012, 345, 5, true", "01, 234, 4, false", "012, 3456, 6, false"})
+    void unrelatedClustersMeetWhileANodeRestarts_theVerdictIsThatOfAllNodes(
+            String olderNodes, String laterNodes, int restarting, boolean olderWins) {
+        History older = meetings.begin("older", nodes(olderNodes));
+        History later = meetings.begin("later", nodes(laterNodes));
+        History winner = olderWins ? older : later;
+        meetings.stop(restarting);
+
+        meetings.meet();
+        meetings.runFor(10_000);
+
+        assertThat(meetings.granting()).containsExactly(winner);
+        meetings.start(restarting);
+        meetings.assertGoesOn(winner);
+    }
+
+    @Test
+    void twoNodesOfALostClusterOfFiveReturn_theyWaitAndProductionGoesOn() {
+        meetings.begin("lost", nodes("01234"));
+        History production = meetings.begin("production", nodes("567"));
+        nodes("234").forEach(meetings::stop);
+
+        meetings.meet();
+
+        meetings.assertGoesOn(production);
+        assertThat(meetings.reasonOf(0)).contains("The verdict is not final");
+    }
+
+    /** The lost node n0 would make it a tie, which the older cluster wins. */
+    @Test
+    void mostOldNodesReturnToAClusterRestoredUnderNewNames_theyPauseEvenWhileItIsDown() {
+        History old = meetings.begin("old", nodes("012"));
+        History restored = meetings.restore(old, 0, nodes("345"), nodes("345"));
+        nodes("012").forEach(meetings::stop);
+        meetings.meet();
+        meetings.startInTurn(nodes("34512"));
+        meetings.assertGoesOn(restored);
+
+        nodes("45").forEach(meetings::stop);
+        meetings.runFor(10_000);
+        assertThat(meetings.granting()).isEmpty();
+
+        nodes("312").forEach(meetings::stop);
+        meetings.startInTurn(nodes("12"));
+        assertThat(meetings.granting()).isEmpty();
+
+        meetings.startInTurn(nodes("345"));
+        meetings.assertGoesOn(restored);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "34"})
+    void twoFoldersOfADrillStartWhileANodeRestarts_productionResumesWithThatNode(String stoppedMeanwhile) {
+        History production = meetings.begin("production", nodes("012"));
+        meetings.restore(production, 0, nodes("345"), nodes("34"));
+        meetings.stop(2);
+        meetings.meet();
+        meetings.startInTurn(nodes("34"));
+        assertThat(meetings.hasStopped(0)).isTrue();
+        nodes(stoppedMeanwhile).forEach(meetings::stop);
+
+        meetings.start(2);
+
+        meetings.runFor(10_000);
+        assertThat(meetings.granting()).containsExactly(production);
+        assertThat(meetings.hasStopped(0)).isFalse();
     }
 }

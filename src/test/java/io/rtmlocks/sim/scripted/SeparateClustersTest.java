@@ -95,7 +95,7 @@ class SeparateClustersTest {
         IntStream.of(0, 1).forEach(cluster::kill);
         cluster.launch(0);
         cluster.runFor(2_000);
-        assertThat(cluster.node(0).cluster().map().rivals()).isEmpty();
+        assertThat(cluster.node(0).cluster().map().suspensions()).isEmpty();
         cluster.start(1);
 
         assertThat(leaseStatus(0, "seat")).isEqualTo(409);

@@ -3,6 +3,7 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.rtmlocks.lock.version.FormatVersion;
 import io.vertx.core.json.JsonObject;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -15,7 +16,12 @@ class SuspendedClusterTest {
     private SimulatedCluster cluster;
 
     private void beginSeparately(long seed, int[] older, int[] later) {
+        beginSeparately(seed, FormatVersion.CURRENT, older, later);
+    }
+
+    private void beginSeparately(long seed, int format, int[] older, int[] later) {
         cluster = new SimulatedCluster(seed, Map.of(), older.length, "cluster.shards", "1", "data.dir", "data");
+        cluster.installFormat(format);
         for (int one : older) {
             for (int other : later) {
                 cluster.breakLink(one, other, 600_000);
@@ -31,6 +37,24 @@ class SuspendedClusterTest {
         cluster.runFor(10_000);
         cluster.network().heal();
         cluster.runFor(10_000);
+    }
+
+    /**
+     * Leaves the cluster of n0, n1 and n2 suspended although it outranks the other, as release 1.3.0 does if n2 misses the meeting. All
+     * nodes then get the current format.
+     */
+    private void suspendUnderFormat20(long seed, int[] older, int[] later) {
+        beginSeparately(seed, FormatVersion.STORED_VOTERS_DECIDE - 1, older, later);
+        cluster.kill(2);
+        meet();
+        cluster.installFormat(FormatVersion.CURRENT);
+        IntStream.range(0, older.length + later.length)
+                .filter(node -> node != 2)
+                .forEach(node -> {
+                    cluster.kill(node);
+                    cluster.launch(node);
+                    cluster.runFor(10_000);
+                });
     }
 
     private int leaseStatus(int node) {
@@ -68,9 +92,7 @@ class SuspendedClusterTest {
 
     @Test
     void absentNodeGivesTheSuspendedClusterAMajority_theLeaseOfTheOtherIsKept() {
-        beginSeparately(0, new int[] {3, 4}, new int[] {0, 1, 2});
-        cluster.kill(2);
-        meet();
+        suspendUnderFormat20(0, new int[] {3, 4}, new int[] {0, 1, 2});
         assertSuspended(0);
         assertThat(leaseStatus(3)).isEqualTo(201);
 
@@ -83,9 +105,7 @@ class SuspendedClusterTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 2})
     void absentNodeOfTheSuspendedClusterReturns_theLeaseOfTheOtherIsKept(long seed) {
-        beginSeparately(seed, new int[] {0, 1, 2}, new int[] {3, 4, 5});
-        cluster.kill(2);
-        meet();
+        suspendUnderFormat20(seed, new int[] {0, 1, 2}, new int[] {3, 4, 5});
         assertSuspended(0);
         assertThat(leaseStatus(3)).isEqualTo(201);
 
@@ -100,9 +120,7 @@ class SuspendedClusterTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 2})
     void absentNodeReturnsToOneSuspendedNode_whileAllOthersAreDown_theyElectNobody(long seed) {
-        beginSeparately(seed, new int[] {0, 1, 2}, new int[] {3, 4, 5});
-        cluster.kill(2);
-        meet();
+        suspendUnderFormat20(seed, new int[] {0, 1, 2}, new int[] {3, 4, 5});
         IntStream.of(1, 3, 4, 5).forEach(cluster::kill);
 
         cluster.launch(2);
@@ -127,14 +145,12 @@ class SuspendedClusterTest {
         }
 
         assertThat(IntStream.range(0, 4).map(this::leaseStatus)).containsOnly(409);
-        assertThat(cluster.node(0).cluster().map().rivals()).isEmpty();
+        assertThat(cluster.node(0).cluster().map().suspensions()).isEmpty();
     }
 
     @Test
     void leaderOfTheClusterThatWentOnLosesItsDisk_itDoesNotJoinTheSuspendedOne() {
-        beginSeparately(0, new int[] {0, 1, 2}, new int[] {3, 4, 5});
-        cluster.kill(2);
-        meet();
+        suspendUnderFormat20(0, new int[] {0, 1, 2}, new int[] {3, 4, 5});
         assertThat(leaseStatus(3)).isEqualTo(201);
         int leader = IntStream.of(3, 4, 5)
                 .filter(each -> !cluster.shardsLedBy(each).isEmpty())
