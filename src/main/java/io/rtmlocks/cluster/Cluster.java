@@ -392,6 +392,13 @@ public final class Cluster extends VerticleBase {
                             ? ", and that no node uses an expired or untrusted cluster.tlsCertificate"
                             : "");
         }
+        List<String> blocking = state.blockingAddresses();
+        if (!blocking.isEmpty() && members.size() >= size) {
+            return "half or more of the addresses behind the name in cluster.members do not answer, and a cluster may be running there: "
+                    + blocking
+                    + ". Start these nodes or open the firewall. If they are gone for good, list the live addresses in"
+                    + " cluster.members";
+        }
         long replyMillis = membership.replyMillis();
         return replyMillis <= REPLY_MILLIS_MAX
                 ? ""
@@ -405,11 +412,18 @@ public final class Cluster extends VerticleBase {
                 || replicas.get().values().stream().anyMatch(ReplicaStatus::isVoter);
     }
 
+    private void updateOwnState() {
+        state.setFitness(ownFitness());
+        if (!state.hasBegun()) {
+            state.setAddresses(membership.addresses());
+        }
+    }
+
     private void broadcastReport() {
         if (!mayBegin()) {
             return;
         }
-        state.setFitness(ownFitness());
+        updateOwnState();
         for (Member member : members) {
             if (!member.equals(self)) {
                 String address = NodeBus.addressOf(member.id());
@@ -425,7 +439,7 @@ public final class Cluster extends VerticleBase {
      */
     private void updateBootstraps() {
         Set<Integer> previousShards = map.bootstraps().keySet();
-        state.setFitness(ownFitness());
+        updateOwnState();
         map = state.onTick(clocks.monotonicMillis(), replicas.get(), mayBegin());
         health = state.health();
         updateLiveNodes();

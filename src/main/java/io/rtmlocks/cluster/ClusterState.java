@@ -41,6 +41,10 @@ public final class ClusterState {
     private final SyncRequests syncRequests = new SyncRequests();
     private final Map<Member, Fitness> fitnessOfOthers = new HashMap<>();
     private final Map<Member, Integer> beginSizes = new HashMap<>();
+
+    /** Those of the members that have no bootstrap, including this node. */
+    private final Map<Member, NodeAddresses> addresses = new HashMap<>();
+
     private int memberCount;
     private int commonVersion = FormatVersion.CURRENT;
     private Fitness fitness = Fitness.FAST;
@@ -100,6 +104,7 @@ public final class ClusterState {
     public void onMembers(List<Member> members) {
         memberCount = members.size();
         beginSizes.keySet().retainAll(members);
+        addresses.keySet().retainAll(members);
         fitnessOfOthers.keySet().retainAll(members);
         syncRequests.onMembers(members);
         protocols.forEach(each -> each.onMembers(members));
@@ -120,6 +125,7 @@ public final class ClusterState {
             throw new BadMessageException("the report has the format of an older release");
         }
         beginSizes.put(report.member(), report.beginSize());
+        addresses.compute(report.member(), (member, earlier) -> report.addresses());
         boolean hearsThisNode = statusExchange.acknowledgesMore(report.member(), changes);
         Map<Integer, MemberReport.ShardStatus> changed = statusExchange.onChanges(report.member(), changes);
         for (int shard = 0; shard < protocols.size(); shard++) {
@@ -137,6 +143,11 @@ public final class ClusterState {
     /** @param version the highest {@link FormatVersion} that all members support */
     void setCommonVersion(int version) {
         commonVersion = version;
+    }
+
+    /** Call it before each tick and each report until the cluster {@link #hasBegun}. */
+    void setAddresses(NodeAddresses own) {
+        addresses.put(self, own);
     }
 
     void setFitness(Fitness own) {
@@ -176,7 +187,8 @@ public final class ClusterState {
                         roster.leaving(),
                         statusExchange.changesFor(receiver, statuses),
                         healthExchange.own(),
-                        syncRequests.reportFor(receiver, fitness))
+                        syncRequests.reportFor(receiver, fitness),
+                        hasBegun() ? null : addresses.get(self))
                 .encode(version);
     }
 
@@ -242,10 +254,22 @@ public final class ClusterState {
         return map;
     }
 
+    /** Whether any shard has a bootstrap on this node. */
+    boolean hasBegun() {
+        return protocols.stream().anyMatch(each -> each.bootstrap() != null);
+    }
+
     /** Whether enough nodes are present to form a new cluster. Always true once any shard has been bootstrapped. */
     private boolean isSizeReached() {
         int size = clusterBeginSize();
-        return protocols.stream().anyMatch(each -> each.bootstrap() != null) || (size > 0 && memberCount >= size);
+        return hasBegun()
+                || (size > 0 && memberCount >= size && blockingAddresses().isEmpty());
+    }
+
+    /** As {@link NodeAddresses#blocking}, but empty unless all members have reported their addresses. */
+    List<String> blockingAddresses() {
+        boolean areAllKnown = !hasBegun() && addresses.size() >= memberCount;
+        return areAllKnown ? NodeAddresses.blocking(addresses.values()) : List.of();
     }
 
     /** The number of nodes needed to form the cluster, or 0 if all present nodes only join. */

@@ -11,6 +11,7 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -18,16 +19,28 @@ import java.util.stream.Stream;
  * addresses. Every call looks the names up again, and may block.
  *
  * @param resolver gives all addresses of a host, and none for an unknown name
+ * @param machine gives the addresses of this machine's network interfaces
  */
-record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddress>> resolver) {
+record MemberAddresses(
+        ClusterSettings cluster, Function<String, List<InetAddress>> resolver, Supplier<List<InetAddress>> machine) {
     MemberAddresses(ClusterSettings cluster) {
-        this(cluster, MemberAddresses::resolve);
+        this(cluster, MemberAddresses::resolve, MemberAddresses::addressesOfThisMachine);
     }
 
     private static List<InetAddress> resolve(String host) {
         try {
             return List.of(InetAddress.getAllByName(host));
         } catch (UnknownHostException e) {
+            return List.of();
+        }
+    }
+
+    private static List<InetAddress> addressesOfThisMachine() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .toList();
+        } catch (SocketException e) {
             return List.of();
         }
     }
@@ -87,6 +100,37 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
                         .anyMatch(each -> !isAlias(each) && (isOnlyEntry || !isOfThisMachine(each)));
     }
 
+    NodeAddresses toReport() {
+        boolean hasSharedName = cluster.members().stream().anyMatch(this::isSharedWithOthers);
+        List<String> shared = cluster.members().stream()
+                .map(this::addressesOf)
+                .filter(addresses -> hasSharedName && addresses.size() > 1)
+                .flatMap(List::stream)
+                .filter(each -> isOwn(each) || !isAlias(each.getAddress()))
+                .map(each -> textOf(each.getAddress(), each.getPort()))
+                .distinct()
+                .toList();
+        List<String> own = Stream.concat(addressesOfHost(), machine.get().stream())
+                .filter(each -> !each.isLinkLocalAddress())
+                .map(each -> textOf(each, cluster.port()))
+                .distinct()
+                .toList();
+        return new NodeAddresses(own, shared);
+    }
+
+    /** If {@code cluster.host} is itself the name for all nodes, only some of its addresses are this node's. */
+    private Stream<InetAddress> addressesOfHost() {
+        String entry = HostAddress.withPort(cluster.host(), cluster.port());
+        boolean isShared = cluster.members().contains(entry) && isSharedWithOthers(entry);
+        return resolver.apply(cluster.host()).stream()
+                .filter(each -> !isShared || isOwn(new InetSocketAddress(each, cluster.port())));
+    }
+
+    /** Leaves out the scope of an IPv6 address, which a machine's own addresses have, and those from a name server lack. */
+    private static String textOf(InetAddress address, int port) {
+        return HostAddress.withPort(address.getHostAddress().replaceFirst("%.*", ""), port);
+    }
+
     /** Whether {@code cluster.members} has a name that may later stand for more nodes. */
     boolean hasOpenName() {
         return cluster.members().stream()
@@ -137,12 +181,8 @@ record MemberAddresses(ClusterSettings cluster, Function<String, List<InetAddres
                                 && own.isLoopbackAddress() == address.isLoopbackAddress());
     }
 
-    private static boolean isOfThisMachine(InetAddress address) {
-        try {
-            return NetworkInterface.getByInetAddress(address) != null;
-        } catch (SocketException e) {
-            return false;
-        }
+    private boolean isOfThisMachine(InetAddress address) {
+        return machine.get().contains(address);
     }
 
     /** All addresses of {@code host:port}, none for an unknown name. */

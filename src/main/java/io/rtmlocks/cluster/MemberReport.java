@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param changes the shards whose status on the member has changed; null only in a format before 15
  * @param health what the other members need for their health checks; null in a format before 17
  * @param disk null in a format before 20
+ * @param addresses null if the member has a bootstrap, or in a format before 21
  */
 record MemberReport(
         Member member,
@@ -33,7 +34,8 @@ record MemberReport(
         List<Member> leaving,
         @Since(15) @Nullable Changes changes,
         @Since(17) @Nullable Health health,
-        @Since(20) @Nullable Disk disk) {
+        @Since(20) @Nullable Disk disk,
+        @Since(21) @Nullable NodeAddresses addresses) {
 
     private static final BinaryCodec<MemberReport> CODEC = BinaryCodecs.of(MemberReport.class);
     private static final int KIND = 6;

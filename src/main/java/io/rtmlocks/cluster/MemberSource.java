@@ -17,6 +17,9 @@ public interface MemberSource {
      */
     void listen(Context context, Predicate<Member> hasPulse, Consumer<List<Member>> listener);
 
+    /** This node's addresses, and those behind its shared names, as they were looked up within the last few seconds of calls. */
+    NodeAddresses addresses();
+
     /** The host and port of a member, for the log. */
     String addressOf(Member member);
 

@@ -14,6 +14,7 @@ import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.time.AlignedTimers;
 import io.rtmlocks.support.time.BootClock;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.support.tls.UnusablePemException;
 import io.rtmlocks.telemetry.Failures;
 import io.rtmlocks.telemetry.LogEvent;
@@ -61,13 +62,19 @@ public final class Membership implements MemberSource {
     private final HazelcastInstance hazelcast;
     private final JoinAuthenticator authenticator;
     private final MemberDirectory directory;
+    private final AddressWatch addresses;
 
     /** Hazelcast's latest member list, oldest first. Cached because Hazelcast cannot be queried during shutdown. */
     private Map<Member, com.hazelcast.cluster.Member> listed = Map.of();
 
     private boolean hasReportedLoss;
 
-    private Membership(HazelcastInstance hazelcast, JoinAuthenticator authenticator, MemberDirectory directory) {
+    private Membership(
+            HazelcastInstance hazelcast,
+            JoinAuthenticator authenticator,
+            MemberDirectory directory,
+            AddressWatch addresses) {
+        this.addresses = addresses;
         this.directory = directory;
         this.hazelcast = hazelcast;
         this.authenticator = authenticator;
@@ -102,16 +109,22 @@ public final class Membership implements MemberSource {
                 .log();
         configureBus(options, listenHost, busPort);
         JoinAuthenticator authenticator = new JoinAuthenticator(settings);
+        AddressWatch addresses = new AddressWatch(
+                new MemberAddresses(settings), Membership::runOnNewThread, NodeClocks.SYSTEM::monotonicMillis);
         Config config = HazelcastConfig.of(self, settings, listenHost, busPort);
         return Future.fromCompletionStage(CompletableFuture.supplyAsync(
                         () -> hazelcast(config, authenticator), Membership::runOnNewThread))
-                .compose(hazelcast -> startBus(hazelcast, authenticator, options, tls));
+                .compose(hazelcast -> startBus(hazelcast, authenticator, addresses, options, tls));
     }
 
     private static Future<JoinedNode> startBus(
-            HazelcastInstance hazelcast, JoinAuthenticator authenticator, VertxOptions options, BusTls tls) {
+            HazelcastInstance hazelcast,
+            JoinAuthenticator authenticator,
+            AddressWatch addresses,
+            VertxOptions options,
+            BusTls tls) {
         MemberDirectory directory = new MemberDirectory(hazelcast);
-        Membership membership = new Membership(hazelcast, authenticator, directory);
+        Membership membership = new Membership(hazelcast, authenticator, directory, addresses);
         return Vertx.builder()
                 .with(options)
                 .withClusterManager(directory)
@@ -200,6 +213,11 @@ public final class Membership implements MemberSource {
                     : new IllegalStateException(
                             "the nodes " + older + " are too old; " + FormatVersion.UPGRADE_ROUTE, e);
         }
+    }
+
+    @Override
+    public NodeAddresses addresses() {
+        return addresses.latest();
     }
 
     @Override

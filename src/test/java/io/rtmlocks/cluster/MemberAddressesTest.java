@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.rtmlocks.config.Config;
 import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,15 +37,22 @@ class MemberAddressesTest {
             "zone",
             "192.0.2.4 192.0.2.5");
 
-    private static MemberAddresses of(String host, String members) {
+    private final Map<String, String> names = new HashMap<>(NAMES);
+
+    private MemberAddresses of(String host, String members) {
         Config config =
                 Config.of(Map.of("cluster.host", host, "cluster.members", members, "cluster.secret", "s".repeat(32)));
         return new MemberAddresses(
                 config.cluster(),
-                name -> Stream.of(NAMES.getOrDefault(name, name).split(" "))
-                        .filter(each -> !each.isEmpty())
-                        .map(each -> assertDoesNotThrow(() -> InetAddress.getByName(each)))
-                        .toList());
+                this::resolve,
+                () -> resolve("127.0.0.1 ::1 " + names.getOrDefault("interfaces of " + host, "")));
+    }
+
+    private List<InetAddress> resolve(String name) {
+        return Stream.of(names.getOrDefault(name, name).split(" "))
+                .filter(each -> !each.isEmpty())
+                .map(each -> assertDoesNotThrow(() -> InetAddress.getByName(each)))
+                .toList();
     }
 
     @ParameterizedTest
@@ -65,6 +75,52 @@ class MemberAddressesTest {
     })
     void node_beginsAloneOnlyIfItListsNoOtherMachine(String host, String members, int size) {
         assertThat(of(host, members).beginSize()).isEqualTo(size);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "all:5701, 192.0.2.1, true",
+        "all:5701, 192.0.2.1 192.0.2.2, false",
+        "all:5701, all, true",
+        "'all:5701,zone:5701', 192.0.2.1 192.0.2.2, true",
+        "'all:5701,192.0.2.4:5701,192.0.2.5:5701', 192.0.2.1 192.0.2.2, false",
+        "'all:5701,zone:5701', 192.0.2.1 192.0.2.2 192.0.2.4, false",
+        "'192.0.2.1:5701,192.0.2.2:5701,192.0.2.3:5701', 192.0.2.1, false",
+        "'nat:5701,zone:5701', nat, false",
+        "dual:5701, 192.0.2.1, true",
+        "dual:5701, 192.0.2.1 192.0.2.2, false",
+        "dual:5701, 2001:db8::1 2001:db8::2, false",
+        "twice:5701, first, true",
+        "twice:5701, first second, false",
+        "twice:5701, first 192.0.2.2, false",
+        "twice:5701, 192.0.2.1 192.0.2.2, false"
+    })
+    void newNodes_waitOnlyIfTheyHaveAtMostHalfOfTheAddressesOfASharedName(String members, String hosts, boolean waits) {
+        names.put("first", "192.0.2.1 198.51.100.1");
+        names.put("second", "192.0.2.2 198.51.100.2");
+        names.put("interfaces of 192.0.2.1", names.get("first"));
+        names.put("twice", names.get("first") + " " + names.get("second"));
+
+        List<NodeAddresses> nodes = Stream.of(hosts.split(" "))
+                .map(host -> of(host, members).toReport())
+                .toList();
+
+        assertThat(NodeAddresses.blocking(nodes).isEmpty()).isNotEqualTo(waits);
+    }
+
+    @Test
+    void watchedName_followsTheNameServer_butOutlastsItsFailure() {
+        AtomicLong clock = new AtomicLong();
+        AddressWatch watch = new AddressWatch(of("192.0.2.1", "all:5701"), Runnable::run, clock::get);
+
+        names.put("all", "");
+        clock.addAndGet(AddressWatch.REFRESH_MILLIS);
+        assertThat(watch.latest().shared()).hasSize(3);
+
+        names.put("all", "192.0.2.1 192.0.2.2");
+        assertThat(watch.latest().shared()).hasSize(3);
+        clock.addAndGet(AddressWatch.REFRESH_MILLIS);
+        assertThat(watch.latest().shared()).containsExactly("192.0.2.1:5701", "192.0.2.2:5701");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterHealth;
 import io.rtmlocks.cluster.Member;
+import io.rtmlocks.cluster.NodeAddresses;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
@@ -61,6 +62,11 @@ public class SimulatedNode {
             return FormatVersion.CURRENT;
         }
 
+        /** What a node finds when it looks up its addresses. */
+        default NodeAddresses addressesOf(String node) {
+            return NodeAddresses.NONE;
+        }
+
         /** The consumers that requests on the bus can reach, by address. By default these are only the node's own. */
         default Map<String, Handler<Object>> repliers() {
             return new HashMap<>();
@@ -95,7 +101,7 @@ public class SimulatedNode {
         clocks = new NodeClocks(process::utcMillis, process::nanos, process::cpuNanos, random);
         platform = new SimulatedVertx(process, surroundings::route);
         vertx = new HostingVertx(platform, surroundings.repliers());
-        membership = new SimulatedMembership(process, self, surroundings::versionOf);
+        membership = new SimulatedMembership(process, self, surroundings::versionOf, surroundings::addressesOf);
         data = folder == null
                 ? null
                 : new SimulatedStorage(folder, self, config.cluster().shards(), clocks);

@@ -4,6 +4,7 @@ package io.rtmlocks.sim.runtime;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.MemberSource;
+import io.rtmlocks.cluster.NodeAddresses;
 import io.rtmlocks.cluster.PresentMembers;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.vertx.core.Context;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
@@ -21,6 +23,7 @@ public final class SimulatedMembership implements MemberSource {
     private final SimulatedProcess process;
     private final Member self;
     private final ToIntFunction<String> versions;
+    private final Function<String, NodeAddresses> addresses;
 
     /** The last heartbeat of each node. */
     private final Map<String, Heartbeat> heartbeatsByNode = new TreeMap<>();
@@ -32,10 +35,15 @@ public final class SimulatedMembership implements MemberSource {
     private record Heartbeat(Member member, long receivedMillis) {}
 
     /** @param versions the {@link FormatVersion} that a node knows */
-    public SimulatedMembership(SimulatedProcess process, Member self, ToIntFunction<String> versions) {
+    public SimulatedMembership(
+            SimulatedProcess process,
+            Member self,
+            ToIntFunction<String> versions,
+            Function<String, NodeAddresses> addresses) {
         this.process = process;
         this.self = self;
         this.versions = versions;
+        this.addresses = addresses;
     }
 
     @Override
@@ -63,6 +71,11 @@ public final class SimulatedMembership implements MemberSource {
             present = next;
             listener.accept(next);
         }
+    }
+
+    @Override
+    public NodeAddresses addresses() {
+        return addresses.apply(self.name());
     }
 
     @Override

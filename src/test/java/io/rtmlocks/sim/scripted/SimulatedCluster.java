@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Member;
+import io.rtmlocks.cluster.NodeAddresses;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
@@ -51,6 +52,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,7 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
     private final Map<String, Handler<Object>> repliers = new HashMap<>();
     private final List<SimulatedWebSocket> sockets = new ArrayList<>();
     private final Map<String, Integer> formats = new HashMap<>();
+    private Function<String, NodeAddresses> addresses = node -> NodeAddresses.NONE;
     private int installedFormat = FormatVersion.CURRENT;
     private @Nullable Path notes;
 
@@ -143,6 +146,11 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
     /** The nodes that start from now on have this {@link FormatVersion}. */
     void installFormat(int version) {
         installedFormat = version;
+    }
+
+    /** Changes what the nodes find when they look up their addresses, by the name of the node. */
+    void setAddresses(Function<String, NodeAddresses> byNode) {
+        addresses = byNode;
     }
 
     /** Starts stopped nodes with their names and disks, and waits until the cluster has settled. */
@@ -438,6 +446,11 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
                 network.transmit(from, to, address, message.length, () -> network.sendInOrder(from, to, arrival));
             }
         }
+    }
+
+    @Override
+    public NodeAddresses addressesOf(String node) {
+        return addresses.apply(node);
     }
 
     @Override
