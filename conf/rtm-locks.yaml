@@ -139,8 +139,9 @@ cluster:
   # Put an IPv6 address in brackets only when a port follows: ["[fd00::11]:5701"].
   members: []
   # The number of nodes that form a new cluster: it starts once this many are up. 1 means the number of cluster.members or, if that is
-  # one name, of its addresses. A node whose only entry does not include itself simply joins. The setting has no effect on an existing
-  # cluster, unless all its nodes stop and have no data.dir.
+  # one name, of its addresses. The nodes must also have more than half of the addresses behind a name that they share. A node whose only
+  # entry does not include itself simply joins. The setting has no effect on an existing cluster, unless all its nodes stop and have no
+  # data.dir.
   size: 1
   # How long a node can be down before its replicas are moved to other nodes, in seconds or with a unit, such as 10m. The node rejoins when
   # it comes back.
