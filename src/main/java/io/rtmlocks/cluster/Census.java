@@ -45,10 +45,8 @@ final class Census {
             return hasLeader() || usable > voters.size() / 2;
         }
 
-        /** {@code data restore} names the initial members by their folders alone, without the start that a running node adds. */
         boolean isRestored() {
-            return nodes.keySet().stream().anyMatch(Member::hasFolder)
-                    && bootstrap.initialMembers().stream().noneMatch(Member::hasFolder);
+            return nodes.keySet().stream().anyMatch(bootstrap::isRestoredOn);
         }
 
         private boolean isRunByAny(Set<Member> members) {

@@ -56,6 +56,20 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
         return unique.toString() + TIME + clocks.utcMillis().getAsLong();
     }
 
+    /** The bootstrap of a restored cluster. Its initial members have never run, so their folders alone identify them. */
+    public static ShardBootstrap ofRestore(String id, Map<String, String> folderIdsByNode) {
+        return new ShardBootstrap(
+                id,
+                folderIdsByNode.entrySet().stream()
+                        .map(each -> new Member(each.getKey(), each.getValue()))
+                        .toList());
+    }
+
+    /** Whether this bootstrap, which the member runs, comes from {@link #ofRestore}. Only a member with a folder can tell. */
+    boolean isRestoredOn(Member member) {
+        return member.hasFolder() && initialMembers.stream().noneMatch(Member::hasFolder);
+    }
+
     /** The bootstrap under which the shards recover from this member's copy. */
     ShardBootstrap recoveredBy(Member member, String newId) {
         return new ShardBootstrap(id + RECOVERED + newId, List.of(member));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigException;
@@ -170,11 +169,11 @@ public final class DataRestore {
     public void writeCluster(Path parent, List<String> nodes) throws StorageException {
         nodes.forEach(node -> Config.of(Map.of("node.name", node)));
         List<NodeState> states = nodes.stream().map(node -> newState(true)).toList();
-        List<Member> members = new ArrayList<>();
+        Map<String, String> folderIds = new LinkedHashMap<>();
         for (int i = 0; i < nodes.size(); i++) {
-            members.add(new Member(nodes.get(i), states.get(i).folderId()));
+            folderIds.put(nodes.get(i), states.get(i).folderId());
         }
-        ShardBootstrap bootstrap = new ShardBootstrap(ShardBootstrap.newId(NodeClocks.SYSTEM), members);
+        ShardBootstrap bootstrap = ShardBootstrap.ofRestore(ShardBootstrap.newId(NodeClocks.SYSTEM), folderIds);
         try (RestoreFolders folders = new RestoreFolders()) {
             for (int i = 0; i < nodes.size(); i++) {
                 String node = nodes.get(i);

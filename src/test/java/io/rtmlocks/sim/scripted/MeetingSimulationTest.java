@@ -53,6 +53,9 @@ class MeetingSimulationTest {
         /** The nodes that are up in the end. */
         private final Set<Integer> nodes = new HashSet<>();
 
+        /** The nodes whose cluster keeps its state without them, even if it has no folders. */
+        private final List<Integer> spareNodes = new ArrayList<>();
+
         Run(Random random) {
             this.random = random;
             origin = List.of(
@@ -75,7 +78,7 @@ class MeetingSimulationTest {
             History older = begin("older", olderNodes);
             History winner =
                     origin == Origin.BEGUN_SEPARATELY ? beginSecond(older, olderNodes) : restore(older, olderNodes);
-            List<Integer> down = hasFolders ? drawDownNodes() : List.of();
+            List<Integer> down = drawDownNodes();
             trace(winner + " has to go on; down at the meeting: " + down);
 
             down.forEach(meetings::stop);
@@ -94,6 +97,9 @@ class MeetingSimulationTest {
             trace(name + " begins on " + members);
             nodes.addAll(members);
             History history = meetings.begin(name, members);
+            if (members.size() >= 3) {
+                spareNodes.addAll(members);
+            }
             if (members.size() >= 3 && random.nextInt(5) == 0) {
                 trace(name + " loses most of a shard");
                 meetings.loseMostOfFirstShard(history, members);
@@ -122,13 +128,16 @@ class MeetingSimulationTest {
         }
 
         private List<Integer> drawDownNodes() {
+            if (!hasFolders) {
+                return spareNodes.isEmpty() ? List.of() : shuffled(spareNodes).subList(0, 1);
+            }
             int count = random.nextBoolean() ? random.nextInt(3) : random.nextInt(nodes.size() + 1);
             return shuffled(List.copyOf(nodes)).subList(0, count);
         }
 
         private void restartSometimes(List<Integer> down) {
             int node = shuffled(List.copyOf(nodes)).get(0);
-            if (!down.contains(node) && random.nextInt(3) == 0) {
+            if (hasFolders && !down.contains(node) && random.nextInt(3) == 0) {
                 trace("n" + node + " restarts");
                 meetings.stop(node);
                 pause();

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.cluster.ClusterMap;
-import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.model.ChannelKey;
@@ -173,11 +172,9 @@ final class Meetings {
                             .afterRestoreAt(utcMillis);
                 })
                 .toList();
-        ShardBootstrap bootstrap = new ShardBootstrap(
+        ShardBootstrap bootstrap = ShardBootstrap.ofRestore(
                 "copy@" + utcMillis,
-                names.stream()
-                        .map(node -> new Member("n" + node, "copy" + node))
-                        .toList());
+                names.stream().collect(Collectors.toMap(node -> "n" + node, node -> "copy" + node)));
         History restored = new History("restored");
         histories.add(restored);
         restored.bootstrapIds.add(bootstrap.id());

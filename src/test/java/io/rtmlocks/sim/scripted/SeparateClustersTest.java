@@ -43,7 +43,7 @@ class SeparateClustersTest {
 
     private void assertSuspended(int node) {
         ServiceState state = cluster.node(node).core().state();
-        assertThat(state.reason()).contains("began separate clusters");
+        assertThat(state.reason()).contains("began separate clusters", "move its data folder to a safe place");
         assertThat(state.isServing()).isFalse();
         assertThat(leaseStatus(node, "other")).isEqualTo(503);
     }
