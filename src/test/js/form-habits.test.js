@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+/** How apps connect their forms to a handle: with one live object, with a watcher, with a Save button. @format */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { DOC, sleep } from "./support/in-memory.js";
+import { FIRST, withBackend } from "./support/with-backend.js";
+
+const story = (name, run) => test(name, withBackend(run));
+const savedBy = ({ requests }) => requests.filter(({ method }) => method === "PUT").map(({ body }) => JSON.parse(body));
+const OTHER = { title: "Agenda", body: "theirs" };
+const MINE = { ...FIRST, body: "mine" };
+
+for (const [name, goOn] of Object.entries({
+  beforeTheSwitchIsReported: (handle, refill) => (refill(), sleep(200).then(() => handle.update(null))),
+  beforeSave: (handle, refill) => (refill(), handle.save()),
+  whileSaveWaits: (handle, refill) => (handle.save(), refill()),
+})) {
+  story(`formThatIsRefilled_isNotSavedIntoThePreviousRecord: ${name}`, async ({ advance, open }) => {
+    const saved = [];
+    const save = async (_, { value }) => (await sleep(100), void saved.push({ ...value }));
+    const [handle, form] = [await open({ save }), { ...MINE }];
+    handle.edit(form);
+    goOn(handle, () => Object.assign(form, OTHER));
+    await advance(5000);
+    assert.deepEqual(saved, [MINE]);
+  });
+}
+
+story("formThatIsClearedAfterSave_storesItsTextAndNothingElse", async ({ advance, backend, open }) => {
+  const [handle, form] = [await open(), { ...MINE }];
+  handle.edit(form);
+  handle.save();
+  form.body = "";
+  await advance(5000);
+  assert.deepEqual(savedBy(backend), [MINE]);
+});
+
+story("saveButton_afterAnAutosave_sendsNothing", async ({ advance, backend, open }) => {
+  const handle = await open();
+  handle.edit(FIRST);
+  handle.edit(MINE);
+  await advance(2000);
+  handle.edit({ ...MINE });
+  assert.deepEqual([await handle.save(), savedBy(backend)], [true, [MINE]]);
+});
+
+for (const [name, echo] of Object.entries({ same: FIRST, otherOrder: { body: FIRST.body, title: FIRST.title } })) {
+  story(`waitersSave_ofAnEchoedPreview_isTrue: ${name}`, async ({ backend, bob, open }) => {
+    await bob.lock.acquireLock({ ...DOC, create: true });
+    const handle = await open();
+    handle.edit({ ...echo });
+    assert.deepEqual([handle.status, await handle.save(), handle.state.unsaved, savedBy(backend)], ["waiting", true, false, []]);
+  });
+}
+
+for (const [name, typed] of Object.entries({ text: MINE, removedField: { title: FIRST.title } })) {
+  story(`waitersEdit_ofAPreview_isSaved: ${name}`, async ({ advance, backend, bob, open }) => {
+    const grant = await bob.lock.acquireLock({ ...DOC, create: true });
+    (await open()).edit(typed);
+    await bob.lock.releaseLock(grant);
+    await advance(5000);
+    assert.deepEqual(savedBy(backend), [typed]);
+  });
+}
