@@ -67,3 +67,9 @@ for (const [body, init, message] of [
     for (const call of [load, preview, save]) await assert.rejects(call(GRANT, { value: "text" }), { message, status: init.status });
   });
 }
+
+test("save_leavesThePreflightCacheAlone", async (context) => {
+  const requests = answerWith(context, null, { headers: VERSION });
+  await documentAt("/7").save(GRANT, { value: "text" });
+  assert.equal(requests[0].cache, undefined);
+});

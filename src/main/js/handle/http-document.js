@@ -55,7 +55,9 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     if (version !== undefined && version !== null) headers.set(VERSION_HEADER, `${version}`);
     if (json && body !== undefined && !headers.has("Content-Type")) headers.set("Content-Type", "application/json");
     const request = { method, headers, body, credentials, keepalive, signal: lock.signal };
-    const { response, text } = await exchange(target, { ...request, cache: "no-store" }, call);
+    // A PUT never comes from a cache, and "no-store" would make the browser repeat its CORS preflight for every save.
+    const cache = method === "GET" ? "no-store" : undefined;
+    const { response, text } = await exchange(target, { ...request, cache }, call);
     const { ok, status, redirected } = response;
     const details = () => ({ status, body: bodyOf(response, text), redirected });
     const pathOf = (/** @type {string | URL} */ address) => new URL(address, globalThis.document?.baseURI ?? response.url).pathname;
