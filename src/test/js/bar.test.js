@@ -12,6 +12,7 @@ import { TEXTS } from "../../main/js/bar/texts.js";
 import { handleView } from "../../main/js/bar/view.js";
 import { lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory } from "./support/in-memory.js";
+import { answer, withBackend } from "./support/with-backend.js";
 
 const wording = { fields: { sku: "SKU" }, say: ({ text }) => TEXTS[text] };
 
@@ -80,3 +81,14 @@ test(
     assert.deepEqual([handle.state.editable, handleView(handle.state, {}).warnings], [true, [{ text: "offline" }]]);
   }),
 );
+
+for (const [status, notes] of [[503, ["retrying"]], [422, []], [413, []]]) {
+  test(`failedSave_promisesAnotherTry_unlessTheValueIsInvalid: ${status}`, withBackend(async ({ advance, backend, open }) => {
+    const handle = await open();
+    backend.PUT = () => answer(status);
+    handle.type("mine");
+    await advance(1500);
+    const shown = handleView(handle.state, {});
+    assert.deepEqual([shown.warnings[0].text, shown.notes.map(({ text }) => text)], ["saveFailed", notes]);
+  }));
+}

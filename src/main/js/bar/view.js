@@ -2,6 +2,7 @@
 /** What the status bar of a handle says and offers in each state. It only names texts and buttons, and does not use the DOM. */
 import { TOKEN_REFUSED } from "../base/errors.js";
 import { addOwnersNews, nameOf, view, whileWaiting } from "../elements/view.js";
+import { isInvalid } from "../handle/results.js";
 /** @import { Line, View } from "../elements/view.js" */
 /** @import { LockState } from "../react.js" */
 /** @import { HandleState } from "../rtm-locks.js" */
@@ -92,7 +93,8 @@ export function handleView(state, context) {
   if (problem && state.error) shown.state = "error";
   // Offer a retry only with autosave. Otherwise saving is left to the app's own button, because the app may validate the form first.
   if (unsaved && state.editable && state.autosave && state.error && problem && problem.text !== "conflict" && phase !== "offline") {
-    shown.notes.push({ text: "retrying" });
+    // Only the user can correct an invalid value.
+    if (!isInvalid(state.error)) shown.notes.push({ text: "retrying" });
     shown.actions.push("retry");
   }
 
