@@ -62,3 +62,25 @@ for (const [name, typed] of Object.entries({ text: MINE, removedField: { title: 
     assert.deepEqual(savedBy(backend), [typed]);
   });
 }
+
+const upload = (text) => Object.assign(new File([text], "scan.pdf"), { path: "scan.pdf" });
+
+for (const [name, values] of Object.entries({
+  orderOfKeys: [{ body: FIRST.body, title: FIRST.title }, FIRST],
+  fileOfTheSameName: [{ file: upload("first") }, { file: upload("second") }],
+  sparseArray: [Object.assign(new Array(3), ["a"]), Object.assign(new Array(4), ["a"])],
+})) {
+  for (const waits of [true, false]) {
+    story(`smallChange_isSaved: ${name}, ${waits ? "after" : "during"} a save`, async ({ open }) => {
+      const saved = [];
+      const handle = await open({ save: (_, { value }) => void saved.push(value) });
+      handle.edit(values[0]);
+      const first = handle.save();
+      if (waits) await first;
+      handle.edit(values[1]);
+      await handle.save();
+      assert.equal(JSON.stringify(saved), JSON.stringify(values));
+      assert.equal(saved[1].file, values[1].file);
+    });
+  }
+}

@@ -48,8 +48,11 @@ const isSameExceptForSpace = (a, b) => isSameTrimmed(JSON.stringify(a)?.replace(
 /** Reduces a value to its letters and digits, to ignore a backend's changes to white space, case and markup. @param {unknown} value */
 const lettersOf = (value) => `${JSON.stringify(value, sortKeys)}`.toLowerCase().replace(/\\[nrt]|<[^<>]*>|&#?\w+;|[^\p{L}\p{N}]/gu, "");
 
-/** @param {Content} a @param {Content} b */
-export const isSameContent = (a, b) => a === b || (!!a.json && !a.isOpaque && !b.isOpaque && isSameJson(a.json, b.json));
+/** Like `isSameEdit`, for a comparison with stored data. @param {Content} a @param {Content} b */
+export function isSameContent(a, b) {
+  const isComparable = !!a.json && !a.isOpaque && !b.isOpaque;
+  return a === b || (isComparable && isSameJson(a.json, b.json) && hasSameHidden(a, b));
+}
 
 /** A version is a string if it comes from a header. @param {Base} base @param {unknown} version */
 export const hasVersion = (base, version) => isSameValue(digitsOf(base.version), digitsOf(version));
@@ -140,7 +143,7 @@ function carryOver(base, { json }, stored, edit, hasOtherHidden, isOnlyWrite) {
   const [before, origin, sent, now, mine] = recordsOf(base.stored ?? base.content.json, base.origin ?? json, json, stored.json, edit.json);
   // The user may have set the field back, or her form keeps an old copy. Either way, the edit can keep its value.
   const isSetBack = (/** @type {string} */ key) => isOnlyWrite && isSameValue(origin[key], mine[key]) && !isSameValue(sent[key], mine[key]);
-  const mayBeEdited = (/** @type {string} */ key) => hasOtherHidden && contentOf(Object(edit.copy())[key]).isOpaque;
+  const mayBeEdited = (/** @type {string} */ key) => hasOtherHidden && !!contentOf(Object(edit.copy())[key]).hidden?.length;
   const keys = changedFields(before, now).filter(
     (key) => !written.has(key) && !isSameExceptForSpace(sent[key], now[key]) && !mayBeEdited(key) && !isSetBack(key),
   );

@@ -12,7 +12,7 @@ import { tryTo } from "../base/storage.js";
  * @property {() => unknown} copy returns the value as it was, with its types
  * @property {boolean} [hasTypes] whether it has objects that JSON cannot bring back, such as a `Date`
  * @property {boolean} [isOpaque] whether it has parts that JSON does not show, such as a `Set` or a `File`
- * @property {unknown[]} [hidden] those parts, with the elements of each `Map` and `Set` in its place
+ * @property {unknown[]} [hidden] those parts and all files, with the elements of each `Map` and `Set` in its place
  */
 
 /** @param {unknown} value @param {object[]} instances collects the objects that are not plain @returns {() => unknown} */
@@ -28,7 +28,8 @@ function snapshot(value, instances) {
   }
   const parts = "toJSON" in value ? undefined : Object.entries(value).map(([key, part]) => ({ key, copy: snapshot(part, instances) }));
   const fields = () => Object.fromEntries(parts?.map(({ key, copy }) => [key, copy()]) ?? []);
-  if (parts && Array.isArray(value)) return () => Object.assign([], fields());
+  const { length } = Object(value);
+  if (parts && Array.isArray(value)) return () => Object.assign(new Array(length), fields());
   if (parts && isPlain) return fields;
 
   // An instance of a class may have private fields, which no copy can have. So it stands for itself until it changes.
@@ -40,6 +41,9 @@ function snapshot(value, instances) {
 /** @param {object} value @returns {value is Set<unknown>} */
 const isCollection = (value) => ["Map", "Set"].includes(value.constructor?.name);
 
+/** @param {object} instance */
+const isOpaque = (instance) => !("toJSON" in instance) && !Object.keys(instance).length;
+
 /** Any object but a `Blob` can change in place, so it never counts as the same. @param {unknown} part */
 const identityOf = (part) => (Object(part) !== part || part instanceof Blob ? part : {});
 
@@ -48,9 +52,10 @@ export function contentOf(value) {
   /** @type {object[]} */
   const instances = [];
   const [json, copy] = [JSON.stringify(value), snapshot(value, instances)];
-  const opaque = instances.filter((each) => !("toJSON" in each) && !Object.keys(each).length);
-  const hidden = opaque.flatMap((each) => (isCollection(each) ? [each.size, ...[...each].flat()] : [each])).map(identityOf);
-  return { value, json, copy, hasTypes: instances.length > 0, isOpaque: opaque.length > 0, hidden };
+  // Upload libraries add properties such as `path` to a file. JSON shows them, but they do not identify it.
+  const unseen = instances.filter((each) => isOpaque(each) || each instanceof Blob);
+  const hidden = unseen.flatMap((each) => (isCollection(each) ? [each.size, ...[...each].flat()] : [each])).map(identityOf);
+  return { value, json, copy, hasTypes: instances.length > 0, isOpaque: unseen.some(isOpaque), hidden };
 }
 
 /**
@@ -59,6 +64,12 @@ export function contentOf(value) {
  */
 export const hasSameHidden = ({ hidden: a = [] }, { hidden: b = [] }) =>
   a.length === b.length && a.every((part, i) => Object.is(part, b[i]));
+
+/** Whether the user has changed nothing between two values, not even the order of keys. @param {Content} a @param {Content} b */
+export function isSameEdit(a, b) {
+  const isComparable = !!a.json && !a.isOpaque && !b.isOpaque;
+  return a === b || (isComparable && a.json === b.json && hasSameHidden(a, b));
+}
 
 /** @param {string | undefined} json */
 export const contentOfJson = (json) => contentOf(json && JSON.parse(json));

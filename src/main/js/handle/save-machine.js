@@ -24,7 +24,7 @@
  * @format
  */
 import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, originAfter, provesSave } from "./comparison.js";
-import { contentOf, contentOfJson, hasSameHidden, isBlank } from "./content.js";
+import { contentOf, contentOfJson, hasSameHidden, isBlank, isSameEdit } from "./content.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
 /** @import { SaveResponse } from "./results.js" */
@@ -49,6 +49,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {string} [origin] the JSON of a form that keeps its own copy, and so lacks what the backend has set since, such as a timestamp
  * @property {unknown} [version]
  * @property {boolean} [isUnnumbered] whether it is a save that returned no version
+ * @property {boolean} [isOffered] whether it was read without the lock
  * @property {boolean} [isGlimpse] whether it is only shown until the first load, and no edit can be based on it
  * @property {Partial<Access>} [read] under which it was known to be current
  * @property {{ token?: number, response?: SaveResponse }} [disputed] the answer to a save that only a load can explain
@@ -205,8 +206,11 @@ const withoutEdit = (state) => ({ ...state, edit: undefined, due: NEVER, retry: 
 /** Makes the edit the base if there is nothing to save. @param {State} state @param {Context} context @returns {State} */
 function dropIfUnchanged(state, context) {
   const { base, edit } = state;
+  // A form that passes a preview back may have its own order of keys.
+  const isPreview = base.isOffered && context.can.load && context.lock !== "holding";
+  const isSame = isPreview ? isSameContent : isSameEdit;
   // Without `load`, the handle cannot know that its last save is still what is stored.
-  const isUnchanged = edit && isSameContent(edit, base.content) && (context.can.load || base.stored) && !openDoubts(state).length;
+  const isUnchanged = edit && isSame(edit, base.content) && (context.can.load || base.stored) && !openDoubts(state).length;
   return isUnchanged ? answer({ ...withoutEdit(state), base: { ...base, content: edit }, problem: undefined }, context, true) : state;
 }
 
@@ -271,7 +275,7 @@ function failed(state, context, { error, isTimeout, wasResent }) {
   const [next, sent] = [fail(state, context, error, wasResent), state.request?.sent];
   if (!sent) context.emit({ type: "loadFailed", error });
   if (sent?.json && state.base.version !== undefined && (isTimeout || isConflict(error))) return { ...next, base: outdated(next.base) };
-  if (!sent || !isInvalid(error) || !next.edit || !isSameContent(sent, next.edit) || context.leaving) {
+  if (!sent || !isInvalid(error) || !next.edit || !isSameEdit(sent, next.edit) || context.leaving) {
     // The user may have undone the edit meanwhile. A caller of `save()` still needs the reason.
     return { ...dropIfUnchanged(next, context), ...(state.callers.length > 0 && { problem: next.problem }) };
   }
@@ -375,7 +379,7 @@ function answered(state, context, { sent, version, dispute, response }) {
   }
   context.emit({ type: "removeDraft", json: state.settling ?? sent.json }, { type: "saved" });
   if (request?.isAbandoned) return { ...state, request: undefined };
-  const isLatest = edit && isSameContent(edit, sent) && !request?.isOvertaken;
+  const isLatest = edit && isSameEdit(edit, sent) && !request?.isOvertaken;
   const next = {
     ...(isLatest ? withoutEdit(state) : state),
     base: {
@@ -403,7 +407,7 @@ function edited(state, context, { content, saveAfterMs = Infinity, replaces, has
   const isOpening = can.load && !can.check && !hasOwnValue && state.base.read?.token === undefined && !state.edit;
   if (isOpening && content.json && !content.isOpaque && isBlank(JSON.parse(content.json))) return state;
   const next = { ...state, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
-  if (state.edit && isSameContent(content, state.edit)) return next;
+  if (state.edit && isSameEdit(content, state.edit)) return next;
   const latest = Math.min(state.due.latest, now + LONGEST_WAIT * saveAfterMs);
   const isCorrection = isInvalid(state.problem?.error) && state.retry.at > now;
   const due = { at: Math.min(latest, now + saveAfterMs), latest };
@@ -424,16 +428,16 @@ const TRANSITIONS = {
     const { base, edit, replacements } = state;
     if (edit || !content.json) return state;
     emit({ type: "removeDraft", json: content.json });
-    if (isSameJson(content.json, base.content.json)) return { ...state, base: { ...base, content, isGlimpse } };
+    if (isSameJson(content.json, base.content.json)) return { ...state, base: { ...base, content, isOffered: true, isGlimpse } };
     if (base.stored ? isSameJson(content.json, base.stored) : isSameTrimmed(content.json, base.content.json)) return state;
     // Without `load`, a new value may be the app's own state, which it is about to pass to `edit`.
     const stored = can.load || !base.content.json ? content.json : undefined;
-    return { ...state, base: { content, stored, isGlimpse, read: outdated(base).read }, replacements: replacements + 1 };
+    return { ...state, base: { content, stored, isOffered: true, isGlimpse, read: outdated(base).read }, replacements: replacements + 1 };
   },
 
   asked(state, context, /** @type {{ caller: unknown }} */ { caller }) {
     const { edit, request } = state;
-    const isSent = !!edit && !!request?.sent && !request.isAbandoned && isSameContent(edit, request.sent);
+    const isSent = !!edit && !!request?.sent && !request.isAbandoned && isSameEdit(edit, request.sent);
     const next = { ...state, retry: NO_FAILURES, callers: [...state.callers, { caller, isSent, until: context.now + LIMIT_MS }] };
     return edit ? next : answer(next, context, true);
   },
