@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DOC, sleep } from "./support/in-memory.js";
-import { FIRST, withBackend } from "./support/with-backend.js";
+import { FIRST, answer, withBackend } from "./support/with-backend.js";
 
 const story = (name, run) => test(name, withBackend(run));
 const savedBy = ({ requests }) => requests.filter(({ method }) => method === "PUT").map(({ body }) => JSON.parse(body));
@@ -84,3 +84,75 @@ for (const [name, values] of Object.entries({
     });
   }
 }
+
+story("loadedValue_thatTheOwnerSaves_isSentOnce", async ({ advance, backend, open }) => {
+  const handle = await open();
+  assert.equal(await handle.save(), true);
+  handle.edit({ ...FIRST });
+  await advance(5000);
+  assert.deepEqual([handle.state.unsaved, savedBy(backend)], [false, []]);
+  const submit = () => (handle.edit({ ...FIRST }), handle.save());
+  assert.deepEqual([await Promise.all([submit(), submit()]), await submit(), savedBy(backend)], [[true, true], true, [FIRST]]);
+});
+
+for (const status of [403, 409, 422, 503]) {
+  story(`loadedValue_whoseSaveFails_canBeSavedAgain: ${status}`, async ({ advance, backend, open }) => {
+    const handle = await open({ autosave: false });
+    backend.PUT = () => answer(status);
+    handle.edit({ ...FIRST });
+    assert.equal(await handle.save(), false);
+    await advance(5000);
+    backend.PUT = undefined;
+    assert.deepEqual([await handle.save(), backend.version], [true, 2]);
+  });
+}
+
+story("loadedValue_thatIsDiscarded_isNotSent", async ({ backend, open }) => {
+  const handle = await open();
+  handle.edit({ ...FIRST });
+  handle.discard();
+  assert.deepEqual([await handle.save(), savedBy(backend)], [true, []]);
+});
+
+/** Opens an editor that shows its preview for the next half second. */
+function openWithSlowLoad({ backend, open }, options) {
+  backend.GET = (serve, { headers }) => (headers.has("Lock-Ticket") ? sleep(1000).then(serve) : serve());
+  return open(options);
+}
+
+for (const [name, formOf, saves] of [
+  ["whole", (value) => ({ ...value }), []],
+  ["inPart", ({ title }) => ({ title }), []],
+  ["converted", ({ title }) => ({ title, body: null }), [{ title: FIRST.title, body: null }]],
+]) {
+  story(`openingPreview_thatAWatcherPassesBack_isNoConflict: ${name}`, async (scene) => {
+    const handle = await openWithSlowLoad(scene);
+    handle.edit(formOf(handle.state.value));
+    await scene.advance(5000);
+    const { editable, error, drafts, unsaved } = handle.state;
+    assert.deepEqual([editable, error, drafts, unsaved, savedBy(scene.backend)], [true, undefined, [], false, saves]);
+  });
+}
+
+story("openingPreview_thatIsOutdated_isNotSavedOverTheNewerRecord", async (scene) => {
+  const handle = await openWithSlowLoad(scene);
+  scene.backend.write(OTHER);
+  handle.edit({ ...FIRST, body: null });
+  await scene.advance(5000);
+  assert.deepEqual([handle.state.value, savedBy(scene.backend)], [OTHER, []]);
+});
+
+story("openingPreview_thatAWatcherHasPassedBack_canBeAccepted", async (scene) => {
+  const handle = await openWithSlowLoad(scene, { autosave: false });
+  handle.edit({ ...FIRST });
+  await scene.advance(5000);
+  assert.deepEqual([await handle.save(), savedBy(scene.backend)], [true, [FIRST]]);
+});
+
+story("loadedValue_thatATaskHasChanged_isNotSent", async ({ alice, backend, open }) => {
+  const handle = await open();
+  handle.edit({ ...FIRST });
+  backend.GET = (serve) => sleep(1000).then(serve);
+  await alice.lock.withLock(DOC, () => void backend.write(OTHER));
+  assert.deepEqual([await handle.save(), savedBy(backend)], [true, []]);
+});

@@ -26,7 +26,7 @@ for (const [name, app] of Object.entries(APPS)) {
 const FAULTS = {
   ownSaveEatsSpaces: [APPS.redirectingBackend, /^3: her own save/, "? content : shown,", "? content : content,"],
   valueIsNotCopied: [APPS.autosave, /^2/, "if (parts && isPlain) return fields;", "return () => value;"],
-  sameValueIsAnEdit: [APPS.autosave, /^5/, "return isUnchanged ?", "return false ?"],
+  sameValueIsAnEdit: [APPS.autosave, /^5/, "if (!isUnchanged) return state;", "return state;"],
   emptyEditorIsAnEdit: [APPS.autosave, /^[45]/, "if (isOpening &&", "if (false &&"],
   reloadForgetsItsLastSave: [APPS.autosave, /^[13].* reload /, "if (!backup?.sent ||", "if (true ||"],
   saveFailsSilently: [APPS.saveButton, /^1: save\(\) is false/, "isNews || callers.length ?", "isNews ?"],

@@ -67,6 +67,14 @@ function recordsOf(...all) {
   return values.every(isRecord) ? values : values.map((value) => ({ value }));
 }
 
+/** Whether a record lacks fields of another, and has the same values in the rest. @param {Content} part @param {Content} whole */
+export function isPartOf(part, whole) {
+  if (!part.json || part.hidden?.length) return false;
+  const [some, all] = recordsOf(part.json, whole.json);
+  const changed = changedFields(some, all);
+  return changed.length > 0 && changed.every((key) => !(key in some));
+}
+
 /** @param {string | undefined} storedJson @param {string | undefined} sentJson */
 function lacksOnlyTrailingSpace(storedJson, sentJson) {
   const [now, sent] = recordsOf(storedJson, sentJson);
@@ -166,9 +174,10 @@ export function compare({ base, edit, doubts }, { content, version }, isAlone) {
   const writes = Number(version) < COUNTER_MAX ? Number(version) - Number(base.version) : NaN;
   const isSaveOf = (/** @type {string | undefined} */ json) =>
     !!content.json && (isSameJson(json, content.json) || ((isAlone || writes <= 1) && isSameTrimmed(json, content.json)));
+  const isEditable = !base.isGlimpse || !!base.isEchoed;
   const isBase = base.isUnnumbered
     ? isSaveOf(base.content.json)
-    : !base.isGlimpse && !!content.json && isSameJson(base.stored ?? base.content.json, content.json);
+    : isEditable && !!content.json && isSameJson(base.stored ?? base.content.json, content.json);
   const isConfirmedSave = isSameVersion && version !== undefined && !base.stored;
   if (!edit && isConfirmedSave) return { landed: [], mine: carryOver(base, base.content, content, base.content) ?? content };
   if (!edit) return { landed: [], mine: isBase ? base.content : undefined };

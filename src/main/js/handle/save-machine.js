@@ -6,7 +6,7 @@
  * | --- | --- |
  * | `edited` | The value is the edit, unless it equals the base and there is no doubt. |
  * | `offered` | A value that was read without the lock is the base, unless there is an edit. |
- * | `asked` | A save is due at once, and its caller gets an answer. |
+ * | `asked` | A save is due at once, and its caller gets an answer. For an owner, a loaded value that was passed to `edit` is the edit. |
  * | `turn` | The load or save that is due begins. One request runs at a time. |
  * | `answered` | What was sent is the base. After a conflict or an unproven redirect it is a doubt instead, and a load is due. |
  * | `loaded` | `compare` finds the edit (saved), the base or a doubt (save again), or anything else (the edit becomes a draft). |
@@ -20,10 +20,11 @@
  * 2. A document only gets values that the user gave to that document.
  * 3. A user who is alone has no conflict, and her own save never changes the text that she is typing.
  * 4. Somebody else's change is never overwritten unseen. Where 3 and 4 cannot be told apart, 4 wins, except about trailing space.
- * 5. A user who changes nothing causes no save, draft or warning.
+ * 5. A user who changes nothing causes no save, draft or warning. But an owner can save the loaded value once, with `edit` and `save()`,
+ *    because it may be a proposal for a record that does not exist yet.
  * @format
  */
-import { compare, hasVersion, isSameContent, isSameJson, isSameTrimmed, originAfter, provesSave } from "./comparison.js";
+import { compare, hasVersion, isPartOf, isSameContent, isSameJson, isSameTrimmed, originAfter, provesSave } from "./comparison.js";
 import { contentOf, contentOfJson, hasSameHidden, isBlank, isSameEdit } from "./content.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
@@ -50,7 +51,9 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {unknown} [version]
  * @property {boolean} [isUnnumbered] whether it is a save that returned no version
  * @property {boolean} [isOffered] whether it was read without the lock
- * @property {boolean} [isGlimpse] whether it is only shown until the first load, and no edit can be based on it
+ * @property {boolean} [isGlimpse] whether it is only shown until the first load. No edit can be based on it, unless it is echoed.
+ * @property {boolean} [isEchoed] whether the app has passed it back to `edit`, and so has it in its form
+ * @property {boolean} [isOwn] whether it comes from the handle's own save
  * @property {Partial<Access>} [read] under which it was known to be current
  * @property {{ token?: number, response?: SaveResponse }} [disputed] the answer to a save that only a load can explain
  *
@@ -211,7 +214,8 @@ function dropIfUnchanged(state, context) {
   const isSame = isPreview ? isSameContent : isSameEdit;
   // Without `load`, the handle cannot know that its last save is still what is stored.
   const isUnchanged = edit && isSame(edit, base.content) && (context.can.load || base.stored) && !openDoubts(state).length;
-  return isUnchanged ? answer({ ...withoutEdit(state), base: { ...base, content: edit }, problem: undefined }, context, true) : state;
+  if (!isUnchanged) return state;
+  return answer({ ...withoutEdit(state), base: { ...base, content: edit, isEchoed: true }, problem: undefined }, context, true);
 }
 
 /**
@@ -335,10 +339,19 @@ function loaded(state, context, { stored, access }) {
   const isConfirmed = landed.some((doubt) => doubt.outcome === "redirected" && doubt === state.doubts.at(-1));
   const sentJson = landed.at(-1)?.json ?? (isStored ? edit?.json : undefined);
   const origin = mine && !mayBeForeign ? originAfter(base, sentJson, content.json) : undefined;
+  const isUnchanged = isSameJson(base.content.json, content.json);
+  const marks = { isEchoed: base.isEchoed && isUnchanged, isOwn: landed.length > 0 || (base.isOwn && !!mine) };
   /** A save can still arrive while the version is the one that it expects. @param {State} from @param {Content} shown @returns {State} */
   const rebase = (from, shown) => ({
     ...confirmed(from, context, { access }),
-    base: { content: isSameJson(shown.json, content.json) ? content : shown, stored: content.json, origin, version, read: access },
+    base: {
+      content: isSameJson(shown.json, content.json) ? content : shown,
+      stored: content.json,
+      origin,
+      version,
+      read: access,
+      ...marks,
+    },
     doubts: isSameVersion && !isConfirmed ? from.doubts.filter((doubt) => !landed.includes(doubt)) : [],
     retry: isSameVersion ? retryAfterLoad(from, access) : NO_FAILURES,
     replacements: from.replacements + (mayBeForeign ? 1 : 0),
@@ -384,6 +397,7 @@ function answered(state, context, { sent, version, dispute, response }) {
     ...(isLatest ? withoutEdit(state) : state),
     base: {
       content: (sent.json && (isLatest ? edit : contentOf(sent.copy()))) || base.content,
+      isOwn: true,
       isUnnumbered: base.version === undefined || (version ?? undefined) === undefined,
       version: base.version === undefined ? undefined : (version ?? base.version),
       // An app may show the text in its `load`, which has not seen the edit of the previous page.
@@ -398,15 +412,19 @@ function answered(state, context, { sent, version, dispute, response }) {
 /**
  * @param {State} state
  * @param {Context} context
- * @param {{ content: Content, saveAfterMs?: number, replaces?: boolean, hasOwnValue?: boolean }} event
+ * @param {{ content: Content, saveAfterMs?: number, replaces?: boolean, hasOwnValue?: boolean, isTyped?: boolean }} event
  * @returns {State}
  */
-function edited(state, context, { content, saveAfterMs = Infinity, replaces, hasOwnValue }) {
+function edited(state, context, { content, saveAfterMs = Infinity, replaces, hasOwnValue, isTyped }) {
   const { now, can } = context;
   // Rich-text editors report their empty content when they open, before there is a document to edit.
   const isOpening = can.load && !can.check && !hasOwnValue && state.base.read?.token === undefined && !state.edit;
   if (isOpening && content.json && !content.isOpaque && isBlank(JSON.parse(content.json))) return state;
-  const next = { ...state, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
+  // A watcher passes the opening preview back, perhaps in part or converted.
+  const echoesGlimpse = state.base.isGlimpse && !state.edit && !isTyped;
+  const base = echoesGlimpse ? { ...state.base, isEchoed: true } : state.base;
+  if (echoesGlimpse && isPartOf(content, base.content)) return { ...state, base };
+  const next = { ...state, base, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
   if (state.edit && isSameEdit(content, state.edit)) return next;
   const latest = Math.min(state.due.latest, now + LONGEST_WAIT * saveAfterMs);
   const isCorrection = isInvalid(state.problem?.error) && state.retry.at > now;
@@ -422,7 +440,10 @@ const TRANSITIONS = {
   failed,
   loaded: (state, context, /** @type {Parameters<typeof inherit>[2]} */ event) => loaded(inherit(state, context, event), context, event),
   abandoned: abandon,
-  discarded: (state, context) => ({ ...(state.edit ? revert(state, context) : state), problem: undefined }),
+  discarded(state, context) {
+    const next = state.edit ? revert(state, context) : state;
+    return { ...next, base: { ...next.base, isEchoed: false }, problem: undefined };
+  },
 
   offered(state, { can, emit }, /** @type {{ content: Content, isGlimpse?: boolean }} */ { content, isGlimpse }) {
     const { base, edit, replacements } = state;
@@ -436,9 +457,13 @@ const TRANSITIONS = {
   },
 
   asked(state, context, /** @type {{ caller: unknown }} */ { caller }) {
-    const { edit, request } = state;
+    const { base, request } = state;
+    const { lock, access, can } = context;
+    const ownsCurrentValue = lock === "holding" && access && !needsLoad(state, can, access);
+    const acceptsLoadedValue = ownsCurrentValue && can.save && base.isEchoed && !base.isOwn;
+    const edit = state.edit ?? (acceptsLoadedValue ? base.content : undefined);
     const isSent = !!edit && !!request?.sent && !request.isAbandoned && isSameEdit(edit, request.sent);
-    const next = { ...state, retry: NO_FAILURES, callers: [...state.callers, { caller, isSent, until: context.now + LIMIT_MS }] };
+    const next = { ...state, edit, retry: NO_FAILURES, callers: [...state.callers, { caller, isSent, until: context.now + LIMIT_MS }] };
     return edit ? next : answer(next, context, true);
   },
 
