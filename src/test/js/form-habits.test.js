@@ -156,3 +156,88 @@ story("loadedValue_thatATaskHasChanged_isNotSent", async ({ alice, backend, open
   await alice.lock.withLock(DOC, () => void backend.write(OTHER));
   assert.deepEqual([await handle.save(), savedBy(backend)], [true, []]);
 });
+
+/** Calls `edit` as a listener for the `input` event of this control does. */
+function editOnInput(handle, form, target) {
+  globalThis.event = { type: "input", target };
+  handle.edit(form);
+  delete globalThis.event;
+}
+
+const CHECKBOX = { type: "checkbox", value: "on" };
+const SELECT = { type: "select-one", value: "Agenda" };
+
+for (const [name, control, written] of [
+  ["checkbox", CHECKBOX, { isDone: true }],
+  ["select", SELECT, { title: "Agenda" }],
+  ["composedText", { type: "text", value: "日本" }, { body: "日本" }],
+]) {
+  for (const [moment, goOn] of Object.entries({
+    autosave: () => {},
+    save: (handle) => handle.save(),
+    release: (handle) => handle.release(),
+    switch: (handle) => handle.update(null),
+    logout: (_, rtm) => rtm.logout(),
+  })) {
+    story(`fieldThatIsWrittenAfterItsInputEvent_isSaved: ${name}, ${moment}`, async ({ advance, alice, backend, open }) => {
+      const [handle, form] = [await open(), { ...FIRST }];
+      editOnInput(handle, form, control);
+      Object.assign(form, written);
+      goOn(handle, alice);
+      await advance(5000);
+      assert.deepEqual(savedBy(backend), [{ ...FIRST, ...written }]);
+    });
+  }
+}
+
+for (const autosave of [true, false]) {
+  story(`choiceThatResetsAnotherField_isSaved: autosave ${autosave}`, async ({ advance, backend, open }) => {
+    const [handle, form] = [await open({ autosave }), { ...FIRST }];
+    editOnInput(handle, form, SELECT);
+    Object.assign(form, { title: "Agenda", body: null });
+    await advance(100);
+    if (!autosave) handle.save();
+    await advance(5000);
+    assert.deepEqual(savedBy(backend), [{ title: "Agenda", body: null }]);
+  });
+}
+
+const TEXT_BOX = { type: "text", value: "mine" };
+
+for (const [name, control, refill, goOn] of [
+  ["pickerAndSwitch", SELECT, OTHER, (handle) => handle.update(null)],
+  ["pickerAndSlowSwitch", SELECT, OTHER, (handle) => sleep(500).then(() => handle.update(null))],
+  ["pickerAndSave", SELECT, OTHER, (handle) => handle.save()],
+  ["oneFieldAndSave", TEXT_BOX, { body: "theirs" }, (handle) => handle.save()],
+  ["noSwitch", TEXT_BOX, OTHER, () => {}],
+]) {
+  story(`formThatIsRefilledAfterAnInputEvent_isNotSavedIntoThePreviousRecord: ${name}`, async ({ advance, backend, open }) => {
+    const [handle, form] = [await open(), { ...MINE }];
+    editOnInput(handle, form, control);
+    Object.assign(form, refill);
+    goOn(handle);
+    await advance(5000);
+    assert.deepEqual(savedBy(backend), [MINE]);
+  });
+}
+
+for (const [name, end, saves] of [
+  ["save", (handle) => handle.save(), [MINE]],
+  ["discard", (handle) => handle.discard(), []],
+]) {
+  story(`formThatIsClearedInItsInputListener_isNoEdit: after ${name}`, async ({ advance, backend, open }) => {
+    const [handle, form] = [await open(), { ...MINE }];
+    editOnInput(handle, form, CHECKBOX);
+    end(handle);
+    form.body = "";
+    await advance(5000);
+    assert.deepEqual(savedBy(backend), saves);
+  });
+}
+
+story("textThatIsTypedBeforeTheFirstLoad_staysADraft", async (scene) => {
+  const handle = await openWithSlowLoad(scene);
+  editOnInput(handle, MINE, TEXT_BOX);
+  await scene.advance(5000);
+  assert.deepEqual([handle.state.drafts[0].value, savedBy(scene.backend)], [MINE, []]);
+});

@@ -62,7 +62,7 @@ export const hasVersion = (base, version) => isSameValue(digitsOf(base.version),
  * @param {(string | undefined)[]} all
  * @returns {Record<string, unknown>[]}
  */
-function recordsOf(...all) {
+export function recordsOf(...all) {
   const values = all.map((json = "null") => JSON.parse(json));
   return values.every(isRecord) ? values : values.map((value) => ({ value }));
 }

@@ -128,7 +128,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const settings = createLatestSettings(firstSettings);
   const { options, waits, nextRender } = settings;
   const saver = createSaver(port, drafts, {
-    lock, options, nextRender, grant: () => state.grant, standing, onConflict, onLoadFailed, onSaved, onChange: advance,
+    lock, options, nextRender, grant: () => state.grant, standing, onConflict, onLoadFailed, onSaved,
+    onEdit: () => onActivity(), onChange: advance,
   });
   const { dispatch, maySave, usesEdit } = saver;
   const problems = createProblems(options, usesEdit);
@@ -155,6 +156,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const stages = /** @type {const} */ ({ IDLE: "away", ASKING: isWaiting() ? "away" : "asking", LOADING: "loading", HOLDING: "holding" });
     return { lock: stages[state.name], leaving: (departure && "now") ?? (isNearLatestEnd() ? "soon" : undefined) };
   }
+
+  const recordPendingEdits = () => saver.recordPendingEdits(isClosed);
 
   const isUnsaved = () => !!saver.state().edit;
   const isSaving = () => !!saver.state().request?.sent;
@@ -338,6 +341,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const watcher = {
     onWrite: advance,
     onTask() {
+      recordPendingEdits();
       if (!maySave()) return dispatch({ type: "sentByApp" });
       if (!isUnsaved()) return;
       dispatch({ type: "hurried" });
@@ -346,6 +350,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   };
 
   const onHidden = () => {
+    recordPendingEdits();
     dispatch({ type: "hurried" });
     advance();
   };
@@ -353,7 +358,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const onLeaving = () => state.grant && grantTickets?.onLeaving();
 
   /** Saves pending edits before a logout, which waits for the returned promise. */
-  const onLogout = () => (state.name === "HOLDING" && (owesSave() || isSaving()) ? depart("SAVE") : undefined);
+  const onLogout = () => {
+    recordPendingEdits();
+    return state.name === "HOLDING" && (owesSave() || isSaving()) ? depart("SAVE") : undefined;
+  };
 
   /** @param {"add" | "delete"} change */
   const listen = (change) => {
@@ -409,12 +417,14 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   }
 
   const requestSave = () => {
+    recordPendingEdits();
     const result = (latestSave = new Promise((caller) => dispatch({ type: "asked", caller })));
     advance();
     return result;
   };
 
   const discard = () => {
+    recordPendingEdits();
     if (isSurelyUnsaved()) problems.clearError();
     dispatch({ type: "discarded" });
     hasLostText = false;
@@ -494,6 +504,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   /** @param {Name} userId */
   const give = async (userId) => {
+    recordPendingEdits();
     isGiving = true;
     try {
       if (state.name !== "HOLDING") throw refusal("releaseLock", FAILED, "this page does not have the lock");
@@ -652,10 +663,11 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
     /** @param {"RELEASE" | "CLOSE"} reason */
     release(reason) {
+      isClosed = reason === "CLOSE";
+      recordPendingEdits();
       listeners.authorized.delete(want);
       clearTimeout(refusalTimer);
       refusalTimer = undefined;
-      isClosed = reason === "CLOSE";
       const departed = depart(reason);
       if (reason === "CLOSE") departed.then(unregister);
       return departed;
@@ -669,7 +681,6 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     /** @param {unknown} value @param {boolean} [replaces] */
     edit(value, replaces) {
       saver.edit(value, replaces);
-      onActivity();
     },
 
     /** @param {TakeOver} [how] */

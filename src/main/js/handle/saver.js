@@ -11,6 +11,7 @@ import { FAILED } from "../base/errors.js";
 import { warnOnce } from "../base/warnings.js";
 import { isSameJson } from "./comparison.js";
 import { contentOf } from "./content.js";
+import { activeControl, createLateInput } from "./late-input.js";
 import { LAST_SAVE, fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, versionOf } from "./results.js";
 import { CHANGED, INITIAL, NOT_ACCEPTED, backupOf, dueRequest, follows, maySave, momentsOf, needsLoad, step } from "./save-machine.js";
 /** @import { Grant, HandleOptions, LockRef, RtmError, Versioned } from "../rtm-locks.js" */
@@ -30,6 +31,7 @@ import { CHANGED, INITIAL, NOT_ACCEPTED, backupOf, dueRequest, follows, maySave,
  * @param {(under: Grant, error: RtmError) => void} handle.onConflict called after the edits have been given up
  * @param {(under: Grant, error: RtmError) => void} handle.onLoadFailed
  * @param {() => void} handle.onSaved
+ * @param {() => void} handle.onEdit
  * @param {() => void} handle.onChange
  */
 export function createSaver({ now, refusal, writers }, drafts, { lock, options, ...handle }) {
@@ -48,6 +50,9 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
   /** See `sourceOf`. @type {string | undefined} */
   let source;
   let [usesEdit, isLoadMisshapen, isAwaitingTurn] = [false, false, false];
+  /** The state's `replacements` after the latest edit. If they have grown, the app's form may hold what the handle has shown since. */
+  let replacementsAtEdit = 0;
+  const lateInput = createLateInput((content) => state.replacements === replacementsAtEdit && record(content));
 
   const stamp = () => (writers.stampOf(lock) === ownWrite.stamp ? ownWrite.after : writers.stampOf(lock));
 
@@ -219,6 +224,18 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     });
   }
 
+  /** @param {Content} content @param {boolean} [replaces] */
+  function record(content, replaces) {
+    if (!content.json) throw new TypeError("edit needs a value that JSON can represent");
+    const control = activeControl();
+    const { saveAfterMs } = options();
+    usesEdit = true;
+    dispatch({ type: "edited", content, replaces, saveAfterMs, hasOwnValue: !!option.content.json, isTyped: !!control });
+    drafts.remove(content.json);
+    replacementsAtEdit = state.replacements;
+    handle.onEdit();
+  }
+
   return {
     dispatch,
     takeTurn,
@@ -258,10 +275,11 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     /** @param {unknown} value @param {boolean} [replaces] */
     edit(value, replaces) {
       const content = contentOf(value);
-      if (!content.json) throw new TypeError("edit needs a value that JSON can represent");
-      usesEdit = true;
-      dispatch({ type: "edited", content, replaces, hasOwnValue: !!option.content.json, saveAfterMs: options().saveAfterMs });
-      drafts.remove(content.json);
+      lateInput.follow(content, activeControl());
+      record(content, replaces);
     },
+
+    /** Records what the app has changed without reporting it yet. @param {boolean} isClosed */
+    recordPendingEdits: (isClosed) => lateInput.settle(isClosed),
   };
 }
