@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
 import type {
-  Draft, Grant, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockRef, LockStatus, Loose, NotInferred, StatedOrAny, Versioned,
+  Draft, FunctionalEdit, Grant, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockRef, LockStatus, Loose, NotInferred,
+  StatedOrAny, Versioned,
 } from "./rtm-locks.js";
 
-export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockStatus, Versioned };
+export type { Draft, FunctionalEdit, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockStatus, Versioned };
 
 /**
  * Creates the handle of a lock for a page or a component. Unless it is `manual`, it logs in, waits for the lock, and asks again whenever
@@ -69,14 +70,16 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * lock.edit("three apples");
  * await lock.release();
  */
-export function lockHandle<Value = any>(rtm: RTM, options?: Loose<HandleOptions<NotInferred<Value>>> | null): LockHandle<Value>;
+export function lockHandle<Value = any>(
+  rtm: RTM, options?: Loose<HandleOptions<NotInferred<Value>>> | null,
+): FunctionalEdit<Value> & LockHandle<Value>;
 /**
  * Creates the handle of a lock, like the signature above. This overload exists only for `ReturnType<typeof lockHandle>`, which TypeScript
  * takes from the last overload. It gives `value` the type `any` there, instead of `unknown`.
  */
 export function lockHandle<Value = any>(
   rtm: RTM, options?: Loose<HandleOptions<StatedOrAny<Value>>> | null,
-): LockHandle<StatedOrAny<Value>>;
+): FunctionalEdit<StatedOrAny<Value>> & LockHandle<StatedOrAny<Value>>;
 
 /** The URL of a document, or a function that returns it for a lock. */
 export type DocumentUrl = string | URL | ((lock: LockRef) => string | URL);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
 import type {
-  ChannelRef, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, Loose, Name, NotInferred, OwnerState, Profile, RtmError,
-  RTMOptions, StatedOrAny,
+  ChannelRef, FunctionalEdit, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, Loose, Name, NotInferred, OwnerState,
+  Profile, RtmError, RTMOptions, StatedOrAny,
 } from "./rtm-locks.js";
 
 /** The options of `useLock`, which are those of a handle. You can pass a new object and new callbacks on each render. */
@@ -71,14 +71,14 @@ export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | 
  */
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<NotInferred<Value>>> | null | undefined,
-): LockState<Value>;
+): FunctionalEdit<Value> & LockState<Value>;
 /**
  * Works like the signature above. This overload exists only for `ReturnType<typeof useLock>`, which TypeScript takes from the last
  * overload. It gives `value` the type `any` there, instead of `unknown`.
  */
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<StatedOrAny<Value>>> | null | undefined,
-): LockState<StatedOrAny<Value>>;
+): FunctionalEdit<StatedOrAny<Value>> & LockState<StatedOrAny<Value>>;
 
 /**
  * Returns who has one lock, without asking for it. The component renders again only when this lock changes.

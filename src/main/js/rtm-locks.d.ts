@@ -1507,6 +1507,16 @@ export interface LockHandle<Value = any> {
   give(userId: Name): Promise<unknown>;
 }
 
+/** What the results of `lockHandle` and `useLock` add to `LockHandle` and `LockState`. Your own fakes and wrappers need not have it. */
+export interface FunctionalEdit<Value = any> {
+  /**
+   * Calls the function at once with the newest `value`, and makes its result the edit. Use this to change a part of a record, because a
+   * `value` that you have read earlier, for example before an `await`, lacks what has changed since. The argument is undefined until the
+   * handle has a value.
+   */
+  edit(change: ((current: Value) => Value) | Readonly<Value>): void;
+}
+
 /** Who owns a lock. It is a new object after each change of this lock, and only then. */
 export interface OwnerState {
   /** Whether the owner is known. Unless the status is `ready`, the other properties describe a free lock. */

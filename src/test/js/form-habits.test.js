@@ -2,6 +2,7 @@
 /** How apps connect their forms to a handle: with one live object, with a watcher, with a Save button. @format */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { lockStore } from "../../main/js/hooks/lock-stores.js";
 import { DOC, sleep } from "./support/in-memory.js";
 import { FIRST, answer, withBackend } from "./support/with-backend.js";
 
@@ -240,4 +241,21 @@ story("textThatIsTypedBeforeTheFirstLoad_staysADraft", async (scene) => {
   editOnInput(handle, MINE, TEXT_BOX);
   await scene.advance(5000);
   assert.deepEqual([handle.state.drafts[0].value, savedBy(scene.backend)], [MINE, []]);
+});
+
+story("editWithAFunction_changesTheNewestValue", async ({ advance, backend, open }) => {
+  const { edit } = await open();
+  sleep(3000).then(() => edit((current) => ({ ...current, title: "Agenda" })));
+  edit((current) => ({ ...current, body: "mine" }));
+  await advance(5000);
+  assert.deepEqual(backend.value, { title: "Agenda", body: "mine" });
+});
+
+story("editWithAFunction_thatAHookRepeats_isAppliedOnce", async ({ advance, alice }) => {
+  const store = lockStore(alice, { ...DOC, value: [], save() {} });
+  store.subscribe(() => {})();
+  for (const row of ["a", "b"]) store.get().edit((rows) => [...rows, row]);
+  store.subscribe(() => {});
+  await advance(1000);
+  assert.deepEqual(store.get().value, ["a", "b"]);
 });

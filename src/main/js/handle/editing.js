@@ -678,9 +678,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       onActivity();
     },
 
-    /** @param {unknown} value @param {boolean} [replaces] */
-    edit(value, replaces) {
-      saver.edit(value, replaces);
+    /** @param {unknown} change @param {boolean} [replaces] */
+    edit(change, replaces) {
+      recordPendingEdits();
+      saver.edit(change, replaces);
     },
 
     /** @param {TakeOver} [how] */

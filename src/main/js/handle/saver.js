@@ -13,7 +13,19 @@ import { isSameJson } from "./comparison.js";
 import { contentOf } from "./content.js";
 import { activeControl, createLateInput } from "./late-input.js";
 import { LAST_SAVE, fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, versionOf } from "./results.js";
-import { CHANGED, INITIAL, NOT_ACCEPTED, backupOf, dueRequest, follows, maySave, momentsOf, needsLoad, step } from "./save-machine.js";
+import {
+  CHANGED,
+  INITIAL,
+  NOT_ACCEPTED,
+  backupOf,
+  dueRequest,
+  follows,
+  maySave,
+  momentsOf,
+  needsLoad,
+  shownContent,
+  step,
+} from "./save-machine.js";
 /** @import { Grant, HandleOptions, LockRef, RtmError, Versioned } from "../rtm-locks.js" */
 /** @import { Content } from "./content.js" */
 /** @import { Call } from "./results.js" */
@@ -272,9 +284,9 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
         dispatch({ type: "edited", content: { value, copy: () => value }, saveAfterMs });
     },
 
-    /** @param {unknown} value @param {boolean} [replaces] */
-    edit(value, replaces) {
-      const content = contentOf(value);
+    /** @param {unknown} change the new value, or a function that derives it from the newest one @param {boolean} [replaces] */
+    edit(change, replaces) {
+      const content = contentOf(typeof change === "function" ? change(shownContent(state).value) : change);
       lateInput.follow(content, activeControl());
       record(content, replaces);
     },

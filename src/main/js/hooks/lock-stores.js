@@ -242,6 +242,17 @@ export function lockStore(rtm, firstOptions, rerender) {
   };
 
   /**
+   * Applies a function only once, even if `run` repeats the edit.
+   * @param {(change: unknown) => void} edit @param {unknown} change
+   */
+  const runEdit = (edit, change) => {
+    /** @type {unknown} */
+    let next;
+    const repeatable = typeof change === "function" ? (/** @type {unknown} */ current) => (next ??= change(current)) : change;
+    run(() => edit(repeatable));
+  };
+
+  /**
    * Reports an edit. In React, `save` and `onConflict` still see the state from before the edit, so this requests a render, and the handle
    * waits for it before calling them.
    */
@@ -262,8 +273,8 @@ export function lockStore(rtm, firstOptions, rerender) {
   /** @type {Actions} */
   const actions = {
     acquire: async () => run(handle.acquire),
-    edit: (value) => void run(() => handle.edit(value)),
-    replace: (value) => void run(() => handle.replace(value)),
+    edit: (change) => runEdit(handle.edit, change),
+    replace: (change) => runEdit(handle.replace, change),
     discard: handle.discard,
     touch,
     takeOver: (how) => void run(() => handle.takeOver(how)),

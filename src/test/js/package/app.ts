@@ -81,6 +81,20 @@ export function derivedTypes(handle: ReturnType<typeof lockHandle>, hook: Return
   return [wrapped, replaced];
 }
 
+export function functionalEdits<Value>(rtm: RTM, wrap: <Wrapped>(handle: LockHandle<Wrapped>) => LockHandle<Wrapped>) {
+  lockHandle(rtm).edit((current) => ({ ...current, title: "" }));
+  useLock<{ count: number }>(rtm, null).edit(({ count }) => ({ count: count + 1 }));
+  // @ts-expect-error the value is a string
+  lockHandle<string>(rtm).edit((text) => text.length);
+  // @ts-expect-error a wrapper may not expect a function
+  wrap(lockHandle<string>(rtm)).edit((text: string) => text);
+
+  let [text, untyped, generic] = [lockHandle<string>(rtm), lockHandle(rtm), lockHandle<Value>(rtm)];
+  [text, untyped, generic] = [wrap(text), wrap(untyped), wrap(generic)];
+  "" satisfies Parameters<typeof text.edit>[0];
+  return [{ ...text, edit: (value: string) => text.edit(value.trim()) } satisfies typeof text, untyped, generic];
+}
+
 export const generic = <Value,>(rtm: RTM, lock: LockRef, value: Value): LockHandle<Value> =>
   lockHandle<Value>(rtm, { ...lock, load: async () => ({ value, version: 1 }) });
 
