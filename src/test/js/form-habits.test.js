@@ -259,3 +259,59 @@ story("editWithAFunction_thatAHookRepeats_isAppliedOnce", async ({ advance, alic
   await advance(1000);
   assert.deepEqual(store.get().value, ["a", "b"]);
 });
+
+/** A `save` that gives each new row an ID in its `value`, at once or with the backend's answer. */
+function savingRows({ isLate }) {
+  const [saved, ids] = [[], [1, 2, 3]];
+  async function save(_, { value }) {
+    if (isLate) await sleep(500);
+    for (const part of [value, ...value.rows]) part.id ??= ids.shift();
+    saved.push(structuredClone(value));
+    value.rows.forEach((row) => (row.name = "converted"));
+    await sleep(500);
+  }
+  return { saved, save };
+}
+
+for (const isLate of [false, true]) {
+  story(`idsThatSaveAdds_reachTheForm_andTheNextSave: isLate ${isLate}`, async ({ advance, open }) => {
+    const { saved, save } = savingRows({ isLate });
+    const [handle, form] = [await open({ save }), { rows: [{ id: null, name: "a" }] }];
+    handle.edit(form);
+    await advance(1200);
+    form.rows.unshift({ name: "b" });
+    handle.edit(form);
+    await advance(5000);
+    const expected = {
+      id: 1,
+      rows: [
+        { id: 3, name: "b" },
+        { id: 2, name: "a" },
+      ],
+    };
+    handle.edit(form);
+    assert.deepEqual([form, saved.slice(1), handle.state.unsaved], [expected, [expected], false]);
+  });
+}
+
+story("idThatSaveAdds_isKeptForTheRetry", async ({ advance, open }) => {
+  const ids = [];
+  const save = (_, { value }) => (ids.push((value.id ??= ids.length + 1)) === 1 ? answer(503) : undefined);
+  (await open({ save })).edit(Object.freeze({ ...MINE }));
+  await advance(5000);
+  assert.deepEqual(ids, [1, 1]);
+});
+
+for (const [name, leave] of Object.entries({
+  switch: (handle) => handle.update(null),
+  refill: (_, form) => (form.name = "next"),
+})) {
+  story(`idThatSaveAdds_doesNotReachTheNextRecord: ${name}`, async ({ advance, open }) => {
+    const [handle, form] = [await open({ save: savingRows({ isLate: true }).save }), { name: "first", rows: [] }];
+    handle.edit(form);
+    await advance(1200);
+    leave(handle, form);
+    await advance(5000);
+    assert.equal(form.id, undefined);
+  });
+}

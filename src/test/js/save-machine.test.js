@@ -25,7 +25,7 @@ for (const [name, app] of Object.entries(APPS)) {
 /** Each has the app that shows it, the message, and the change to the source. */
 const FAULTS = {
   ownSaveEatsSpaces: [APPS.redirectingBackend, /^3: her own save/, "? content : shown,", "? content : content,"],
-  valueIsNotCopied: [APPS.autosave, /^2/, "if (parts && isPlain) return fields;", "return () => value;"],
+  valueIsNotCopied: [APPS.autosave, /^2/, "if (fields && isPlain) return fields;", "return () => value;"],
   sameValueIsAnEdit: [APPS.autosave, /^5/, "if (!isUnchanged) return state;", "return state;"],
   emptyEditorIsAnEdit: [APPS.autosave, /^[45]/, "if (isOpening &&", "if (false &&"],
   reloadForgetsItsLastSave: [APPS.autosave, /^[13].* reload /, "if (!backup?.sent ||", "if (true ||"],

@@ -9,34 +9,55 @@ import { tryTo } from "../base/storage.js";
  * @typedef {object} Content
  * @property {unknown} [value] the app's own object, which is only handed back for display
  * @property {string} [json] what comparisons and drafts use; missing if the app keeps the text itself
- * @property {() => unknown} copy returns the value as it was, with its types
+ * @property {(visit?: Visitor) => unknown} copy returns the value as it was, with its types
  * @property {boolean} [hasTypes] whether it has objects that JSON cannot bring back, such as a `Date`
  * @property {boolean} [isOpaque] whether it has parts that JSON does not show, such as a `Set` or a `File`
  * @property {unknown[]} [hidden] those parts and all files, with the elements of each `Map` and `Set` in its place
  */
 
-/** @param {unknown} value @param {object[]} instances collects the objects that are not plain @returns {() => unknown} */
+/** @typedef {(copy: object, source: object) => void} Visitor gets each plain object or array of a copy, and the one it was made from */
+
+/** @param {unknown} value @returns {value is object} */
+const isObject = (value) => !!value && typeof value === "object";
+
+/** @param {object} value @returns {Record<string, unknown>} */
+const shallowCopy = (value) => Object(Array.isArray(value) ? Object.assign(new Array(value.length), value) : { ...value });
+
+/** @param {object} value @param {object[]} instances @returns {(visit?: Visitor) => object} */
+function snapshotOfFields(value, instances) {
+  const fields = shallowCopy(value);
+  const keys = Object.keys(fields).filter((key) => isObject(fields[key]));
+  const copiers = keys.map((key) => snapshot(fields[key], instances));
+  return (visit) => {
+    const copy = shallowCopy(fields);
+    keys.forEach((key, i) => (copy[key] = copiers[i](visit)));
+    visit?.(copy, value);
+    return copy;
+  };
+}
+
+/** @param {unknown} value @param {object[]} instances collects the objects that are not plain @returns {Content["copy"]} */
 function snapshot(value, instances) {
-  if (!value || typeof value !== "object") return () => value;
+  if (!isObject(value)) return () => value;
   const prototype = Object.getPrototypeOf(value);
-  const isPlain = !prototype || !Object.getPrototypeOf(prototype);
-  if (!isPlain && !Array.isArray(value)) instances.push(value);
+  const isPlain = !prototype || !Object.getPrototypeOf(prototype) || Array.isArray(value);
+  if (!isPlain) instances.push(value);
   if (["Date", "Map", "Set"].includes(prototype?.constructor?.name) || ArrayBuffer.isView(value)) {
     const clone = (/** @type {object} */ from) =>
       tryTo(() => prototype.constructor.from?.(from) ?? new prototype.constructor(from)) ?? from;
     return clone.bind(null, clone(value));
   }
-  const parts = "toJSON" in value ? undefined : Object.entries(value).map(([key, part]) => ({ key, copy: snapshot(part, instances) }));
-  const fields = () => Object.fromEntries(parts?.map(({ key, copy }) => [key, copy()]) ?? []);
-  const { length } = Object(value);
-  if (parts && Array.isArray(value)) return () => Object.assign(new Array(length), fields());
-  if (parts && isPlain) return fields;
+  const fields = "toJSON" in value ? undefined : snapshotOfFields(value, instances);
+  if (fields && isPlain) return fields;
 
   // An instance of a class may have private fields, which no copy can have. So it stands for itself until it changes.
   const json = JSON.stringify(value);
-  const rebuild = () => (parts ? Object.setPrototypeOf(fields(), prototype) : JSON.parse(json));
+  const rebuild = () => (fields ? Object.setPrototypeOf(fields(), prototype) : JSON.parse(json));
   return () => (tryTo(() => JSON.stringify(value)) === json ? value : rebuild());
 }
+
+/** @param {unknown} value @param {Visitor} [visit] */
+export const copyOf = (value, visit) => snapshot(value, [])(visit);
 
 /** @param {object} value @returns {value is Set<unknown>} */
 const isCollection = (value) => ["Map", "Set"].includes(value.constructor?.name);

@@ -126,12 +126,12 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   let refusalTimer;
 
   const settings = createLatestSettings(firstSettings);
-  const { options, waits, nextRender } = settings;
+  const { options, waits, nextRender, model } = settings;
   const saver = createSaver(port, drafts, {
-    lock, options, nextRender, grant: () => state.grant, standing, onConflict, onLoadFailed, onSaved,
-    onEdit: () => onActivity(), onChange: advance,
+    lock, options, nextRender, model, grant: () => state.grant, standing, isClosed: () => isClosed,
+    onConflict, onLoadFailed, onSaved, onEdit: () => onActivity(), onChange: advance,
   });
-  const { dispatch, maySave, usesEdit } = saver;
+  const { dispatch, maySave, recordPendingEdits, usesEdit } = saver;
   const problems = createProblems(options, usesEdit);
   const previews = createPreviews(lock, (content, isGlimpse) => dispatch({ type: "offered", content, isGlimpse }), {
     options, problems, onChange,
@@ -156,8 +156,6 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const stages = /** @type {const} */ ({ IDLE: "away", ASKING: isWaiting() ? "away" : "asking", LOADING: "loading", HOLDING: "holding" });
     return { lock: stages[state.name], leaving: (departure && "now") ?? (isNearLatestEnd() ? "soon" : undefined) };
   }
-
-  const recordPendingEdits = () => saver.recordPendingEdits(isClosed);
 
   const isUnsaved = () => !!saver.state().edit;
   const isSaving = () => !!saver.state().request?.sent;

@@ -13,6 +13,15 @@ import { asRef } from "../base/values.js";
  * @property {ClaimOptions | RtmError} acquire the options of the acquire request, or why they are invalid
  */
 
+/**
+ * @typedef {object} Model the object that the user edits, if the handle only gets copies of it
+ * @property {() => void} flush passes the writes to `edit` that it has not passed yet
+ * @property {(part: object) => object | undefined} originalOf returns the model's object for a part of such a copy
+ */
+
+/** The key of an internal option for Vue, whose value is a `Model`. */
+export const MODEL = Symbol.for("rtm-locks.model");
+
 const CALLBACKS = ["isCurrent", "load", "preview", "save", "onLost", "onConflict", "onDraft", NEXT_RENDER];
 const DURATIONS = ["idleMs", "idleWarningMs", "saveAfterMs"];
 const FLAGS = ["autosave", "manual", "wait", "withTicket"];
@@ -24,7 +33,7 @@ export function readHandleOptions({ readDuration, readPageClaim }, given) {
   const options = { ...lock };
   // Read each option on demand instead of copying it, because the app's object may have getters, and methods that use `this`.
   const define = (/** @type {string | symbol} */ name, /** @type {() => unknown} */ get) => Object.defineProperty(options, name, { get });
-  define("value", () => given.value);
+  for (const name of ["value", MODEL]) define(name, () => given[name]);
   for (const name of CALLBACKS) define(name, () => given[name]?.bind?.(given) ?? (given[name] || undefined));
   for (const name of DURATIONS) define(name, () => readDuration(name, given[name]));
   for (const name of FLAGS) define(name, () => given[name] !== "false" && (given[name] ?? undefined));
@@ -60,6 +69,7 @@ export function createLatestSettings(first) {
     /** Why the present options of the acquire request are invalid, if they are. */
     error: () => error,
     waits: () => options.wait !== false,
+    model: () => /** @type {Model | undefined} */ (Reflect.get(options, MODEL)),
     /** In React, returns a promise for the next render if the edit that `touch` has reported is not rendered yet. */
     nextRender: () => /** @type {Promise<void> | undefined} */ (Reflect.get(options, NEXT_RENDER)?.()),
   };

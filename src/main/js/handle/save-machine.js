@@ -489,6 +489,8 @@ const TRANSITIONS = {
     return answer({ ...state, problem: { error: problem?.error ?? errorOf("NOT_SAVED", NOT_SAVED), isKept: true } }, context, false);
   },
 
+  /** The app's `save` has added properties to the objects of the edit. */
+  amended: (state, _, /** @type {{ edit: Content }} */ { edit }) => ({ ...state, edit }),
   /** The edit should be saved now, for example because the page is hidden. */
   hurried: (state) => (state.edit ? { ...state, due: AT_ONCE, retry: { ...state.retry, at: 0 } } : state),
   /** A grant or a departure begins, so earlier failures no longer count. */

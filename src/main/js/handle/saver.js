@@ -8,7 +8,9 @@
  * @format
  */
 import { FAILED } from "../base/errors.js";
+import { tryTo } from "../base/storage.js";
 import { warnOnce } from "../base/warnings.js";
+import { addTo, lendCopy, withAdditions } from "./additions.js";
 import { isSameJson } from "./comparison.js";
 import { contentOf } from "./content.js";
 import { activeControl, createLateInput } from "./late-input.js";
@@ -38,6 +40,8 @@ import {
  * @param {LockRef} handle.lock
  * @param {() => HandleOptions} handle.options
  * @param {() => Promise<void> | undefined} handle.nextRender
+ * @param {() => import("./options.js").Model | undefined} handle.model
+ * @param {() => boolean} handle.isClosed whether the app has left the document
  * @param {() => Grant | undefined} handle.grant
  * @param {() => Pick<Situation, "lock" | "leaving">} handle.standing
  * @param {(under: Grant, error: RtmError) => void} handle.onConflict called after the edits have been given up
@@ -188,14 +192,46 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     return { type: "loaded", stored, access, backup: isWanted(mine) && source ? drafts.takeBackup(source) : undefined };
   }
 
+  const originalOf = (/** @type {object} */ part) => handle.model()?.originalOf(part) ?? part;
+
+  /**
+   * Gives what the app's `save` has added to the edit, and to the app's objects unless they may hold another record by now.
+   * @param {Content} sent
+   * @param {import("./additions.js").Additions} additions
+   * @returns {Content} what was sent, with the additions
+   */
+  function shareAdditions(sent, additions) {
+    if (!additions.size) return sent;
+    const { edit } = state;
+    const amended = withAdditions(sent, additions, originalOf);
+    const { value: form, json } = edit ?? sent;
+    const mayBeRefilled = tryTo(() => JSON.stringify(form)) !== json;
+    if (edit) dispatch({ type: "amended", edit: edit === sent ? amended : withAdditions(edit, additions, originalOf) });
+    for (const [part, added] of additions) {
+      const hasLeft = handle.isClosed() || (part === form && mayBeRefilled);
+      if (!hasLeft) addTo(part, added);
+    }
+    return amended;
+  }
+
   /** @param {typeof call} mine @param {{ sent: Content, version: unknown }} effect @returns {Promise<Event>} */
   async function save(mine, { sent, version }) {
     const { under, signal } = mine;
     under.signal.throwIfAborted();
     const hasData = !!(sent.json ?? state.base.content.json) || version !== undefined;
+    const { value, takeAdditions } = lendCopy(sent, originalOf);
     // The signal is not enumerable, because apps send the whole object.
-    const data = hasData ? [Object.defineProperty({ value: sent.copy(), version }, "signal", { value: signal })] : [];
-    const result = await requireSuccess("save", await writers.call(() => options().save?.(under, .../** @type {[Versioned]} */ (data))));
+    const data = hasData ? [Object.defineProperty({ value, version }, "signal", { value: signal })] : [];
+    let returned;
+    try {
+      const running = writers.call(() => options().save?.(under, .../** @type {[Versioned]} */ (data)));
+      // The user may copy a row while the request runs, so an ID that `save` has chosen must be there before.
+      sent = shareAdditions(sent, takeAdditions());
+      returned = await running;
+    } finally {
+      sent = shareAdditions(sent, takeAdditions());
+    }
+    const result = await requireSuccess("save", returned);
     if (signal.aborted && version === undefined && !under.signal.aborted && state.base.read?.stamp === stamp()) {
       report({ type: "overwritten", sent });
     }
@@ -291,7 +327,10 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
       record(content, replaces);
     },
 
-    /** Records what the app has changed without reporting it yet. @param {boolean} isClosed */
-    recordPendingEdits: (isClosed) => lateInput.settle(isClosed),
+    /** Records what the app has changed without reporting it yet. */
+    recordPendingEdits() {
+      handle.model()?.flush();
+      lateInput.settle(handle.isClosed());
+    },
   };
 }
