@@ -9,8 +9,8 @@ export type { KeptLockRef, LockState, OwnerOptions, OwnerView };
 /** The result of `useLock`. */
 export interface VueLockState<Value = any> extends LockState<Value> {
   /**
-   * A reactive copy of `value` for `v-model`. Assigning it, or changing any of its nested fields and lists, calls `edit` at once. To change
-   * many rows, assign a new list, which counts as one edit.
+   * A reactive copy of `value` for `v-model`. Assigning it, or changing any of its nested fields and lists, calls `edit` at once. The
+   * further changes of a loop are passed on together, a microtask later or before the handle saves.
    *
    * Read it from the lock each time: when the handle gets another value, there is a new copy, and changes to the old one are ignored.
    * @example <input v-if="lock.model" :key="lock.contentKey" v-model="lock.model.name" :readonly="!lock.editable">

@@ -6,12 +6,14 @@
  * object that the app reuses for its next record.
  * @format
  */
-import { effectScope, nextTick, ref, watch } from "vue";
+import { nextTick, reactive, ref } from "vue";
 import { tryTo } from "../base/storage.js";
 import { warnOnce } from "../base/warnings.js";
 import { isSameContent } from "../handle/comparison.js";
-import { contentOf } from "../handle/content.js";
+import { contentOf, copyOf } from "../handle/content.js";
+import { MODEL } from "../handle/options.js";
 import { LOCK } from "./lock-stores.js";
+import { watchWrites } from "./vue-writes.js";
 /** @import { HandleOptions, Loose } from "../rtm-locks.js" */
 /** @import { LockState, VueLockState } from "../vue.js" */
 /** @import { Store, StoreKind } from "./lock-stores.js" */
@@ -22,33 +24,57 @@ const CHANGED_IN_PLACE = "a change of lock.value is not saved. Bind v-model to l
 const OUTDATED = "a change of an outdated lock.model is not saved. Read lock.model again for each change.";
 
 /**
- * Copies the store's value, and reports the changes to the copy until the store has another value.
+ * Copies the store's value, and reports the changes to the copy until the store has another value. The first write is reported at once.
+ * Further ones in the same microtask share one edit, which the handle asks for before it saves or closes.
  * @param {Pick<Store<LockState>, "get">} store
+ * @param {WeakMap<object, object>} originals gets the model's object for each part of an edit
  */
-function createModel(store) {
+function createModel(store, originals) {
   const first = store.get();
-  let known = contentOf(first.value);
-  const copy = ref(known.copy());
+  /** The store's value that the copy stands for, and what that value contained. */
+  let known = { value: first.value, fields: copyOf(first.value) };
+  const copy = ref(copyOf(first.value));
+  /** @type {"IDLE" | "REPORTED" | "PENDING" | "STOPPED"} */
+  let phase = "IDLE";
 
   /** A load that finds the same data keeps the model, because components under the same `contentKey` may still refer to it. */
-  const isCurrent = () => {
+  function isCurrent() {
     const { value, contentKey } = store.get();
-    if (contentKey !== first.contentKey || (value !== known.value && !isSameContent(known, contentOf(value)))) return false;
-    known.value = value;
+    if (contentKey !== first.contentKey) return false;
+    if (value === known.value) return true;
+    if (!isSameContent(contentOf(known.fields), contentOf(value))) return false;
+    known = { ...known, value };
     return true;
-  };
+  }
 
-  const onChange = () => {
+  function report() {
+    phase = "REPORTED";
+    writes.resume();
     if (!isCurrent()) return store.get().contentKey === first.contentKey && warnOnce(OUTDATED);
-    known = contentOf(copy.value);
-    first.edit((known.value = known.copy()));
-  };
+    const value = copyOf(writes.read(), (part, original) => originals.set(part, original));
+    known = { value, fields: value };
+    first.edit(value);
+  }
 
-  // The scope is detached, because the first component to read the model may be unmounted before the others. The watcher is synchronous,
-  // so that a `save` or a change of the lock in the same event handler includes the edit.
-  const scope = effectScope(true);
-  scope.run(() => watch(copy, onChange, { deep: true, flush: "sync" }));
-  return { copy, isCurrent, stop: () => scope.stop() };
+  /** @returns {boolean} whether there were writes to report */
+  function flush() {
+    const isPending = phase === "PENDING";
+    if (isPending) report();
+    return isPending;
+  }
+
+  function endMicrotask() {
+    flush();
+    if (phase === "REPORTED") phase = "IDLE";
+  }
+
+  const writes = watchWrites(copy, () => {
+    if (phase === "REPORTED") phase = "PENDING";
+    if (phase !== "IDLE") return;
+    queueMicrotask(endMicrotask);
+    report();
+  });
+  return { copy, isCurrent, flush, stop: () => (phase = "STOPPED") };
 }
 
 /**
@@ -73,15 +99,22 @@ function createChangeCheck(store) {
 export const LOCK_WITH_MODEL = {
   key: LOCK.key,
   create(rtm, options) {
-    const store = LOCK.create(rtm, options);
-    const checkForChange = createChangeCheck(store);
     /** @type {ReturnType<typeof createModel> | undefined} */
     let model;
+    /** @type {WeakMap<object, object>} */
+    const originals = new WeakMap();
+    const flush = () => void model?.flush();
+    /** @type {import("../handle/options.js").Model} */
+    const forHandle = { flush, originalOf: (part) => (originals.has(part) ? reactive(originals.get(part)) : undefined) };
+    const withModel = (/** @type {Loose<HandleOptions>} */ given) => ({ ...given, [MODEL]: forHandle });
+    const store = LOCK.create(rtm, options && withModel(options));
+    const checkForChange = createChangeCheck(store);
 
     /** @param {LockState} state @returns {VueLockState} */
     const extend = (state) => ({
       ...state,
       get value() {
+        if (model?.flush()) state = store.get();
         checkForChange();
         return state.value;
       },
@@ -92,7 +125,7 @@ export const LOCK_WITH_MODEL = {
       get model() {
         if (!model?.isCurrent()) {
           model?.stop();
-          model = createModel(store);
+          model = createModel(store, originals);
         }
         return model.copy.value;
       },
@@ -104,11 +137,21 @@ export const LOCK_WITH_MODEL = {
     });
 
     let [source, extended] = [store.initial, extend(store.initial)];
-    const get = () => {
-      const state = store.get();
-      if (state !== source) [source, extended] = [state, extend(state)];
-      return extended;
+    return {
+      initial: extended,
+      get() {
+        const state = store.get();
+        if (state !== source) [source, extended] = [state, extend(state)];
+        return extended;
+      },
+      setOptions: (latest) => store.setOptions?.(withModel(latest)),
+      subscribe(listener) {
+        const unsubscribe = store.subscribe(listener);
+        return () => {
+          flush();
+          unsubscribe();
+        };
+      },
     };
-    return { ...store, initial: extended, get };
   },
 };

@@ -123,12 +123,13 @@ export async function client_followsSignInAndSignOut(scene) {
 }
 
 /** Shows the template for the record `id`. */
-async function mountForm(scene, template, stored) {
+async function mountForm(scene, template, stored, options) {
   const [id, saves] = [ref("chair"), []];
   const load = ({ lockName }) => ({ value: structuredClone(stored[lockName]) });
   const save = ({ lockName }, { value }) => void saves.push((stored[lockName] = structuredClone(value)));
   let lock;
-  const setup = () => ({ lock: (lock = useLock(scene.alice, () => ({ channel, lockName: id.value, load, save, saveAfterMs: 100 }))) });
+  const optionsOf = () => ({ channel, lockName: id.value, load, save, saveAfterMs: 100, ...options });
+  const setup = () => ({ lock: (lock = useLock(scene.alice, optionsOf)) });
   await mount(scene, () => () => h({ template, setup }));
   const type = (i, value) => Object.assign(scene.box.querySelectorAll("input")[i], { value }).dispatchEvent(new Event("input"));
   return { id, lock, saves, type };
@@ -172,6 +173,50 @@ export async function model_thatIsAssigned_keepsItsRows_andTheValuePlain(scene) 
   row.count = 2;
   assertEqual(structuredClone(lock.value.value), { name: "Stool", rows: [{ count: 2 }] });
   lock.value.discard();
+}
+
+const savesALoop = (goOn) => async (scene) => {
+  const stored = { chair: { rows: Array.from({ length: 50 }, () => ({ done: false })) }, table: {} };
+  const form = await mountForm(scene, "{{ lock.model?.name }}", stored);
+  let edits = 0;
+  form.lock.value.model.probe = { toJSON: () => void edits++ };
+  await scene.pass(0);
+  const readsOfOneEdit = edits;
+  for (let i = 0; i < 50; i++) form.lock.value.model.rows[i].done = true;
+  assertEqual(edits <= 2 * readsOfOneEdit, true);
+  delete form.lock.value.model.probe;
+  goOn(form, scene);
+  await scene.pass();
+  assertEqual([form.saves.map(({ rows }) => rows.every(({ done }) => done)), stored.table], [[true], {}]);
+};
+
+export const model_copiesALoopOnce_beforeAnAutosave = savesALoop(() => {});
+export const model_copiesALoopOnce_beforeSave = savesALoop(({ lock }) => lock.value.save());
+export const model_copiesALoopOnce_beforeRelease = savesALoop(({ lock }) => lock.value.release());
+export const model_copiesALoopOnce_beforeASwitch = savesALoop(({ id }) => (id.value = "table"));
+export const model_copiesALoopOnce_beforeUnmounting = savesALoop((_, scene) => (scene.unmount(), delete scene.unmount));
+
+export async function model_followsRefsAndSets_thatAreAddedToIt(scene) {
+  const { lock, saves } = await mountForm(scene, "{{ lock.model?.name }}", { chair: {} });
+  const count = ref(1);
+  Object.assign(lock.value.model, { count, tags: new Set() });
+  await scene.pass();
+  count.value = 2;
+  await scene.pass();
+  lock.value.model.tags.add("oak");
+  await scene.pass();
+  assertEqual(saves.map((value) => [value.count, ...value.tags]), [[1], [2], [2, "oak"]]);
+}
+
+export async function model_getsTheIdsThatSaveAdds(scene) {
+  let saves = 0;
+  const save = (_, { value }) => value.rows.forEach((row) => (row.id ??= ++saves));
+  const { lock } = await mountForm(scene, "{{ lock.model?.name }}", { chair: { rows: [] } }, { save });
+  lock.value.model.rows.push({ name: "a" });
+  await scene.pass();
+  lock.value.model.rows[0].name = "b";
+  await scene.pass();
+  assertEqual([lock.value.model.rows, saves, lock.value.unsaved], [[{ name: "b", id: 1 }], 1, false]);
 }
 
 export async function model_thatWasDiscarded_isReplacedAndIgnored(scene) {

@@ -38,7 +38,8 @@ class JavaScriptTest {
               export interface Ref<T> { value: T }
               export const computed: any, getCurrentInstance: any, getCurrentScope: any, nextTick: any, onActivated: any,
                 onDeactivated: any, onMounted: any, onScopeDispose: any, shallowRef: any, toRaw: any, unref: any, watch: any,
-                defineComponent: any, h: any, onBeforeUnmount: any, effectScope: any, ref: any;
+                defineComponent: any, h: any, onBeforeUnmount: any, effectScope: any, ref: any, effect: any,
+                isReactive: any, isRef: any, reactive: any;
             }
             """;
 
