@@ -19,14 +19,16 @@ export type { Draft, FunctionalEdit, HandleOptions, HandleState, Loaded, LockHan
  * has sent while trying to save them. Otherwise the edits become a draft, and `error` has the cause `CONFLICT` until the next save. Drafts
  * belong to a user and a lock, so give each separately edited value its own lock.
  *
- * Values are compared without regard to the order of keys. If a save got no answer, the handle recognizes it in the stored data even if the
+ * Stored data is compared without regard to the order of keys. If a save got no answer, the handle recognizes it there even if the
  * backend has trimmed its strings, and leaves the user's text as she typed it. It also accepts fields that the backend has set, such as a
  * timestamp, if nobody else has had the lock, the version is a counter that has grown by exactly one, and the save's changes are visible.
- * Those fields are copied into the user's newer edits. Whatever could be somebody else's change is a conflict. But a save that only added
- * white space to the end of a field may be repeated even if that space is gone, because the backend may have trimmed it.
+ * Those fields are copied into the user's newer edits. If the browser has sent the save twice, they also change `contentKey`, unless you
+ * use `mergeResponse` or they are all timestamps (ISO 8601 or Unix time). Whatever could be somebody else's change is a conflict, which
+ * includes any other rewriting of the user's fields, such as sorting her tags. But a save that only added white space to the end of a
+ * field may be repeated even if that space is gone, because the backend may have trimmed it.
  *
- * A value that equals the stored one is not saved. An empty text or form that is passed to `edit` before the first value has been loaded
- * is ignored, because editors report that when they open.
+ * A value that equals the stored one is not saved automatically. An empty text or form that is passed to `edit` before the first value has
+ * been loaded is ignored, because editors report that when they open. So is a part of the preview, which a form's watcher may pass back.
  *
  * **Saving.** The handle saves before `release`, `give`, an `update` to another lock, an idle release, `logout` and a `withLock` that uses
  * the handle's grant, and waits for that save. It also saves two seconds before an announced end of its grant. If the app uses tickets, it
@@ -94,7 +96,10 @@ export interface DocumentOptions {
    * edit leaves unclear which is which, the save fails. Send such IDs as strings if you can.
    */
   json?: boolean;
-  /** Further headers, such as `Authorization` or a CSRF token. A function is called for each request. */
+  /**
+   * Further headers, such as `Authorization` or a CSRF token. A function is called for each request. If it has to wait while
+   * the page is being left, the last save uses the headers of the handle's previous request.
+   */
   headers?: Record<string, string> | (() => Record<string, string> | Promise<Record<string, string>>);
   /** As in `fetch`. Pass `"include"` if a backend on another origin needs cookies. */
   credentials?: "omit" | "same-origin" | "include";

@@ -1303,7 +1303,8 @@ export interface HandleOptions<Value = any>
   /**
    * Your function that saves the edits. It should store `data.value` only if the stored data still has `data.version`, and resolve to the
    * new version. If the versions differ, it should resolve to `"conflict"`. `data` is omitted if the handle knows neither a value nor a
-   * version.
+   * version. `data.value` is a copy. Properties that you add to it or that were null, such as the IDs of new rows, are also set on the
+   * objects that you passed to `edit`, unless the handle has moved to another lock.
    *
    * The function may also resolve to a `Response`, with the new version in the header `Document-Version`. A response that is not `ok` is a
    * failed save, and so is any other result with `ok: false` and a numeric `status`. Everything else counts as stored, so throw an error
@@ -1319,6 +1320,15 @@ export interface HandleOptions<Value = any>
    * are never saved end up in `drafts`. Because no time is reserved for a last automatic save, the user can edit and save until `endsAt`.
    */
   autosave?: boolean;
+  /**
+   * Takes the fields that your backend sets during a save into `value`, such as a timestamp, a total or the `id` of a new row. Without
+   * this option, the next save sends their old values again. The backend must answer a save with the whole stored record, as `load` returns
+   * it. Your own `save` resolves to that `Response`, or to `{ value, version }`.
+   *
+   * A field that the user has changed keeps her value, even if the backend has trimmed it. Rows are recognized by their `id`, or else by
+   * their content. `contentKey` does not change, so an editor that keeps its own copy must pass only the changed field to `edit`.
+   */
+  mergeResponse?: boolean;
   /**
    * Like `load`, but without the lock, so that a waiting user can read the data. It runs when the handle begins to wait and whenever its
    * `position` changes. It needs `load`, and never replaces unsaved edits. It gets no grant, so it cannot send a ticket. The `preview` of
@@ -1469,14 +1479,17 @@ export interface LockHandle<Value = any> {
   /**
    * Saves now, and keeps the lock. The user can go on editing meanwhile. Resolves to whether the edits made so far are stored: to false
    * after one failed attempt, a conflict or 30 seconds, or if the handle is waiting or idle. `error` then says why.
+   *
+   * If the owner has passed the loaded value to `edit` unchanged, this method sends it once, so that she can accept a prefilled record.
    */
   save(): Promise<boolean>;
   /**
    * Replaces the value with the user's edited value. The handle saves it, or else keeps it as a draft. The idle time starts again, and an
-   * `idle` handle asks for the lock. A value that equals the stored one causes no save.
+   * `idle` handle asks for the lock. A value that equals the stored one causes no autosave.
    *
    * The handle copies the value, so you can change the same object and pass it again. `save` gets the copy, with the same types. Only an
-   * instance of a class is passed on as it is, if it has not changed since, and so are the elements of a `Map` or a `Set`.
+   * instance of a class is passed on as it is, if it has not changed since, and so are the elements of a `Map` or a `Set`. If you call
+   * `edit` in a listener for `input`, the handle also picks up a field that your framework writes to that object just afterwards.
    */
   edit(value: Value): void;
   /** Like `edit`, for a value that does not come from the editor, such as a draft. It also changes `contentKey`. */

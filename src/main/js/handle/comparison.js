@@ -12,6 +12,7 @@ import { contentOf, hasSameHidden } from "./content.js";
 
 /** A larger version is a time, and says nothing about the number of writes. */
 const COUNTER_MAX = 1e9;
+const ISO_TIME = /^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d/;
 
 /** @param {unknown} value @returns {value is Record<string, unknown>} */
 export const isRecord = (value) => !!value && typeof value === "object" && !Array.isArray(value);
@@ -73,6 +74,13 @@ export function isPartOf(part, whole) {
   const [some, all] = recordsOf(part.json, whole.json);
   const changed = changedFields(some, all);
   return changed.length > 0 && changed.every((key) => !(key in some));
+}
+
+/** Whether each field that differs holds a timestamp in the newer record. @param {string} [newerJson] @param {string} [olderJson] */
+export function differsOnlyInTimes(newerJson, olderJson) {
+  const [newer, older] = recordsOf(newerJson, olderJson);
+  const isTime = (/** @type {unknown} */ value) => (typeof value === "number" ? value > COUNTER_MAX : ISO_TIME.test(`${value}`));
+  return changedFields(newer, older).every((key) => isTime(newer[key]));
 }
 
 /** @param {string | undefined} storedJson @param {string | undefined} sentJson */

@@ -20,6 +20,13 @@ import { tryTo } from "../base/storage.js";
 /** @param {unknown} value @returns {value is object} */
 const isObject = (value) => !!value && typeof value === "object";
 
+/** @param {unknown} value @returns {value is Record<string, unknown>} */
+export function isPlainRecord(value) {
+  if (!isObject(value)) return false;
+  const prototype = Object.getPrototypeOf(value);
+  return !prototype || !Object.getPrototypeOf(prototype);
+}
+
 /** @param {object} value @returns {Record<string, unknown>} */
 const shallowCopy = (value) => Object(Array.isArray(value) ? Object.assign(new Array(value.length), value) : { ...value });
 
@@ -40,7 +47,7 @@ function snapshotOfFields(value, instances) {
 function snapshot(value, instances) {
   if (!isObject(value)) return () => value;
   const prototype = Object.getPrototypeOf(value);
-  const isPlain = !prototype || !Object.getPrototypeOf(prototype) || Array.isArray(value);
+  const isPlain = isPlainRecord(value) || Array.isArray(value);
   if (!isPlain) instances.push(value);
   if (["Date", "Map", "Set"].includes(prototype?.constructor?.name) || ArrayBuffer.isView(value)) {
     const clone = (/** @type {object} */ from) =>

@@ -67,6 +67,7 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     if (ok && storedVersion !== null) {
       // A preview may arrive late, with older numbers than those that are being edited.
       if (json && lock.ticket) rememberDigits(`${target}`, body ?? text);
+      if (json && call && method === "PUT") call.readRecord = () => readRecord(`${target}`, text);
       return { text, version: storedVersion };
     }
 
@@ -101,6 +102,13 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
       }
     },
   };
+}
+
+/** Parses the response to a save, whose new IDs must keep their digits too. @param {string} url @param {string} text */
+function readRecord(url, text) {
+  const record = JSON.parse(text);
+  rememberDigits(url, text);
+  return record;
 }
 
 /** The backend's explanation of a failure, unless it is an HTML page. @param {Response} response @param {string} text */

@@ -24,7 +24,7 @@ export const MODEL = Symbol.for("rtm-locks.model");
 
 const CALLBACKS = ["isCurrent", "load", "preview", "save", "onLost", "onConflict", "onDraft", NEXT_RENDER];
 const DURATIONS = ["idleMs", "idleWarningMs", "saveAfterMs"];
-const FLAGS = ["autosave", "manual", "wait", "withTicket"];
+const FLAGS = ["autosave", "manual", "mergeResponse", "wait", "withTicket"];
 const OWN = [...CALLBACKS, ...DURATIONS, ...FLAGS, "value"];
 
 /** @param {import("../api/handle-port.js").HandlePort} port @param {import("../base/internal.js").Json} given @returns {HandleSettings} */

@@ -21,6 +21,7 @@ const TEMPORARY_STATUS = /^(408|429|5\d\d)$/;
  * @property {boolean} [wasResent]
  * @property {string} [url]
  * @property {SaveResponse} [response]
+ * @property {() => unknown} [readRecord] parses the response to a save, for a handle that merges it
  */
 
 export const LAST_SAVE = "LAST_SAVE";
@@ -104,3 +105,13 @@ export function looksLikeFailure(result, version) {
 
 /** The version that a successful `save` has returned, if any. @param {unknown} result */
 export const versionOf = (result) => (isResponse(result) ? result.headers?.get?.(VERSION_HEADER) : result);
+
+/**
+ * The stored record and its version, from the result of a `save` that returns both.
+ * @param {unknown} result @param {Call} call @returns {Promise<{ value: unknown, version: unknown }>}
+ */
+export async function storedBy(result, { readRecord }) {
+  if (fieldOf(result, "value") !== undefined) return { value: fieldOf(result, "value"), version: fieldOf(result, "version") };
+  const read = async () => (readRecord ? readRecord() : isResponse(result) ? result.clone().json() : undefined);
+  return { value: await read().catch(ignore), version: versionOf(result) };
+}

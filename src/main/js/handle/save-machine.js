@@ -8,7 +8,7 @@
  * | `offered` | A value that was read without the lock is the base, unless there is an edit. |
  * | `asked` | A save is due at once, and its caller gets an answer. For an owner, a loaded value that was passed to `edit` is the edit. |
  * | `turn` | The load or save that is due begins. One request runs at a time. |
- * | `answered` | What was sent is the base. After a conflict or an unproven redirect it is a doubt instead, and a load is due. |
+ * | `answered` | What was sent is the base (see merge.js). After a conflict or an unproven redirect it is a doubt, and a load is due. |
  * | `loaded` | `compare` finds the edit (saved), the base or a doubt (save again), or anything else (the edit becomes a draft). |
  * | `failed` | What was sent is a doubt, and a pause begins. |
  * | `tick` | A request that is overdue is aborted, and has failed. |
@@ -24,8 +24,19 @@
  *    because it may be a proposal for a record that does not exist yet.
  * @format
  */
-import { compare, hasVersion, isPartOf, isSameContent, isSameJson, isSameTrimmed, originAfter, provesSave } from "./comparison.js";
+import {
+  compare,
+  differsOnlyInTimes,
+  hasVersion,
+  isPartOf,
+  isSameContent,
+  isSameJson,
+  isSameTrimmed,
+  originAfter,
+  provesSave,
+} from "./comparison.js";
 import { contentOf, contentOfJson, hasSameHidden, isBlank, isSameEdit } from "./content.js";
+import { mergeResponse } from "./merge.js";
 import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
 /** @import { Content } from "./content.js" */
 /** @import { SaveResponse } from "./results.js" */
@@ -47,6 +58,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @typedef {object} Base what the edit is based on
  * @property {Content} content the stored value as the user knows it
  * @property {string} [stored] its JSON as last read, which differs if the backend has normalized her save
+ * @property {string} [returned] the JSON of the record in the response to her save, if the handle merges it
  * @property {string} [origin] the JSON of a form that keeps its own copy, and so lacks what the backend has set since, such as a timestamp
  * @property {unknown} [version]
  * @property {boolean} [isUnnumbered] whether it is a save that returned no version
@@ -65,7 +77,8 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {"away" | "asking" | "loading" | "holding"} lock a handle is away if it is idle or in the queue
  * @property {Access} [access] missing unless the handle has a grant that it can trust
  * @property {"soon" | "now"} [leaving] whether the grant is near its end, or the handle only waits for its last save
- * @property {{ load: boolean, check: boolean, save: boolean, autosave: boolean, repeat?: boolean }} can `check` stands for `isCurrent`
+ * @property {{ load: boolean, check: boolean, save: boolean, autosave: boolean, merge?: boolean, repeat?: boolean }} can `check` stands
+ *   for `isCurrent`, and `merge` for `mergeResponse`
  * @property {(cause: "CONFLICT" | "NOT_SAVED" | "TIMEOUT", reason: string) => Error} errorOf
  */
 
@@ -333,8 +346,10 @@ function loaded(state, context, { stored, access }) {
   const { base, edit, retry } = state;
   const { landed, mine, isStored } = compare(state, stored, isAlone(base, access));
   const isSameVersion = hasVersion(base, version);
-  // After a conflict, the fields that were carried over may be somebody else's, so the editor must show them.
+  // After a conflict, the fields that were carried over may be somebody else's, so the editor must show them. But a browser that loses an
+  // answer sends the save again, and gets a conflict too. An app that merges responses shows such fields without a new key.
   const mayBeForeign = mine !== edit && landed[0]?.outcome === "conflict";
+  const needsNewKey = mayBeForeign && !context.can.merge && !differsOnlyInTimes(mine?.json, edit?.json);
   // Like any confirmed save, a redirected one ends the earlier doubts. The backend may keep its version, so repeating it would not help.
   const isConfirmed = landed.some((doubt) => doubt.outcome === "redirected" && doubt === state.doubts.at(-1));
   const sentJson = landed.at(-1)?.json ?? (isStored ? edit?.json : undefined);
@@ -354,7 +369,7 @@ function loaded(state, context, { stored, access }) {
     },
     doubts: isSameVersion && !isConfirmed ? from.doubts.filter((doubt) => !landed.includes(doubt)) : [],
     retry: isSameVersion ? retryAfterLoad(from, access) : NO_FAILURES,
-    replacements: from.replacements + (mayBeForeign ? 1 : 0),
+    replacements: from.replacements + (needsNewKey ? 1 : 0),
   });
   context.emit({ type: "removeDraft", json: content.json });
 
@@ -380,10 +395,10 @@ function loaded(state, context, { stored, access }) {
 /**
  * @param {State} state
  * @param {Context} context
- * @param {{ sent: Content, version?: unknown, dispute?: "conflict" | "redirected", response?: SaveResponse }} event
+ * @param {{ sent: Content, version?: unknown, dispute?: "conflict" | "redirected", response?: SaveResponse, returned?: Content }} event
  * @returns {State}
  */
-function answered(state, context, { sent, version, dispute, response }) {
+function answered(state, context, { sent, version, dispute, response, returned }) {
   const { base, edit, request } = state;
   // A new version proves nothing if an earlier save can have caused it.
   if (dispute && (dispute === "conflict" || state.doubts.length || !provesSave(base, sent, { ...response, version }))) {
@@ -393,10 +408,13 @@ function answered(state, context, { sent, version, dispute, response }) {
   context.emit({ type: "removeDraft", json: state.settling ?? sent.json }, { type: "saved" });
   if (request?.isAbandoned) return { ...state, request: undefined };
   const isLatest = edit && isSameEdit(edit, sent) && !request?.isOvertaken;
+  const merged = (/** @type {Content} */ mine) => (returned && mine.json ? mergeResponse(mine, { base, sent, returned }) : mine);
+  const saved = sent.json && (isLatest ? edit : contentOf(sent.copy()));
   const next = {
-    ...(isLatest ? withoutEdit(state) : state),
+    ...(isLatest ? withoutEdit(state) : { ...state, edit: edit && merged(edit) }),
     base: {
-      content: (sent.json && (isLatest ? edit : contentOf(sent.copy()))) || base.content,
+      content: saved ? merged(saved) : base.content,
+      returned: returned?.json,
       isOwn: true,
       isUnnumbered: base.version === undefined || (version ?? undefined) === undefined,
       version: base.version === undefined ? undefined : (version ?? base.version),

@@ -14,7 +14,8 @@ import { addTo, lendCopy, withAdditions } from "./additions.js";
 import { isSameJson } from "./comparison.js";
 import { contentOf } from "./content.js";
 import { activeControl, createLateInput } from "./late-input.js";
-import { LAST_SAVE, fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, versionOf } from "./results.js";
+import { isWholeRecord } from "./merge.js";
+import { LAST_SAVE, fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, storedBy, versionOf } from "./results.js";
 import {
   CHANGED,
   INITIAL,
@@ -80,11 +81,12 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     stamp: stamp(),
   });
 
-  const can = ({ load, isCurrent, save, autosave } = options()) => ({
+  const can = ({ load, isCurrent, save, autosave, mergeResponse } = options()) => ({
     load: !!load,
     check: !!isCurrent,
     save: !!save,
     autosave: autosave !== false,
+    merge: !!mergeResponse,
     repeat: autosave !== false && call?.isRepeatable,
   });
 
@@ -232,16 +234,20 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
       sent = shareAdditions(sent, takeAdditions());
     }
     const result = await requireSuccess("save", returned);
+    const stored = can().merge && result !== "conflict" ? await storedBy(result, mine) : undefined;
+    const record = stored && isWholeRecord(sent, stored.value) ? contentOf(stored.value) : undefined;
     if (signal.aborted && version === undefined && !under.signal.aborted && state.base.read?.stamp === stamp()) {
       report({ type: "overwritten", sent });
     }
-    const answer = /** @type {const} */ ({ type: "answered", sent, version: versionOf(result), response: mine.response });
+    const nextVersion = stored ? stored.version : versionOf(result);
+    const answer = /** @type {const} */ ({ type: "answered", sent, version: nextVersion, response: mine.response, returned: record });
     if (hasData && result === "conflict") return { ...answer, dispute: "conflict" };
     if (Object(mine.response ?? result).redirected === true) {
       if (sent.json && state.base.content.json && version !== undefined && can().load) return { ...answer, dispute: "redirected" };
       warnOnce('save was redirected, and counts as stored. If a redirect can lead to a sign-in page, pass redirect: "error" to fetch.');
     }
-    if (looksLikeFailure(result, version)) {
+    if (stored && !record) warnOnce("mergeResponse has no effect, because save did not return the whole stored record.");
+    if (!record && looksLikeFailure(result, version)) {
       warnOnce("save returned something that does not look like a version, but the edits count as stored. To report a failure, throw.");
     }
     return answer;

@@ -10,10 +10,12 @@ import { nextTick, reactive, ref } from "vue";
 import { tryTo } from "../base/storage.js";
 import { warnOnce } from "../base/warnings.js";
 import { isSameContent } from "../handle/comparison.js";
-import { contentOf, copyOf } from "../handle/content.js";
+import { contentOf, copyOf, isPlainRecord, isSameEdit } from "../handle/content.js";
 import { MODEL } from "../handle/options.js";
+import { isRows, pairRows } from "../handle/rows.js";
 import { LOCK } from "./lock-stores.js";
 import { watchWrites } from "./vue-writes.js";
+/** @import { Json } from "../base/internal.js" */
 /** @import { HandleOptions, Loose } from "../rtm-locks.js" */
 /** @import { LockState, VueLockState } from "../vue.js" */
 /** @import { Store, StoreKind } from "./lock-stores.js" */
@@ -24,23 +26,59 @@ const CHANGED_IN_PLACE = "a change of lock.value is not saved. Bind v-model to l
 const OUTDATED = "a change of an outdated lock.model is not saved. Read lock.model again for each change.";
 
 /**
+ * Applies the difference between two values to the model's counterpart of the first, in place as far as possible.
+ * @param {Json} part
+ * @param {Json} before
+ * @param {Json} after
+ * @returns {unknown} the part, or its replacement
+ */
+function patch(part, before, after) {
+  if (before === after || isSameEdit(contentOf(before), contentOf(after))) return part;
+  const all = [part, before, after];
+  if (all.every(isRows)) {
+    const [partners, partOf] = [pairRows(after, before), pairRows(before, part)];
+    const rows = after.map((/** @type {Json} */ row) => patch(partOf.get(partners.get(row) ?? row), partners.get(row), row));
+    part.splice(0, part.length, ...rows);
+    return part;
+  }
+  if (!all.every(isPlainRecord)) return copyOf(after);
+  for (const key of Object.keys({ ...before, ...after })) {
+    if (key in after) part[key] = patch(part[key], before[key], after[key]);
+    else delete part[key];
+  }
+  return part;
+}
+
+/**
  * Copies the store's value, and reports the changes to the copy until the store has another value. The first write is reported at once.
  * Further ones in the same microtask share one edit, which the handle asks for before it saves or closes.
  * @param {Pick<Store<LockState>, "get">} store
  * @param {WeakMap<object, object>} originals gets the model's object for each part of an edit
+ * @param {() => boolean} merges whether the handle has the option `mergeResponse`
  */
-function createModel(store, originals) {
+function createModel(store, originals, merges) {
   const first = store.get();
   /** The store's value that the copy stands for, and what that value contained. */
   let known = { value: first.value, fields: copyOf(first.value) };
   const copy = ref(copyOf(first.value));
-  /** @type {"IDLE" | "REPORTED" | "PENDING" | "STOPPED"} */
+  /** @type {"IDLE" | "REPORTED" | "PENDING" | "PATCHING" | "STOPPED"} */
   let phase = "IDLE";
 
-  /** A load that finds the same data keeps the model, because components under the same `contentKey` may still refer to it. */
+  /** Takes a merged response into the copy, which is no edit. @param {unknown} value */
+  function follow(value) {
+    const before = phase;
+    phase = "PATCHING";
+    copy.value = patch(copy.value, known.fields, value);
+    writes.resume();
+    phase = before;
+    known = { value, fields: copyOf(value) };
+  }
+
+  /** A merge, or a load that finds the same data, keeps the model, because components under the same `contentKey` may still refer to it. */
   function isCurrent() {
     const { value, contentKey } = store.get();
     if (contentKey !== first.contentKey) return false;
+    if (value !== known.value && merges()) follow(value);
     if (value === known.value) return true;
     if (!isSameContent(contentOf(known.fields), contentOf(value))) return false;
     known = { ...known, value };
@@ -125,7 +163,7 @@ export const LOCK_WITH_MODEL = {
       get model() {
         if (!model?.isCurrent()) {
           model?.stop();
-          model = createModel(store, originals);
+          model = createModel(store, originals, () => !!options?.mergeResponse);
         }
         return model.copy.value;
       },
@@ -144,9 +182,12 @@ export const LOCK_WITH_MODEL = {
         if (state !== source) [source, extended] = [state, extend(state)];
         return extended;
       },
-      setOptions: (latest) => store.setOptions?.(withModel(latest)),
+      setOptions: (latest) => store.setOptions?.(withModel((options = latest))),
       subscribe(listener) {
-        const unsubscribe = store.subscribe(listener);
+        const unsubscribe = store.subscribe(() => {
+          if (options?.mergeResponse) model?.isCurrent();
+          listener();
+        });
         return () => {
           flush();
           unsubscribe();

@@ -219,6 +219,18 @@ export async function model_getsTheIdsThatSaveAdds(scene) {
   assertEqual([lock.value.model.rows, saves, lock.value.unsaved], [[{ name: "b", id: 1 }], 1, false]);
 }
 
+export async function model_takesAMergedResponse_andKeepsItsRows(scene) {
+  let [saves, ids] = [0, 0];
+  const save = (_, { value }) => ({ value: { at: ++saves, rows: value.rows.map((row) => ({ ...row, id: row.id ?? ++ids })) } });
+  const { lock } = await mountForm(scene, "{{ lock.model?.at }}", { chair: { rows: [] } }, { save, mergeResponse: true });
+  lock.value.model.rows.push({ name: "a" });
+  const [row] = lock.value.model.rows;
+  await scene.pass();
+  row.name = "b";
+  await scene.pass();
+  assertEqual([lock.value.value, scene.text], [{ rows: [{ name: "b", id: 1 }], at: 2 }, "2"]);
+}
+
 export async function model_thatWasDiscarded_isReplacedAndIgnored(scene) {
   const { lock, saves } = await mountForm(scene, "{{ lock.model?.name }}", { chair: { name: "Chair" } });
   const { model } = lock.value;

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Finds the same row in two versions of a list, in which rows may have been added, removed, changed or sorted. @format */
+import { isPlainRecord } from "./content.js";
+
+/** @typedef {Record<string, unknown>} Row @typedef {{ row: Row, index: number }} Place */
+
+/** @param {unknown} value @returns {value is Row[]} */
+export const isRows = (value) => Array.isArray(value) && [...value].every(isPlainRecord);
+
+const hasId = (/** @type {Row} */ { id }) => id !== undefined && id !== null;
+const trimmed = (/** @type {unknown} */ value) => (typeof value === "string" ? value.trim() : value);
+const cellsOf = (/** @type {Row} */ row) => Object.keys(row).filter((key) => typeof row[key] !== "object");
+
+/** @param {Row} a @param {Row} b */
+const countEqualCells = (a, b) => cellsOf(a).filter((key) => trimmed(a[key]) === trimmed(b[key])).length;
+
+/** The row with the most equal cells, and of those the nearest. @param {Place} place @param {Place[]} candidates */
+function mostSimilar({ row, index }, candidates) {
+  let best;
+  let bestScore = -Infinity;
+  for (const candidate of candidates) {
+    if (hasId(row) && hasId(candidate.row)) continue;
+    const score = countEqualCells(row, candidate.row) + 1 / (2 + Math.abs(index - candidate.index));
+    if (score > bestScore) [best, bestScore] = [candidate, score];
+  }
+  return best;
+}
+
+/**
+ * Pairs rows by their `id`, then those that are unchanged in place, then those that are most similar to each other.
+ * @param {Row[]} rows
+ * @param {Row[]} others
+ * @returns {Map<Row, Row>} the partner of each row that has one
+ */
+export function pairRows(rows, others) {
+  /** @type {Map<Row, Row>} */
+  const partners = new Map();
+  const unpaired = new Set(others);
+  const pair = (/** @type {Row} */ row, /** @type {Row | undefined} */ other) =>
+    other && !partners.has(row) && unpaired.delete(other) && partners.set(row, other);
+
+  const byId = new Map(others.filter(hasId).map((other) => [other.id, other]));
+  for (const row of rows) pair(row, byId.get(row.id));
+
+  rows.forEach((row, index) => {
+    const other = others[index];
+    if (other && countEqualCells(row, other) === cellsOf(row).length) pair(row, other);
+  });
+
+  const placesIn = (/** @type {Row[]} */ list) => list.map((row, index) => ({ row, index }));
+  const left = placesIn(rows).filter(({ row }) => !partners.has(row));
+  const right = placesIn(others).filter(({ row }) => unpaired.has(row));
+  for (const place of left) {
+    const best = mostSimilar(place, right);
+    if (best && mostSimilar(best, left) === place) pair(place.row, best.row);
+  }
+  return partners;
+}

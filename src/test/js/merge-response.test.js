@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The fields that a backend sets during a save reach the user's value, and never disturb her typing. @format */
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { sleep } from "./support/in-memory.js";
+import { FIRST, answer, withBackend } from "./support/with-backend.js";
+
+const story = (name, run) => test(name, withBackend(run));
+const change = (handle, fields) => handle.edit((current) => ({ ...current, ...fields }));
+const row = (name, id, more) => ({ name, ...(id && { id }), ...more });
+
+/** Each has the loaded record, the user's change, the backend's, her change during the save, and what then differs from her latest edit. */
+const MERGES = {
+  clearedField: [{ status: "open", user: "bob" }, { status: "done" }, { user: null }, {}, { user: null }],
+  omittedField: [{ status: "open", user: "bob" }, { status: "done" }, { user: undefined }, {}, { user: undefined }],
+  trimmedText: [{ name: "" }, { name: "oak " }, { name: "oak", at: 1 }, {}, { at: 1 }],
+  sortedTags: [{ tags: ["b"] }, { tags: ["b", "a"] }, { tags: ["a", "b"] }, {}, {}],
+  fieldChangedMeanwhile: [{ a: 1, b: 1, c: 1 }, { a: 2 }, { b: 2, c: 2 }, { b: 3 }, { c: 2 }],
+  nestedField: [{ size: { x: 1, area: 1 } }, { size: { x: 2, area: 1 } }, { size: { x: 2, area: 4 } }, {}, { size: { x: 2, area: 4 } }],
+  newRow: [
+    { rows: [] },
+    { rows: [row("a ")] },
+    { rows: [row("a", 1)] },
+    { rows: [row("a b"), row("")] },
+    { rows: [row("a b", 1), row("")] },
+  ],
+  placeholders: [{ rows: [] }, { rows: [{ id: null, sum: 0 }] }, { rows: [{ id: 1, sum: 5 }] }, {}, { rows: [{ id: 1, sum: 5 }] }],
+  sortedNewRows: [
+    { rows: [] },
+    { rows: [row("b"), row("a")] },
+    { rows: [row("a", 1), row("b", 2)] },
+    {},
+    { rows: [row("b", 2), row("a", 1)] },
+  ],
+  rowRemovedMeanwhile: [
+    { rows: [] },
+    { rows: [row("a"), row("b")] },
+    { rows: [row("a", 1), row("b", 2)] },
+    { rows: [row("b")] },
+    { rows: [row("b", 2)] },
+  ],
+  rowOfTheBackend: [{ n: 1, log: [row("a", 1)] }, { n: 2 }, { log: [row("b", 2), row("a", 1)] }, {}, { log: [row("b", 2), row("a", 1)] }],
+  sortedRowsWithOtherKeys: [
+    {
+      rows: [
+        { key: 1, name: "a", at: 0 },
+        { key: 2, name: "b", at: 0 },
+      ],
+    },
+    {
+      rows: [
+        { key: 1, name: "c", at: 0 },
+        { key: 2, name: "b", at: 0 },
+      ],
+    },
+    {
+      rows: [
+        { key: 2, name: "b", at: 1 },
+        { key: 1, name: "c", at: 2 },
+      ],
+    },
+    {},
+    {
+      rows: [
+        { key: 1, name: "c", at: 2 },
+        { key: 2, name: "b", at: 1 },
+      ],
+    },
+  ],
+};
+
+for (const [name, [loaded, typed, set, typedLater, taken]] of Object.entries(MERGES)) {
+  story(`response_isMerged: ${name}`, async ({ advance, backend, open }) => {
+    Object.assign(backend, { value: loaded, normalize: (value) => ({ ...value, ...set }), PUT: (serve) => sleep(100).then(serve) });
+    const handle = await open({ mergeResponse: true, autosave: false });
+    const { contentKey } = handle.state;
+    change(handle, typed);
+    handle.save();
+    change(handle, typedLater);
+    await advance(1000);
+    const expected = JSON.parse(JSON.stringify({ ...loaded, ...typed, ...typedLater, ...taken }));
+    const { value, unsaved } = handle.state;
+    assert.deepEqual([value, unsaved, handle.state.contentKey], [expected, Object.keys(typedLater).length > 0, contentKey]);
+  });
+}
+
+story("spelling_outlastsLaterSavesAndLoads", async ({ advance, backend, bob, open }) => {
+  backend.normalize = (value) => ({ ...value, title: value.title.trim(), at: backend.version });
+  const handle = await open({ mergeResponse: true });
+  const { contentKey, lock } = handle.state;
+  for (const fields of [{ title: "Agenda " }, { body: "one" }]) {
+    change(handle, fields);
+    await handle.save();
+  }
+  await bob.lock.withLock({ ...lock, takeOver: {} }, () => {});
+  await advance(5000);
+  assert.deepEqual([handle.state.value, handle.state.contentKey], [{ title: "Agenda ", body: "one", at: 2 }, contentKey]);
+});
+
+const STORED = { ...FIRST, body: "mine", at: 1 };
+
+for (const [name, save] of Object.entries({
+  valueAndVersion: () => ({ value: STORED, version: "2" }),
+  response: () => Response.json(STORED, { headers: { "Document-Version": "2" } }),
+})) {
+  story(`ownSave_canReturnTheRecord: ${name}`, async ({ open, warnings }) => {
+    const handle = await open({ mergeResponse: true, save });
+    handle.type("mine");
+    assert.deepEqual([await handle.save(), handle.state.value, handle.state.version, warnings], [true, STORED, "2", []]);
+  });
+}
+
+for (const [body, mergeResponse] of [
+  [STORED, false],
+  ["", true],
+  [{ ok: true }, true],
+  [[], true],
+]) {
+  story(`response_isIgnored: ${JSON.stringify(body)}, option ${mergeResponse}`, async ({ backend, open, warnings }) => {
+    const handle = await open({ mergeResponse });
+    backend.PUT = () => answer(200, body, { version: 2 });
+    handle.type("mine");
+    assert.deepEqual([await handle.save(), handle.state.value, warnings.length > 0], [true, { ...FIRST, body: "mine" }, mergeResponse]);
+  });
+}
+
+story("longIdFromAResponse_keepsItsDigits", async ({ backend, open }) => {
+  const handle = await open({ mergeResponse: true });
+  backend.PUT = () => answer(200, '{"title":"Minutes","body":"one","id":1790000000000000123}', { version: 2 });
+  for (const body of ["one", "two"]) {
+    change(handle, { body });
+    await handle.save();
+  }
+  assert.match(backend.requests.at(-1).body, /"id":1790000000000000123/);
+});
+
+for (const [name, set, mergeResponse] of [
+  ["isoTime", { at: "2030-01-02T03:04:05.678Z" }, false],
+  ["unixTime", { at: 1_893_553_445 }, false],
+  ["anyField", { user: "alice" }, true],
+]) {
+  story(`saveThatTheBrowserSendsTwice_keepsTheEditorMounted: ${name}`, async ({ advance, backend, open }) => {
+    const handle = await open({ mergeResponse });
+    const { contentKey } = handle.state;
+    Object.assign(backend, { normalize: (value) => ({ ...value, ...set }), PUT: (serve) => (serve(), serve()) });
+    handle.type("mine");
+    await advance(5000);
+    assert.deepEqual([handle.state.value, handle.state.unsaved, handle.state.contentKey], [backend.value, false, contentKey]);
+  });
+}
+
+story("lostAnswer_ofABackendThatRewritesHerField_leavesADraft", async ({ advance, backend, open }) => {
+  const handle = await open({ mergeResponse: true });
+  Object.assign(backend, {
+    normalize: (value) => ({ ...value, tags: [...value.tags].sort() }),
+    PUT: (serve) => ((backend.PUT = undefined), serve(), answer(504)),
+  });
+  change(handle, { tags: ["b", "a"] });
+  await advance(5000);
+  assert.deepEqual(
+    [handle.state.value.tags, handle.state.drafts[0].value.tags],
+    [
+      ["a", "b"],
+      ["b", "a"],
+    ],
+  );
+});
