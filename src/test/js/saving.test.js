@@ -481,6 +481,24 @@ test("leaving_savesWithARecentTicket_withoutTheService", withBackend(async ({ se
   assert.deepEqual([backend.value.body, keepalive, 1000 * exp > Date.now()], ["last words", true, true]);
 }));
 
+for (const [name, later, expected] of [
+  ["waits", () => new Promise(() => {}), "first"],
+  ["isCached", async () => (await null, await null, { Token: "next" }), "next"],
+]) {
+  for (const events of [["hidden", "leaving"], ["leaving", "hidden"]]) {
+    test(`leaving_savesWithTheLatestHeaders: ${name}, ${events}`, withBackend(async ({ alice, backend, open, sdk }) => {
+      const accessWith = (headers) => sdk.documentAt("/7", { json: true, headers });
+      const handle = await open(accessWith(async () => ({ Token: "first" })));
+      handle.update({ ...DOC, ...accessWith(later) });
+      handle.type("last words");
+      const { listeners } = alice.lock[HANDLE_PORT]();
+      for (const event of events) listeners[event].forEach((listener) => listener());
+      await new Promise(setImmediate);
+      assert.deepEqual([backend.value.body, backend.requests.at(-1).headers.get("Token")], ["last words", expected]);
+    }));
+  }
+}
+
 test("keepalive_isOnlyForWhatABrowserAllows", withBackend(async ({ backend, open }) => {
   const handle = await open();
   for (const length of [20_000, 40_000, 20_000]) {

@@ -353,7 +353,10 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     advance();
   };
 
-  const onLeaving = () => state.grant && grantTickets?.onLeaving();
+  const onLeaving = () => {
+    if (state.grant) grantTickets?.onLeaving();
+    saver.onLeaving();
+  };
 
   /** Saves pending edits before a logout, which waits for the returned promise. */
   const onLogout = () => {

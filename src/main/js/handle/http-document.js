@@ -10,6 +10,8 @@ const TICKET_HEADER = "Lock-Ticket";
 const EXPLANATION_LENGTH_MAX = 300;
 /** The largest save that is sent with `keepalive`, which lets it outlive its page. Browsers allow 64 KiB for all such requests together. */
 const KEEPALIVE_BYTES_MAX = 60_000;
+/** Enough for an asynchronous `headers` that finds its token in a cache. */
+const HEADERS_MICROTASKS_MAX = 1000;
 
 /**
  * Sends a request and reads its response. Losing the lock aborts it, and so does the time limit. Leaving the page does not abort a save.
@@ -36,6 +38,23 @@ async function exchange(url, request, call) {
   }
 }
 
+/**
+ * Calls the app's `headers`. A page that is being left runs only microtasks, so if they are not enough, the previous headers are used.
+ * @param {() => Record<string, string> | Promise<Record<string, string>>} getHeaders @param {import("./results.js").Call} [call]
+ */
+async function headersFrom(getHeaders, call) {
+  const fresh = getHeaders();
+  if (!call) return fresh;
+  const previous = call.headers;
+  const fallBack = async () => {
+    await call.leaving.promise;
+    for (let i = 0; i < HEADERS_MICROTASKS_MAX; i++) await undefined;
+    return previous;
+  };
+  call.headers = await (previous ? Promise.race([fresh, fallBack()]) : fresh);
+  return call.headers;
+}
+
 /** @param {DocumentUrl} url @param {DocumentOptions} [options] */
 export function documentAt(url, { json = false, headers: appHeaders, credentials } = {}) {
   if (!url) throw new TypeError("documentAt needs the URL of the document, or a function that returns it");
@@ -50,7 +69,7 @@ export function documentAt(url, { json = false, headers: appHeaders, credentials
     if (json && body) body = restoreDigits(`${target}`, body);
     const keepalive = body !== undefined && new Blob([body]).size <= KEEPALIVE_BYTES_MAX;
     if (call) Object.assign(call, { url: `${target}`, isRepeatable: keepalive && version !== undefined });
-    const headers = new Headers(typeof appHeaders === "function" ? await appHeaders() : appHeaders);
+    const headers = new Headers(typeof appHeaders === "function" ? await headersFrom(appHeaders, call) : appHeaders);
     if (lock.ticket) headers.set(TICKET_HEADER, await (body && !keepalive ? freshTicket(lock.ticket) : lock.ticket()));
     if (version !== undefined && version !== null) headers.set(VERSION_HEADER, `${version}`);
     if (json && body !== undefined && !headers.has("Content-Type")) headers.set("Content-Type", "application/json");

@@ -17,6 +17,8 @@ const TEMPORARY_STATUS = /^(408|429|5\d\d)$/;
  *
  * @typedef {object} Call what a handle and `documentAt` tell each other about a load or a save, even if the app has wrapped the functions
  * @property {AbortSignal} signal aborts at the time limit, with `LAST_SAVE` as its reason if the request should go on
+ * @property {import("../base/promises.js").Deferred<void>} leaving resolves when the page is being left
+ * @property {Record<string, string>} [headers] what the app's `headers` returned for this call, or until then for an earlier one
  * @property {boolean} [isRepeatable] whether the save has a version and is small, so that a second attempt can run beside it
  * @property {boolean} [wasResent]
  * @property {string} [url]

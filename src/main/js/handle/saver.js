@@ -8,6 +8,7 @@
  * @format
  */
 import { FAILED } from "../base/errors.js";
+import { deferred } from "../base/promises.js";
 import { tryTo } from "../base/storage.js";
 import { warnOnce } from "../base/warnings.js";
 import { addTo, lendCopy, withAdditions } from "./additions.js";
@@ -60,6 +61,8 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
    * @type {typeof call | undefined}
    */
   let loading;
+  /** The grant that the handle had when the page was left. @type {Grant | undefined} */
+  let leftUnder;
   /** The latest option `value`. It is new until it, or newer data, has become the base. @type {{ content: Content, isNew?: boolean }} */
   let option = { content: contentOf() };
   /** The stamp that this handle's latest save gave the lock, and the stamp of the last write by other code. */
@@ -157,8 +160,10 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
   function begin(run) {
     const controller = new AbortController();
     const { signal } = controller;
+    const under = /** @type {Grant} */ (handle.grant());
     /** @type {typeof call} */
-    const mine = (call = { under: /** @type {Grant} */ (handle.grant()), signal, abort: controller.abort.bind(controller) });
+    const mine = (call = { under, signal, abort: controller.abort.bind(controller), leaving: deferred(), headers: call?.headers });
+    if (under === leftUnder) mine.leaving.resolve();
     runningCalls.set(mine.under, mine);
     // A promise can be rejected without a reason.
     const result = run(mine).catch(
@@ -305,6 +310,11 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     usesEdit: () => usesEdit,
     /** Whether a running `load` may replace the text in the app's editor. */
     isReplacing: () => !usesEdit && !!loading,
+
+    onLeaving() {
+      leftUnder = handle.grant();
+      call?.leaving.resolve();
+    },
 
     /** Tells the machine the time, and what has changed in the options. */
     update() {
