@@ -5,9 +5,11 @@ import { useLock } from "rtm-locks/react";
 import { LockBar } from "rtm-locks/react-bar";
 
 export function RequestForm({ rtm, id }) {
-  const lock = useLock(rtm, { channel: "requests", lockName: id, ...documentAt(`/requests/${id}`, { json: true }), autosave: false });
+  const access = documentAt(`/requests/${id}`, { json: true });
+  const lock = useLock(rtm, { channel: "requests", lockName: id, ...access, mergeResponse: true, autosave: false });
   const errors = lock.error?.body?.errors ?? {};
-  const field = (name) => ({ value: lock.value?.[name] ?? "", onChange: (e) => lock.edit({ ...lock.value, [name]: e.target.value }) });
+  const change = (fields) => lock.edit((current) => ({ ...current, ...fields }));
+  const field = (name) => ({ value: lock.value?.[name] ?? "", onChange: (event) => change({ [name]: event.target.value }) });
   const submit = (event) => {
     event.preventDefault();
     lock.save();

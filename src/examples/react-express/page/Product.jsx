@@ -12,10 +12,11 @@ const FIELDS = {
 };
 
 export function Product({ id }) {
-  const lock = useLock(rtm, { channel: "products", lockName: id, ...documentAt(`/products/${id}`, { json: true }), saveAfterMs: 1000 });
+  const access = documentAt(`/products/${id}`, { json: true });
+  const lock = useLock(rtm, { channel: "products", lockName: id, ...access, mergeResponse: true, saveAfterMs: 1000 });
   const { value: product, editable } = lock;
   const nameError = lock.error?.body?.errors?.name;
-  const change = (fields) => lock.edit({ ...product, ...fields });
+  const change = (fields) => lock.edit((current) => ({ ...current, ...fields }));
   return (
     <section>
       <LockBar lock={lock} fields={FIELDS} takeOver />
@@ -39,10 +40,10 @@ function Variants({ variants, editable, onChange }) {
   return (
     <fieldset>
       <legend>Variants</legend>
-      {variants.map(({ id, name }, i) => (
-        <div key={id}>
-          <input aria-label={`Variant ${i + 1}`} value={name} readOnly={!editable}
-            onChange={(event) => onChange(variants.with(i, { id, name: event.target.value }))} />
+      {variants.map((variant, i) => (
+        <div key={variant.id}>
+          <input aria-label={`Variant ${i + 1}`} value={variant.name} readOnly={!editable}
+            onChange={(event) => onChange(variants.with(i, { ...variant, name: event.target.value }))} />
           <button disabled={!editable} onClick={() => onChange(variants.toSpliced(i, 1))}>Remove</button>
         </div>
       ))}
