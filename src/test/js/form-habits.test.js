@@ -315,3 +315,13 @@ for (const [name, leave] of Object.entries({
     assert.equal(form.id, undefined);
   });
 }
+
+story("idThatSaveAdds_leavesNoEqualEditUnsaved", async ({ advance, open }) => {
+  const { saved, save } = savingRows({ isLate: true });
+  const handle = await open({ save });
+  for (const ms of [1200, 5000]) {
+    handle.edit({ rows: [] });
+    await advance(ms);
+  }
+  assert.deepEqual([saved.length, handle.state.value, handle.state.unsaved], [1, { rows: [], id: 1 }, false]);
+});

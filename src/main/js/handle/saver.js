@@ -13,7 +13,7 @@ import { tryTo } from "../base/storage.js";
 import { warnOnce } from "../base/warnings.js";
 import { addTo, lendCopy, withAdditions } from "./additions.js";
 import { isSameJson } from "./comparison.js";
-import { contentOf } from "./content.js";
+import { contentOf, isSameEdit } from "./content.js";
 import { activeControl, createLateInput } from "./late-input.js";
 import { isWholeRecord } from "./merge.js";
 import { LAST_SAVE, fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, storedBy, versionOf } from "./results.js";
@@ -213,7 +213,8 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     const amended = withAdditions(sent, additions, originalOf);
     const { value: form, json } = edit ?? sent;
     const mayBeRefilled = tryTo(() => JSON.stringify(form)) !== json;
-    if (edit) dispatch({ type: "amended", edit: edit === sent ? amended : withAdditions(edit, additions, originalOf) });
+    // An edit that equals what was sent must go on doing so, even if the app has built it from other objects.
+    if (edit) dispatch({ type: "amended", edit: isSameEdit(edit, sent) ? amended : withAdditions(edit, additions, originalOf) });
     for (const [part, added] of additions) {
       const hasLeft = handle.isClosed() || (part === form && mayBeRefilled);
       if (!hasLeft) addTo(part, added);
