@@ -143,6 +143,18 @@ test("discard_afterASaveWithoutAnAnswer_showsWhatIsStored", withBackend(async ({
   assert.deepEqual([handle.state.value.body, handle.state.unsaved, backend.value.body], ["sent", false, "sent"]);
 }));
 
+test("discard_beforeALateSave_showsWhatIsStored_withFewLoads", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open();
+  backend.PUT = (serve) => (setTimeout(serve, 20_000), answer(504));
+  handle.type("sent");
+  await advance(1100);
+  handle.discard();
+  await advance(40_000);
+  const requests = backend.requests.length;
+  await advance(600_000);
+  assert.deepEqual([handle.state.value.body, requests < 12, backend.requests.length], ["sent", true, requests]);
+}));
+
 test("discard_showsAFieldThatTheBackendHasSet_onceALoadHasFoundIt", withBackend(async ({ backend, open }) => {
   const handle = await open({ autosave: false });
   const save = (body) => (handle.edit({ ...handle.state.value, body }), handle.save());
@@ -693,13 +705,15 @@ for (const [name, options] of Object.entries({ conflict: { save: () => "conflict
   }));
 }
 
-test("discard_reloadsTextThatTheAppKeeps", withBackend(async ({ advance, open, sdk }) => {
-  let loads = 0;
-  (await open({ load: () => void loads++ })).touch();
-  sdk.unsavedEdits()[0].discard();
-  await advance(100);
-  assert.equal(loads, 2);
-}));
+for (const hasCheck of [false, true]) {
+  test(`discard_reloadsTextThatTheAppKeeps: isCurrent ${hasCheck}`, withBackend(async ({ advance, open, sdk }) => {
+    let loads = 0;
+    (await open({ load: () => void loads++, isCurrent: hasCheck && (() => loads > 0) })).touch();
+    sdk.unsavedEdits()[0].discard();
+    await advance(100);
+    assert.equal(loads, 2);
+  }));
+}
 
 test("saveEdits_waitsForASaveButton_butDoesNotPressIt", withBackend(async ({ backend, open, sdk }) => {
   const handle = await open({ autosave: false });

@@ -12,13 +12,14 @@
  * | `loaded` | `compare` finds the edit (saved), the base or a doubt (save again), or anything else (the edit becomes a draft). |
  * | `failed` | What was sent is a doubt, and a pause begins. |
  * | `tick` | A request that is overdue is aborted, and has failed. |
- * | `abandoned`, `discarded` | The edit becomes a draft, or is dropped. |
+ * | `abandoned` | The edit becomes a draft. |
+ * | `discarded` | The edit is dropped. While one of its saves may still arrive, the owner loads again after ever longer pauses. |
  *
  * The other events are described in `TRANSITIONS`. save-machine.test.js checks these invariants in every order of events:
  *
- * 1. Each edit is stored, under way, or visibly unsaved.
+ * 1. Each edit is stored, under way, or visibly unsaved. An owner without an edit gets to see what her saves have stored.
  * 2. A document only gets values that the user gave to that document.
- * 3. A user who is alone has no conflict, and her own save never changes the text that she is typing.
+ * 3. A user who is alone has no conflict, and her own save never changes the text that she is typing. This needs an app that uses `edit`.
  * 4. Somebody else's change is never overwritten unseen. Where 3 and 4 cannot be told apart, 4 wins, except about trailing space.
  * 5. A user who changes nothing causes no save, draft or warning. But an owner can save the loaded value once, with `edit` and `save()`,
  *    because it may be a proposal for a record that does not exist yet.
@@ -49,6 +50,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {{ since: number, sent?: Content, token?: number, isAbandoned?: boolean, isOvertaken?: boolean }} [request] a load, or a save
  * @property {{ at: number, latest: number }} due when the edit is saved, and how far more typing can postpone that
  * @property {{ at: number, failures: number, triesLeft: number, isRepeat?: boolean }} retry the pause after a failure
+ * @property {{ at: number, pauseMs: number }} recheck the next load that looks for the save of a discarded edit
  * @property {{ caller: unknown, until: number, isSent: boolean }[]} callers the calls of `save()` that have no result yet
  * @property {{ error: Error, isKept?: boolean }} [problem] one that is kept outlasts loads and grants, as long as there is an edit
  * @property {string} [settling] the draft of the tab's previous page that is being saved before editing begins
@@ -67,7 +69,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {boolean} [isEchoed] whether the app has passed it back to `edit`, and so has it in its form
  * @property {boolean} [isOwn] whether it comes from the handle's own save
  * @property {Partial<Access>} [read] under which it was known to be current
- * @property {{ token?: number, response?: SaveResponse }} [disputed] the answer to a save that only a load can explain
+ * @property {{ token?: number, response?: SaveResponse }} [disputed] demands a load, usually to explain this answer to a save
  *
  * @typedef {{ json?: string, hidden?: unknown[], outcome: "unknown" | "conflict" | "redirected" | "refused" }} Doubt
  * @typedef {{ token: number, previousToken?: number, otherPages: number, stamp: number }} Access a grant, with the counters of writers.js
@@ -117,6 +119,8 @@ const [NEVER, AT_ONCE] = [Infinity, 0].map((at) => ({ at, latest: at }));
 /** The last save before a release has three tries, which `retryAfterLoad` can renew. A temporary failure does not use one up. */
 const NO_FAILURES = { at: 0, failures: 0, triesLeft: 3 };
 
+const FIRST_RECHECK = { at: 0, pauseMs: PAUSE_MS };
+
 export const CHANGED = "the latest edits were not saved, because somebody else may have changed the data";
 export const NOT_ACCEPTED = "the backend did not accept the latest edits";
 export const NOT_SAVED = "the latest edits could not be saved";
@@ -127,6 +131,7 @@ export const INITIAL = {
   doubts: [],
   due: NEVER,
   retry: NO_FAILURES,
+  recheck: FIRST_RECHECK,
   callers: [],
   limitMs: LIMIT_MS,
   replacements: 0,
@@ -157,10 +162,16 @@ export const needsLoad = (state, can, access) =>
 /** @param {State} state @param {Situation["can"]} can */
 export const maySave = ({ callers }, can) => can.save && (can.autosave || callers.length > 0);
 
+/** When to look for a discarded save that may still arrive. @param {State} state @param {Pick<Situation, "lock" | "can">} situation */
+function recheckAt({ edit, doubts, recheck }, { lock, can }) {
+  const mayStillArrive = !edit && doubts.some(({ outcome }) => outcome === "unknown");
+  return mayStillArrive && can.load && lock === "holding" ? recheck.at : Infinity;
+}
+
 /** The request that should begin now, if any. @param {State} state @param {Situation} situation */
 export function dueRequest(state, { now, lock, access, leaving, can }) {
   if (!access || state.request || now < state.retry.at || (leaving === "now" && !state.edit)) return undefined;
-  if (needsLoad(state, can, access)) return "load";
+  if (needsLoad(state, can, access) || now >= recheckAt(state, { lock, can })) return "load";
   const isDue = state.settling || (lock === "holding" && (!!leaving || state.callers.length > 0 || now >= state.due.at));
   return state.edit && isDue && maySave(state, can) ? "save" : undefined;
 }
@@ -172,7 +183,7 @@ const limitOf = ({ limitMs }, { leaving, can }) => (leaving === "now" && can.rep
 export const momentsOf = (state, situation) => [
   (state.request?.since ?? Infinity) + limitOf(state, situation),
   state.callers[0]?.until ?? Infinity,
-  ...(situation.access ? [state.due.at, state.retry.at] : []),
+  ...(situation.access ? [state.due.at, state.retry.at, recheckAt(state, situation)] : []),
 ];
 
 /** @param {Doubt[]} doubts @param {Doubt} doubt */
@@ -303,10 +314,11 @@ function failed(state, context, { error, isTimeout, wasResent }) {
 }
 
 /** Ends a load that has succeeded. @param {State} state @param {Context} context @param {{ access: Access }} event @returns {State} */
-const confirmed = (state, { lock }, { access }) => ({
+const confirmed = (state, { now, lock }, { access }) => ({
   ...state,
   base: { ...state.base, read: access, disputed: undefined },
   request: undefined,
+  recheck: { at: now + state.recheck.pauseMs, pauseMs: 2 * state.recheck.pauseMs },
   problem: state.problem?.isKept || (lock === "holding" && state.edit) ? state.problem : undefined,
 });
 
@@ -416,6 +428,7 @@ function answered(state, context, { sent, version, dispute, response, returned }
       content: saved ? merged(saved) : base.content,
       returned: returned?.json,
       isOwn: true,
+      disputed: base.disputed,
       isUnnumbered: base.version === undefined || (version ?? undefined) === undefined,
       version: base.version === undefined ? undefined : (version ?? base.version),
       // An app may show the text in its `load`, which has not seen the edit of the previous page.
@@ -460,7 +473,10 @@ const TRANSITIONS = {
   abandoned: abandon,
   discarded(state, context) {
     const next = state.edit ? revert(state, context) : state;
-    return { ...next, base: { ...next.base, isEchoed: false }, problem: undefined };
+    // Only `load` removes the text from the app's own editor, so `isCurrent` must not skip it.
+    const isInEditor = state.edit && !state.edit.json && context.can.load && context.can.check;
+    const disputed = next.base.disputed ?? (isInEditor ? {} : undefined);
+    return { ...next, base: { ...next.base, isEchoed: false, disputed }, recheck: FIRST_RECHECK, problem: undefined };
   },
 
   offered(state, { can, emit }, /** @type {{ content: Content, isGlimpse?: boolean }} */ { content, isGlimpse }) {
