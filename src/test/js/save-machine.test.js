@@ -2,6 +2,7 @@
 /** The invariants of save-machine.js hold in every order of events, and the search finds the faults that are planted in it. @format */
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { createOwnTextExplorer } from "./simulation/own-text-explorer.js";
 import { createExplorer } from "./simulation/save-explorer.js";
 import { sdkModules, sourceOf } from "./support/sdk-modules.js";
 import { testSize } from "./support/test-size.js";
@@ -14,13 +15,38 @@ const APPS = {
   redirectingBackend: { backend: "normalizing", autosave: true, redirects: true },
   formWithACopy: { backend: "normalizing", autosave: true, redirects: true, keepsCopy: true },
   saveButton: { backend: "normalizing", autosave: false },
+  previews: { backend: "normalizing", autosave: true, previews: true },
+  mergedResponses: { backend: "normalizing", autosave: true, merges: true },
 };
 
-for (const [name, app] of Object.entries(APPS)) {
+const OWN_TEXT_APPS = {
+  touch: { touches: true },
+  isCurrent: { touches: true, checks: true },
+  savesItself: { savesItself: true },
+  noVersions: { hasNoVersions: true },
+};
+
+const ALL_APPS = { ...APPS, ...OWN_TEXT_APPS };
+
+function explore(loadModule, app, depth) {
+  const create = Object.values(APPS).includes(app) ? createExplorer : createOwnTextExplorer;
+  return create(loadModule, app)(depth);
+}
+
+for (const [name, app] of Object.entries(ALL_APPS)) {
   test(`invariants_holdInEveryOrder: ${name}`, (context) => {
-    context.diagnostic(`${createExplorer(sdkModules()(), app)(DEPTH)} states within ${DEPTH} events`);
+    context.diagnostic(`${explore(sdkModules()(), app, DEPTH)} states within ${DEPTH} events`);
   });
 }
+
+test("search_sendsEveryEventOfTheMachine", () => {
+  const loadModule = sdkModules([], (file) => sourceOf(file).replace("const TRANSITIONS =", "export $&"))();
+  const machine = loadModule("handle/save-machine.js");
+  const [unsent, { step }] = [new Set(Object.keys(machine.TRANSITIONS)), machine];
+  machine.step = (state, event, situation) => (unsent.delete(event.type), step(state, event, situation));
+  for (const app of Object.values(ALL_APPS)) explore(loadModule, app, 5);
+  assert.deepEqual([...unsent], []);
+});
 
 /** Each has the app that shows it, the message, and the change to the source. */
 const FAULTS = {
@@ -35,11 +61,27 @@ const FAULTS = {
   invalidValueIsSentAgain: [APPS.autosave, /^1: an invalid/, "!isInvalid(error)", "true"],
   undoIgnoresTheRunningSave: [APPS.autosave, /^1: an edit is lost/, "base.stored) && !openDoubts(state).length", "base.stored)"],
   anyChangeIsOverwritten: [APPS.autosave, /^4: somebody/, "(isBase && !mayBeReverted)", "true"],
+  cancelForgetsALateSave: [APPS.autosave, /^1: an old text.* cancel /, "return mayStillArrive &&", "return false &&"],
+  loadedValueIsSavedAgain: [APPS.saveButton, /^5: the loaded value/, "&& !base.isOwn", ""],
+  echoedPreviewIsAnEdit: [
+    APPS.previews,
+    /^5.* echoPreview/,
+    "const isPreview = base.isOffered &&",
+    "if (base.isOffered) return state; const isPreview =",
+  ],
+  loadReplacesTextUnannounced: [OWN_TEXT_APPS.touch, /^1: an edit is lost/, "? conflict(state, context) : state", "? state : state"],
+  ownSaveIsAConflict: [OWN_TEXT_APPS.savesItself, /^3/, "sentByApp: (state) => (state.edit?.json", "sentByApp: (state) => (false"],
+  lateSaveIsNotRepaired: [
+    OWN_TEXT_APPS.noVersions,
+    /^1: an old text/,
+    "overwritten: (state, _,",
+    "overwritten: (state) => state, unused: (state, _,",
+  ],
 };
 
 for (const [name, [app, message, right, wrong]] of Object.entries(FAULTS)) {
   test(`plantedFault_isFound: ${name}`, () => {
     const loadModule = sdkModules([], (file) => sourceOf(file).replace(right, wrong))();
-    assert.throws(() => createExplorer(loadModule, app)(10), { message });
+    assert.throws(() => explore(loadModule, app, 10), { message });
   });
 }

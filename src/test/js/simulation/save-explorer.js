@@ -4,7 +4,7 @@
  * five invariants in each state. Time stands still, except for the events that let a timer expire.
  * @format
  */
-import { createHash } from "node:crypto";
+import { exploreEveryOrder } from "./every-order.js";
 
 const OTHER_DOCUMENT = "the text of another document";
 const LATER = 1e9;
@@ -17,15 +17,20 @@ const NORMALIZERS = {
 
 /**
  * @param {(name: string) => any} loadModule
- * @param {{ backend: string, autosave: boolean, redirects?: boolean, keepsCopy?: boolean }} app a form that keeps a copy of the record
- *   reads it again only when its key changes
+ * @param {object} app
+ * @param {string} app.backend
+ * @param {boolean} app.autosave
+ * @param {boolean} [app.redirects]
+ * @param {boolean} [app.keepsCopy] whether the form reads the record again only when its key changes
+ * @param {boolean} [app.previews] whether it reads the record without the lock. The search then begins before the first load.
+ * @param {boolean} [app.merges] whether it has the option `mergeResponse`, and a `save` that adds an ID to its value
  */
-export function createExplorer(loadModule, { backend, autosave, redirects, keepsCopy }) {
-  const { INITIAL, backupOf, dueRequest, needsLoad, shownContent, step } = loadModule("handle/save-machine.js");
+export function createExplorer(loadModule, { backend, autosave, redirects, keepsCopy, previews, merges }) {
+  const { INITIAL, backupOf, dueRequest, momentsOf, needsLoad, shownContent, step } = loadModule("handle/save-machine.js");
   const { contentOf } = loadModule("handle/content.js");
-  const can = { load: true, check: false, save: true, autosave };
+  const can = { load: true, check: false, save: true, autosave, merge: merges };
 
-  /** The world that the current event changes. Its parts are replaced and never changed, so a shallow copy is a branch. */
+  /** The world that the current event changes. */
   let world = {
     state: INITIAL,
     lock: "loading",
@@ -36,6 +41,8 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     network: [],
     drafts: [],
     edits: 0,
+    /** The texts that the user has dropped with Cancel. */
+    cancelled: [],
   };
 
   const ensure = (isTrue, rule) => {
@@ -52,6 +59,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     can,
     errorOf,
   });
+  const withId = ({ json }) => contentOf({ ...JSON.parse(json), id: 1 });
   const isEditable = () => world.lock === "holding" && !world.leaving;
   const isLoading = () => world.state.request && !world.state.request.sent;
 
@@ -59,20 +67,21 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
 
   const EFFECTS = {
     save({ sent, version }) {
-      ensure(world.edits, "5: a save without an edit");
+      ensure(world.edits || world.hasAccepted, "5: a save without an edit");
+      ensure(world.edits || !world.isConfirmed, "5: the loaded value is saved twice");
       ensure(sent.json !== world.invalid, "1: an invalid value is sent again at once");
       world.running = { record: { ...sent.copy() }, version, token: world.token, seen: world.seen };
       ensure(world.running.record.text !== OTHER_DOCUMENT, "2: a save has the value of another document");
       world.network = [...world.network, world.running];
     },
-    abort: () => (world.running = world.answer = undefined),
+    abort: () => (world.running = world.answer = world.hasAddedId = undefined),
     keepDraft: (_, before) => (world.drafts = [...world.drafts, textOf(before.edit.json)]),
     removeDraft: ({ json }) => (world.drafts = world.drafts.filter((text) => text !== textOf(json))),
-    saved: () => (world.isAmbiguous = false),
+    saved: () => Object.assign(world, { isAmbiguous: false, isConfirmed: true }),
     conflict: () => ensure(world.hasCompany || world.isAmbiguous, "3: a user who is alone has a conflict"),
-    answer({ isSaved }) {
+    answer({ isSaved }, _, event) {
       ensure(
-        isSaved ? world.asked.isMet || world.hasCompany : world.state.problem || world.leaving,
+        isSaved ? world.asked.isMet || world.hasCompany : world.state.problem || world.leaving || event.type === "discarded",
         `1: save() is ${isSaved} without a reason`,
       );
       world.asked = undefined;
@@ -83,14 +92,16 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     const before = world.state;
     const { state, effects } = step(before, event, situation(now));
     world.state = state;
-    for (const effect of effects) EFFECTS[effect.type]?.(effect, before);
+    for (const effect of effects) EFFECTS[effect.type]?.(effect, before, event);
     const isReplaced = state.replacements !== before.replacements;
     if (isReplaced && keepsCopy) world.copy = shownContent(state).json;
     if (!isReplaced && shownText() === world.typed) return;
     checkEdit();
     if (event.type === "abandoned") return;
     const isSameText = shownText() === world.typed;
-    ensure(isSameText || !before.base.content.json || world.hasCompany || world.isAmbiguous, "3: her own save has changed her text");
+    const isAfterCancel = event.type === "discarded" || (!before.edit && world.cancelled.includes(shownText()?.trim()));
+    const mayChange = !before.base.content.json || world.hasCompany || world.isAmbiguous || isAfterCancel;
+    ensure(isSameText || mayChange, "3: her own save has changed her text");
     ensure(isReplaced || !shownText(), "4: the text has changed, but not its key");
     if (!shownText()) return;
     world.typed = shownText();
@@ -102,23 +113,34 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
   function checkEdit() {
     const { typed, accepted, state, drafts, row } = world;
     const isStored = [accepted, row.record.text.trim()].includes(typed?.trim());
-    ensure(!typed || isStored || textOf(state.edit?.json) === typed || drafts.includes(typed), "1: an edit is lost");
+    ensure(!typed || world.isOnlyShown || isStored || textOf(state.edit?.json) === typed || drafts.includes(typed), "1: an edit is lost");
+  }
+
+  function hold() {
+    dispatch({ type: "assumed", access: { ...access(), stamp: world.state.base.read?.stamp } });
+    world.lock = "holding";
   }
 
   /** What editing.js does after each event. */
   function advance() {
-    if (world.lock === "loading" && !needsLoad(world.state, can, access()) && !world.state.settling) world.lock = "holding";
+    if (world.lock === "loading" && !needsLoad(world.state, can, access()) && !world.state.settling) hold();
     if (dueRequest(world.state, situation())) dispatch({ type: "turn" });
     const { edit, request, due, problem } = world.state;
     checkEdit();
     ensure(!world.running || request, "1: a save competes with its retry");
     ensure(!edit || !autosave || request || due.at < Infinity || world.state.settling, "1: an edit is never saved");
-    ensure(world.edits || !(edit || world.drafts.length || (problem && !world.hasLoadFailed)), "5: a warning without an edit");
+    const isWarned = edit || world.drafts.length || (problem && !world.hasLoadFailed);
+    ensure(world.edits || world.hasAccepted || !isWarned, "5: a warning without an edit");
+    const isAtRest =
+      world.lock === "holding" && !edit && !request && !momentsOf(world.state, situation()).some((at) => at > 0 && at < Infinity);
+    const isOld = shownText()?.trim() !== world.row.record.text.trim();
+    ensure(!isAtRest || !isOld || world.row.isUnannounced, "1: an old text is shown as stored");
   }
 
   function type(text) {
-    if (text !== world.typed) Object.assign(world, { undone: world.typed, typed: text, invalid: undefined, edits: world.edits + 1 });
-    world.isReused = false;
+    if (text !== world.typed)
+      Object.assign(world, { undone: world.typed, typed: text, invalid: undefined, edits: world.edits + 1, isOnlyShown: false });
+    Object.assign(world, { isReused: false, isEchoed: true });
     const form = {
       ...JSON.parse(world.copy ?? shownContent(world.state).json),
       get text() {
@@ -127,6 +149,13 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     };
     if (world.asked) ask([...world.asked.texts, text.trim()]);
     dispatch({ type: "edited", content: contentOf(form), saveAfterMs: 1000 });
+  }
+
+  const typeOn = () => type(`${world.typed}${world.edits + 1} `);
+
+  function noteSeen() {
+    const { record, version } = world.row;
+    if (shownText().trim() === record.text.trim()) Object.assign(world, { seen: version, accepted: shownText().trim() });
   }
 
   /** `save()` may be true once the text at its call has been stored, or a later one. */
@@ -145,6 +174,9 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
 
   const openAgain = () =>
     Object.assign(world, {
+      network: world.network.map((request) => ({ ...request, isOfEarlierPage: true })),
+      isConfirmed: false,
+      hasAddedId: undefined,
       state: INITIAL,
       running: undefined,
       answer: undefined,
@@ -155,13 +187,15 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
 
   // The backend
 
-  function write(record, isHers) {
+  /** Nothing announces a write that takes no lock, or a late save of an earlier page. */
+  function write(record, isHers, isUnannounced) {
     const { version, token, record: previous } = world.row;
     world.row = {
       record: NORMALIZERS[backend](record, version),
       version: version + 1,
       token,
       isOthers: !isHers,
+      isUnannounced,
       previous: isHers && previous,
     };
   }
@@ -170,11 +204,16 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     const { row } = world;
     const isAccepted = request.version === row.version && request.token >= row.token;
     world.network = world.network.filter((each) => each !== request);
-    if (request === world.running) world.answer = isAccepted ? { version: row.version + 1 } : { dispute: "conflict" };
+    if (request === world.running)
+      world.answer = isAccepted
+        ? { version: row.version + 1, record: NORMALIZERS[backend](request.record, row.version) }
+        : { dispute: "conflict" };
     if (!isAccepted) return;
     const isSeen = request.seen === row.version || request.record.text.trim() === row.record.text.trim();
     ensure(!row.isOthers || isSeen, "4: somebody else's change is overwritten");
-    write(request.record, true);
+    write(request.record, true, request.isOfEarlierPage);
+    // Cancel leaves no backup, so to the next page that save is somebody else's.
+    if (request.isOfEarlierPage && world.cancelled.includes(request.record.text.trim())) return void (world.hasCompany = true);
     // A save that changes only the timestamp cannot be told from somebody else's change to another field, unless it is confirmed.
     world.isAmbiguous = backend === "normalizing" && world.row.record.text === row.record.text;
     world.accepted = request.record.text.trim();
@@ -191,7 +230,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
 
   /** Each event has a condition and an action. */
   const EVENTS = {
-    edit: [isEditable, () => type(`${world.typed}${world.edits + 1} `)],
+    edit: [isEditable, typeOn],
     undo: [() => isEditable() && world.undone, () => type(world.undone)],
     reportSameValue: [isEditable, () => type(world.typed)],
     reportEmptyEditor: [() => !shownText(), () => dispatch({ type: "edited", content: contentOf({ text: "<p></p>" }), saveAfterMs: 1000 })],
@@ -199,17 +238,51 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     pressSave: [
       () => !autosave && isEditable() && !world.asked,
       () => {
-        world.invalid = undefined;
+        Object.assign(world, { invalid: undefined, hasAccepted: world.isEchoed });
         ask([world.typed.trim()]);
+        if (world.isOnlyShown && !world.state.edit) world.asked.isMet = true;
         dispatch({ type: "asked" });
       },
     ],
+    cancel: [
+      () => world.state.edit && !world.leaving,
+      () => {
+        const cancelled = [
+          ...world.cancelled,
+          ...[world.typed, ...world.network.map(({ record }) => record.text), world.row.record.text].map((text) => text.trim()),
+        ];
+        Object.assign(world, { cancelled: [...new Set(cancelled)], isOnlyShown: true, invalid: undefined, drafts: [], backup: undefined });
+        dispatch({ type: "discarded" });
+        ensure(!world.state.edit, "1: Cancel leaves an edit");
+      },
+    ],
+    hidePage: [() => autosave && world.state.edit, () => ((world.invalid = undefined), dispatch({ type: "hurried" }))],
+    addId: [
+      () => merges && world.running && world.state.edit && !world.hasAddedId,
+      () => {
+        world.hasAddedId = true;
+        dispatch({ type: "amended", edit: withId(world.state.edit) });
+      },
+    ],
+    preview: [
+      () => previews && (world.lock === "asking" || (!world.state.base.read && !world.drafts.length)),
+      () => {
+        // A handle waits only behind another owner.
+        world.hasCompany ||= world.lock === "asking";
+        world.isOnlyShown ||= !shownText();
+        dispatch({ type: "offered", content: contentOf(world.row.record), isGlimpse: world.lock !== "asking" });
+        noteSeen();
+      },
+    ],
+    echoPreview: [() => previews && world.lock !== "holding" && shownText(), () => type(world.typed)],
+    typeOverPreview: [() => previews && world.lock === "asking" && shownText(), typeOn],
     wait: [
       () => !world.state.request,
       () => {
         const hasPassed = (moment) => moment % LATER <= (world.invalid ? 10_000 : LATER);
-        const [due, retry] = [world.state.due, world.state.retry].map((timer) => (hasPassed(timer.at) ? { ...timer, at: 0 } : timer));
-        world.state = { ...world.state, due, retry };
+        const expire = (timer) => (hasPassed(timer.at) ? { ...timer, at: 0 } : timer);
+        const { due, retry, recheck } = world.state;
+        world.state = { ...world.state, due: expire(due), retry: expire(retry), recheck: { ...recheck, at: 0 } };
       },
     ],
     load: [
@@ -217,8 +290,10 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
       () => {
         const { row, backup } = world;
         Object.assign(world, { row: { ...row, token: world.token }, backup: undefined });
+        dispatch({ type: "checked" });
+        dispatch({ type: "questioned" });
         dispatch({ type: "loaded", stored: { content: contentOf(row.record), version: row.version }, access: access(), backup });
-        if (shownText().trim() === row.record.text.trim()) Object.assign(world, { seen: row.version, accepted: shownText().trim() });
+        noteSeen();
       },
     ],
     store: [() => world.network.includes(world.running), () => arrive(world.running)],
@@ -226,7 +301,16 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     storeNewest: [() => lateSaves().length > 1, () => arrive(lateSaves().at(-1))],
     answer: [
       () => world.answer,
-      () => finish({ type: "answered", sent: world.state.request.sent, ...(redirects ? { dispute: "redirected" } : world.answer) }),
+      () => {
+        const { record, ...answer } = redirects ? { dispute: "redirected" } : world.answer;
+        const { sent } = world.state.request;
+        finish({
+          type: "answered",
+          sent: world.hasAddedId ? withId(sent) : sent,
+          ...answer,
+          returned: merges && record && contentOf(record),
+        });
+      },
     ],
     resend: [() => world.answer, () => arrive(world.running)],
     loseAnswer: [() => world.running, () => finish({ type: "failed", error: { status: 504 } })],
@@ -280,16 +364,18 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     regainLock: [() => world.lock === "asking", regain],
     writeWithLock: [() => world.lock === "asking", () => asColleague(extended(world.row))],
     revertWithLock: [() => world.lock === "asking" && world.row.previous, () => asColleague(world.row.previous)],
-    writeWithoutLock: [() => true, () => ((world.hasCompany = true), write(extended(world.row)))],
+    writeWithoutLock: [() => true, () => ((world.hasCompany = true), write(extended(world.row), false, true))],
   };
 
   /** Leaves out counters that only affect how long something takes, or that matter only by changing. */
-  function keyOf({ state: { base, edit, doubts, request, due, retry, callers, problem, settling }, ...rest }) {
+  function keyOf({ state: { base, edit, doubts, request, due, retry, recheck, callers, problem, settling }, ...rest }) {
     const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy } = rest;
     const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = rest;
     return JSON.stringify([
       [base.content.json, base.origin, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
-      [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat],
+      [base.returned, !base.isOffered, !base.isGlimpse, !base.isEchoed, !base.isOwn],
+      [rest.hasAddedId, rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.isEchoed, !rest.hasAccepted, !rest.isConfirmed]],
+      [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat, !edit && doubts.length && !recheck.at],
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy],
       [edits, typed, undone, accepted, seen, asked, invalid, !isReused, !hasCompany, !isAmbiguous, !hasLoadFailed],
     ]);
@@ -299,26 +385,8 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
   return function explore(depth) {
     world.trail = "open";
     advance();
-    EVENTS.load[1]();
+    if (!previews) EVENTS.load[1]();
     advance();
-    const known = new Set();
-    let frontier = [world];
-    for (let level = 1; level <= depth; level++) {
-      const next = [];
-      for (const from of frontier) {
-        for (const [name, [isPossible, happen]] of Object.entries(EVENTS)) {
-          world = from;
-          if (!isPossible()) continue;
-          world = { ...from, trail: `${from.trail} ${name}` };
-          happen();
-          advance();
-          const count = known.size;
-          known.add(createHash("sha1").update(keyOf(world)).digest("latin1"));
-          if (known.size > count && level < depth) next.push(world);
-        }
-      }
-      frontier = next;
-    }
-    return known.size;
+    return exploreEveryOrder({ enter: (next) => (world = next), events: EVENTS, advance, keyOf }, world, depth);
   };
 }

@@ -25,7 +25,7 @@ export class HttpBackend {
   stored = new Set();
   /** The words of all saves that have left the browser. */
   sent = new Set();
-  /** The words that their author has cancelled, and whether a save with them had already begun. */
+  /** The words that their author has cancelled: in which editor, and whether a save with them had already begun. */
   #cancelled = new Map();
   #rows = new Map();
   #words = 0;
@@ -62,16 +62,16 @@ export class HttpBackend {
     this.#write(row, { ...row.record, text: `${row.record.text} ${this.newWord()}` }, "an import");
   }
 
-  /** A save that has begun may still store a cancelled word, and the next one may remove it again. */
-  cancel(word, isBeingSaved) {
-    this.#cancelled.set(word, isBeingSaved || this.sent.has(word));
+  /** A save that has begun may still store a cancelled word, and that editor's next one may remove it again. */
+  cancel(word, editor, isBeingSaved) {
+    this.#cancelled.set(word, { editor, isSent: isBeingSaved || this.sent.has(word) });
   }
 
   #write(row, record, source) {
     const words = wordsOf(record);
-    const revived = words.filter((word) => this.#cancelled.get(word) === false);
+    const revived = words.filter((word) => this.#cancelled.get(word)?.isSent === false);
     if (revived.length) this.world.broken("noCancelledTextIsSaved", `${source} stores ${revived}`);
-    const erased = wordsOf(row.record).filter((word) => !words.includes(word) && !this.#cancelled.has(word));
+    const erased = wordsOf(row.record).filter((word) => !words.includes(word) && this.#cancelled.get(word)?.editor !== source);
     if (erased.length) this.world.broken("noStoredTextIsOverwritten", `${source} erases ${erased}`);
     for (const word of words) this.stored.add(word);
     row.record = this.normalize(record, this.world.now);

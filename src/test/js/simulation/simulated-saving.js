@@ -170,7 +170,7 @@ class Tab {
     // The edit may have been taken over from the tab's previous page.
     const edited = editor.handle.state.unsaved ? wordsOf(editor.handle.state.value) : [];
     for (const word of edited) if (!editor.confirmed.has(word)) editor.unconfirmed.add(word);
-    for (const word of editor.unconfirmed) world.http.cancel(word, !!editor.running?.words.includes(word));
+    for (const word of editor.unconfirmed) world.http.cancel(word, editor.name, !!editor.running?.words.includes(word));
     editor.unconfirmed.clear();
     this.unsaved = this.unsaved.filter((entry) => entry.editor !== editor && !drafted.includes(entry.word));
     editor.handle.discard();
