@@ -8,6 +8,8 @@ import { sdkModules, sourceOf } from "./support/sdk-modules.js";
 import { testSize } from "./support/test-size.js";
 
 const DEPTH = testSize(6, 8, 10);
+/** Cancel multiplies the number of states. */
+const DEPTH_WITH_CANCEL = testSize(6, 8, 9);
 
 const APPS = {
   autosave: { backend: "exact", autosave: true },
@@ -15,8 +17,9 @@ const APPS = {
   redirectingBackend: { backend: "normalizing", autosave: true, redirects: true },
   formWithACopy: { backend: "normalizing", autosave: true, redirects: true, keepsCopy: true },
   saveButton: { backend: "normalizing", autosave: false },
-  previews: { backend: "normalizing", autosave: true, previews: true },
-  mergedResponses: { backend: "normalizing", autosave: true, merges: true },
+  cancelButton: { backend: "normalizing", autosave: false, cancels: true },
+  previews: { backend: "normalizing", autosave: true, cancels: true, previews: true },
+  mergedResponses: { backend: "normalizing", autosave: true, cancels: true, merges: true },
 };
 
 const OWN_TEXT_APPS = {
@@ -35,7 +38,8 @@ function explore(loadModule, app, depth) {
 
 for (const [name, app] of Object.entries(ALL_APPS)) {
   test(`invariants_holdInEveryOrder: ${name}`, (context) => {
-    context.diagnostic(`${explore(sdkModules()(), app, DEPTH)} states within ${DEPTH} events`);
+    const depth = app.cancels ? DEPTH_WITH_CANCEL : DEPTH;
+    context.diagnostic(`${explore(sdkModules()(), app, depth)} states within ${depth} events`);
   });
 }
 
@@ -61,7 +65,7 @@ const FAULTS = {
   invalidValueIsSentAgain: [APPS.autosave, /^1: an invalid/, "!isInvalid(error)", "true"],
   undoIgnoresTheRunningSave: [APPS.autosave, /^1: an edit is lost/, "base.stored) && !openDoubts(state).length", "base.stored)"],
   anyChangeIsOverwritten: [APPS.autosave, /^4: somebody/, "(isBase && !mayBeReverted)", "true"],
-  cancelForgetsALateSave: [APPS.autosave, /^1: an old text.* cancel /, "return mayStillArrive &&", "return false &&"],
+  cancelForgetsALateSave: [APPS.cancelButton, /^1: an old text.* cancel /, "return mayStillArrive &&", "return false &&"],
   loadedValueIsSavedAgain: [APPS.saveButton, /^5: the loaded value/, "&& !base.isOwn", ""],
   echoedPreviewIsAnEdit: [
     APPS.previews,

@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { keysIn } from "../../main/js/base/storage.js";
 import { restoreDigits, rememberDigits } from "../../main/js/handle/long-numbers.js";
 import { LockService } from "../../main/js/testing/index.js";
-import { PAGE_GLOBALS, REGRESSIONS, runProgram } from "./simulation/generated-editor.js";
+import { PAGE_GLOBALS, REGRESSIONS, REGRESSIONS_OF_1_3, runProgram } from "./simulation/generated-editor.js";
 import { DOC, sleep } from "./support/in-memory.js";
 import { sdkModules } from "./support/sdk-modules.js";
 import { FIRST, answer, newModules, withBackend } from "./support/with-backend.js";
@@ -14,10 +14,10 @@ const story = (name, run) => test(name, withBackend(run));
 const never = () => new Promise(() => {});
 const savesOf = ({ requests }) => requests.filter(({ method }) => method === "PUT");
 
-for (const [name, program] of Object.entries(REGRESSIONS)) {
+for (const [name, program] of Object.entries({ ...REGRESSIONS, ...REGRESSIONS_OF_1_3 })) {
   test(`releasedProgram_storesWhatIsTyped: ${name}`, async () => {
-    const { typed, stored } = await runProgram({ LockService, newModules: sdkModules(PAGE_GLOBALS) }, program);
-    assert.equal(stored, typed);
+    const { typed, stored, faults } = await runProgram({ LockService, newModules: sdkModules(PAGE_GLOBALS) }, program);
+    assert.deepEqual([stored, faults], [typed, []]);
   });
 }
 

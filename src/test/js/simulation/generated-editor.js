@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** An app that uses only what 1.1.0 offered, with its backend and its user. The same program runs on the SDK of any release. @format */
+/**
+ * An app with its backend and its user. The same program runs on the SDK of any release: it uses only what 1.1.0 offered, except for the
+ * recipe of the present guide, which it follows where the SDK has it.
+ * @format
+ */
 import { DOC, sleep } from "../support/in-memory.js";
 import { TabStorage } from "../support/page.js";
 
@@ -8,22 +12,52 @@ export const PAGE_GLOBALS = ["fetch", "console", "sessionStorage", "setTimeout"]
 /** The first of each is the default. */
 const CHOICES = {
   access: ["documentAt", "ownFunctions", "redirect", "response", "noVersions", "noLoad"],
-  report: ["edit", "editInPlace", "touch", "isCurrent"],
-  backend: ["exact", "trims", "stamps"],
+  report: [
+    "edit",
+    "editInPlace",
+    "touch",
+    "isCurrent",
+    "liveForm",
+    "liveFormWrittenLate",
+    "watcher",
+    "watcherOfAPart",
+    "convertingWatcher",
+  ],
+  backend: ["exact", "trims", "stamps", "clearsAField"],
   isRecord: [false, true],
+  isPrefilled: [false, false, true],
+  followsGuide: [false, true],
   autosave: [true, true, false],
   manual: [false, true],
   hasValueOption: [false, true],
   hasKeepalive: [true, true, false],
   latencyMs: [20, 400, 3000],
 };
-const STEPS =
-  "type type type type space undo pause pause down loseAnswers forbidden mistype revoke colleagueReads withLock reopen reload".split(" ");
+const STEPS = [
+  "type type type type space undo pause pause slowButton",
+  "down loseAnswers forbidden mistype revoke colleagueReads withLock reopen reload",
+].flatMap((names) => names.split(" "));
+
+/** What a form with a watcher makes of a record. */
+const WATCHED_FORMS = {
+  watcher: (record) => ({ ...record }),
+  watcherOfAPart: ({ text }) => ({ text }),
+  convertingWatcher: (record) => ({ ...record, title: record.title?.toUpperCase() }),
+};
+
+const wordsIn = (value) => JSON.stringify(value ?? "").match(/w\d+/g) ?? [];
 
 /** Programs of 1.1.0 that 1.2.0 broke. */
 export const REGRESSIONS = {
   keepaliveQuotaIsUsedUp: { hasKeepalive: false, steps: ["type"] },
   routeTrimsAndRedirects: { access: "redirect", backend: "trims", steps: ["type", "pause", "type", "pause", "type"] },
+};
+
+/** Programs of 1.2.0 that 1.3.0 broke. */
+export const REGRESSIONS_OF_1_3 = {
+  fieldIsWrittenLate: { report: "liveFormWrittenLate", isRecord: true, steps: ["type"] },
+  prefilledRecordIsAccepted: { isPrefilled: true, steps: ["type"] },
+  watcherPassesThePreviewBack: { report: "watcherOfAPart", isRecord: true, steps: ["type"] },
 };
 
 /** @param {() => number} random */
@@ -36,9 +70,11 @@ export function drawProgram(random) {
 }
 
 function createBackend({ backend, isRecord, latencyMs }) {
-  const row = { value: isRecord ? { title: "Minutes", text: "First." } : "First.", version: 1, troubleUntil: 0 };
+  const row = { value: isRecord ? { title: "Minutes", text: "First.", reviewer: "bob" } : "First.", version: 1, troubleUntil: 0 };
   const normalize = (value) => {
     if (backend === "exact") return value;
+    // Only the first save triggers this rule, so a later one can undo it.
+    if (backend === "clearsAField") return isRecord && row.version === 1 ? { ...value, reviewer: null } : value;
     return isRecord ? { ...value, text: value.text.trim(), ...(backend === "stamps" && { at: row.version }) } : value.trim();
   };
   row.serve = async (body, version) => {
@@ -68,8 +104,11 @@ function ownAccess({ access }, row) {
   return { load: access === "noLoad" ? undefined : load, save };
 }
 
-/** Runs a program. Returns what its user has typed, what is stored in the end, and whether the editor showed her text at each keystroke. */
-export async function runProgram({ LockService, newModules }, given) {
+/**
+ * Runs a program. Returns what its user has typed, what is stored in the end, whether the editor showed her text at each keystroke, and the
+ * `faults` that no program excuses.
+ */
+export async function runProgram({ LockService, newModules, hasRecipe = true }, given) {
   const program = { ...Object.fromEntries(Object.entries(CHOICES).map(([name, [first]]) => [name, first])), ...given };
   const { access, report, isRecord, autosave, manual } = program;
   const service = new LockService({ fakeTimers: true });
@@ -77,6 +116,11 @@ export async function runProgram({ LockService, newModules }, given) {
   const textOf = (value) => (isRecord ? value.text : value);
   let [typed, words, wasAlwaysShown] = [textOf(row.value), 0, true];
   let page, editor;
+  const followsGuide = program.followsGuide && hasRecipe && isRecord && !keepsText;
+  const [hasLiveForm, watchedForm] = [isRecord && report.startsWith("liveForm"), isRecord && WATCHED_FORMS[report]];
+  /** The words that the app has not removed again, and those of which it has been told that they are not saved. */
+  const [wanted, warned, faults] = [new Set(), new Set(), []];
+  const warnOf = (value) => wordsIn(value).forEach((word) => warned.add(word));
 
   function openPage(sessionStorage) {
     const mine = (page = { sessionStorage, rtm: service.client("alice") });
@@ -91,7 +135,9 @@ export async function runProgram({ LockService, newModules }, given) {
   }
 
   function openEditor() {
-    const mine = (editor = { value: structuredClone(row.value), version: row.version });
+    // An app without `load` has to keep its data current, and the backend may not have the last save yet.
+    const known = access === "noLoad" && editor ? editor.closedWith : row.value;
+    const mine = (editor = { value: structuredClone(known), version: row.version });
     const { load, save, preview } = access === "documentAt" ? page.sdk.documentAt("/7", { json: true }) : ownAccess(program, page);
     const withTouch = {
       load: load && (async (grant) => ({ version: Object.assign(mine, await load(grant)).version })),
@@ -100,20 +146,89 @@ export async function runProgram({ LockService, newModules }, given) {
     };
     const value = program.hasValueOption ? mine.value : undefined;
     const options = keepsText ? withTouch : { load, save, preview, value };
-    mine.handle = page.sdk.lockHandle(page.rtm, { ...DOC, ...options, autosave, manual, saveAfterMs: 1000 });
+    const recipe = followsGuide && { mergeResponse: true };
+    const warnings = { onDraft: ({ value }) => warnOf(value), onConflict: () => keepsText && warnOf(mine.value) };
+    mine.handle = page.sdk.lockHandle(page.rtm, { ...DOC, ...options, ...recipe, ...warnings, autosave, manual, saveAfterMs: 1000 });
+    mine.form = {};
+    if (hasLiveForm) mine.handle.subscribe(({ value }) => value !== mine.shown && Object.assign(mine.form, (mine.shown = value)));
+    if (watchedForm) mine.handle.subscribe(({ value }) => value && watch(mine, watchedForm(value)));
   }
 
-  async function change(changeText) {
+  /** Like a framework's watcher, this reports every change of the form a microtask later, whoever has made it. */
+  function watch(mine, form) {
+    if (JSON.stringify(form) === JSON.stringify(mine.form)) return;
+    mine.form = form;
+    queueMicrotask(() => editor === mine && mine.handle.edit({ ...mine.form }));
+  }
+
+  /** The app reuses its live form for another record, before the handle hears of that. Returns a function that tells it. */
+  function leaveEditor() {
+    const { handle, form, value } = editor;
+    editor.closedWith = structuredClone(keepsText ? value : (handle.state.value ?? value));
+    if (keepsText && handle.state.unsaved) warnOf(value);
+    if (hasLiveForm) form.text = "Another record.";
+    return () => handle.update(null);
+  }
+
+  async function untilEditable() {
     const { handle } = editor;
     handle.acquire();
     for (let i = 0; i < 300 && !handle.state.editable; i++) await service.advance(200);
+    return handle;
+  }
+
+  /** A lone user opens the record, and accepts it if it is prefilled. */
+  async function begin() {
+    if (!program.isPrefilled && !watchedForm) return;
+    const handle = await untilEditable();
+    if (handle.state.drafts.length || handle.state.error) faults.push("opening shows a conflict");
+    if (!program.isPrefilled) return;
+    if (keepsText) handle.touch();
+    else handle.edit(structuredClone(handle.state.value ?? editor.value));
+    const saved = handle.save();
+    await service.advance(10_000);
+    if ((await saved) && row.version === 1) faults.push("the accepted record is not stored");
+  }
+
+  function reportText(before, text) {
+    const { handle, form } = editor;
+    if (report === "liveFormWrittenLate" && hasLiveForm) {
+      globalThis.event = { type: "input", target: { type: "text", value: text } };
+      handle.edit(Object.assign(form, before));
+      delete globalThis.event;
+      form.text = text;
+    } else if (hasLiveForm) handle.edit(Object.assign(form, before, { text }));
+    else if (followsGuide) handle.edit((current = before) => ({ ...current, text }));
+    else handle.edit(editor.value);
+  }
+
+  async function change(changeText) {
+    const handle = await untilEditable();
     const before = handle.state.value ?? editor.value;
     wasAlwaysShown &&= textOf(before).trim() === typed.trim();
     const text = changeText(textOf(before));
     typed = changeText(typed);
+    noteChange(before, text);
     editor.value = isRecord ? Object.assign(report === "editInPlace" ? before : { ...before }, { text }) : text;
     if (keepsText) handle.touch();
-    else handle.edit(editor.value);
+    else reportText(before, text);
+    if (!autosave) handle.save();
+  }
+
+  function noteChange(before, after) {
+    for (const word of wordsIn(before)) wanted.delete(word);
+    for (const word of wordsIn(after)) wanted.add(word);
+  }
+
+  /** A button that waits, and then changes another field. Unless the app follows the guide, its closure has an old record. */
+  async function slowButton() {
+    if (keepsText || !isRecord) return;
+    const old = (await untilEditable()).state.value ?? editor.value;
+    await ACTIONS.type();
+    await ACTIONS.pause();
+    const handle = await untilEditable();
+    if (!followsGuide) noteChange(handle.state.value, old);
+    handle.edit(followsGuide ? (current) => ({ ...current, title: "UPLOADED" }) : { ...old, title: "UPLOADED" });
     if (!autosave) handle.save();
   }
 
@@ -127,6 +242,7 @@ export async function runProgram({ LockService, newModules }, given) {
       // Earlier releases save an edit that changes nothing. Without a pause, that would shift their later saves against the faults.
       if (typed === before) await ACTIONS.pause();
     },
+    slowButton,
     pause: () => service.advance(10_000),
     down: disturb("down"),
     loseAnswers: disturb("loseAnswers"),
@@ -140,26 +256,39 @@ export async function runProgram({ LockService, newModules }, given) {
     revoke: () => service.revoke(DOC).catch(() => {}),
     colleagueReads: async () => (await service.login("bob")).lock.withLock({ ...DOC, create: true, takeOver: {} }, () => {}),
     withLock: () => void page.rtm.lock.withLock({ ...DOC, create: true }, () => {}).catch(() => {}),
-    reopen: () => (editor.handle.update(null), openEditor()),
+    reopen() {
+      const close = leaveEditor();
+      close();
+      openEditor();
+    },
     async reload() {
       // The page dies during or after its last save. At a fixed time, it would be chance which SDK has sent the latest keystroke.
       const isSent = () => textOf(row.received ?? row.value).trim() === typed.trim();
       for (let i = 0; i < 100 && !isSent(); i++) await service.advance(200);
-      const [{ rtm }, { handle }] = [page, editor];
+      const [{ rtm }, close] = [page, leaveEditor()];
       openPage(page.sessionStorage.copy());
-      handle.update(null);
+      close();
       rtm.lock.releaseLock(DOC).catch(() => {});
     },
   };
 
   try {
     openPage(new TabStorage());
+    await begin();
     for (const step of program.steps) {
       await ACTIONS[step]();
       await service.advance(700);
     }
     await service.advance(70_000);
-    return { typed: typed.trim(), stored: textOf(row.value).trim(), hasNewText: /w\d/.test(typed), wasAlwaysShown };
+    const { state } = editor.handle;
+    if (state.unsaved) warnOf(keepsText ? editor.value : state.value);
+    const stored = textOf(row.value).trim();
+    const lost = [...wanted].filter((word) => !wordsIn(stored).includes(word) && !warned.has(word));
+    if (lost.length) faults.push(`${lost} lost without a warning`);
+    if (stored.includes("Another record.")) faults.push("another record is stored");
+    const mergesRule = followsGuide && access === "documentAt" && report === "edit" && program.backend === "clearsAField";
+    if (mergesRule && row.version > 1 && row.value.reviewer) faults.push("the backend's rule is undone");
+    return { typed: typed.trim(), stored, hasNewText: /w\d/.test(typed), wasAlwaysShown, faults };
   } finally {
     await service.stop();
   }

@@ -22,10 +22,11 @@ const NORMALIZERS = {
  * @param {boolean} app.autosave
  * @param {boolean} [app.redirects]
  * @param {boolean} [app.keepsCopy] whether the form reads the record again only when its key changes
+ * @param {boolean} [app.cancels] whether it has a Cancel button
  * @param {boolean} [app.previews] whether it reads the record without the lock. The search then begins before the first load.
  * @param {boolean} [app.merges] whether it has the option `mergeResponse`, and a `save` that adds an ID to its value
  */
-export function createExplorer(loadModule, { backend, autosave, redirects, keepsCopy, previews, merges }) {
+export function createExplorer(loadModule, { backend, autosave, redirects, keepsCopy, cancels, previews, merges }) {
   const { INITIAL, backupOf, dueRequest, momentsOf, needsLoad, shownContent, step } = loadModule("handle/save-machine.js");
   const { contentOf } = loadModule("handle/content.js");
   const can = { load: true, check: false, save: true, autosave, merge: merges };
@@ -245,7 +246,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
       },
     ],
     cancel: [
-      () => world.state.edit && !world.leaving,
+      () => cancels && world.state.edit && !world.leaving,
       () => {
         const cancelled = [
           ...world.cancelled,
@@ -373,7 +374,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = rest;
     return JSON.stringify([
       [base.content.json, base.origin, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
-      [base.returned, !base.isOffered, !base.isGlimpse, !base.isEchoed, !base.isOwn],
+      [base.returned, !base.isOffered, !base.isGlimpse, (!autosave || base.isGlimpse) && [!base.isEchoed, !base.isOwn]],
       [rest.hasAddedId, rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.isEchoed, !rest.hasAccepted, !rest.isConfirmed]],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat, !edit && doubts.length && !recheck.at],
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy],
