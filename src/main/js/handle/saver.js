@@ -230,30 +230,30 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     const { value, takeAdditions } = lendCopy(sent, originalOf);
     // The signal is not enumerable, because apps send the whole object.
     const data = hasData ? [Object.defineProperty({ value, version }, "signal", { value: signal })] : [];
-    let returned;
+    let outcome;
     try {
       const running = writers.call(() => options().save?.(under, .../** @type {[Versioned]} */ (data)));
       // The user may copy a row while the request runs, so an ID that `save` has chosen must be there before.
       sent = shareAdditions(sent, takeAdditions());
-      returned = await running;
+      outcome = await running;
     } finally {
       sent = shareAdditions(sent, takeAdditions());
     }
-    const result = await requireSuccess("save", returned);
+    const result = await requireSuccess("save", outcome);
     const stored = can().merge && result !== "conflict" ? await storedBy(result, mine) : undefined;
-    const record = stored && isWholeRecord(sent, stored.value) ? contentOf(stored.value) : undefined;
+    const returned = stored && isWholeRecord(sent, stored.value) ? contentOf(stored.value) : undefined;
     if (signal.aborted && version === undefined && !under.signal.aborted && state.base.read?.stamp === stamp()) {
       report({ type: "overwritten", sent });
     }
     const nextVersion = stored ? stored.version : versionOf(result);
-    const answer = /** @type {const} */ ({ type: "answered", sent, version: nextVersion, response: mine.response, returned: record });
+    const answer = /** @type {const} */ ({ type: "answered", sent, version: nextVersion, response: mine.response, returned });
     if (hasData && result === "conflict") return { ...answer, dispute: "conflict" };
     if (Object(mine.response ?? result).redirected === true) {
       if (sent.json && state.base.content.json && version !== undefined && can().load) return { ...answer, dispute: "redirected" };
       warnOnce('save was redirected, and counts as stored. If a redirect can lead to a sign-in page, pass redirect: "error" to fetch.');
     }
-    if (stored && !record) warnOnce("mergeResponse has no effect, because save did not return the whole stored record.");
-    if (!record && looksLikeFailure(result, version)) {
+    if (stored && !returned) warnOnce("mergeResponse has no effect, because save did not return the whole stored record.");
+    if (!returned && looksLikeFailure(result, version)) {
       warnOnce("save returned something that does not look like a version, but the edits count as stored. To report a failure, throw.");
     }
     return answer;
