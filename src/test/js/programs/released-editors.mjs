@@ -35,7 +35,8 @@ const TODAY = await sdkIn(SDK);
 const RELEASES = { "1.1.0": await sdkOf("8f203dc7"), "1.2.0": await sdkOf("dad90913"), "1.3.0": await sdkOf("60c69e81") };
 
 /** The end alone proves too little: an undo can happen to remove the word that an SDK has lost, or all the words that it had to save. */
-const isWhole = ({ typed, stored, hasNewText, wasAlwaysShown }) => hasNewText && wasAlwaysShown && typed === stored;
+const isWhole = ({ typed, stored, hasNewText, wasAlwaysShown, faults }) =>
+  hasNewText && wasAlwaysShown && typed === stored && !faults.length;
 const stores = (sdk, program) => runProgram(sdk, program).then(isWhole);
 
 for (const [name, program] of Object.entries(REGRESSIONS)) {
@@ -44,8 +45,7 @@ for (const [name, program] of Object.entries(REGRESSIONS)) {
 }
 
 for (const [name, program] of Object.entries(REGRESSIONS_OF_1_3)) {
-  const works = (sdk) => runProgram(sdk, program).then((result) => isWhole(result) && !result.faults.length);
-  const results = [await works(RELEASES["1.2.0"]), await works(RELEASES["1.3.0"]), await works(TODAY)];
+  const results = [await stores(RELEASES["1.2.0"], program), await stores(RELEASES["1.3.0"], program), await stores(TODAY, program)];
   assert.deepEqual(results, [true, false, true], name);
 }
 

@@ -73,8 +73,8 @@ function createBackend({ backend, isRecord, latencyMs }) {
   const row = { value: isRecord ? { title: "Minutes", text: "First.", reviewer: "bob" } : "First.", version: 1, troubleUntil: 0 };
   const normalize = (value) => {
     if (backend === "exact") return value;
-    // Only the first save triggers this rule, so a later one can undo it.
-    if (backend === "clearsAField") return isRecord && row.version === 1 ? { ...value, reviewer: null } : value;
+    row.isRuleUndone ||= row.version > 1 && !!value.reviewer;
+    if (backend === "clearsAField") return isRecord ? { ...value, reviewer: null, at: row.version } : value;
     return isRecord ? { ...value, text: value.text.trim(), ...(backend === "stamps" && { at: row.version }) } : value.trim();
   };
   row.serve = async (body, version) => {
@@ -135,9 +135,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
   }
 
   function openEditor() {
-    // An app without `load` has to keep its data current, and the backend may not have the last save yet.
-    const known = access === "noLoad" && editor ? editor.closedWith : row.value;
-    const mine = (editor = { value: structuredClone(known), version: row.version });
+    const mine = (editor = { value: structuredClone(row.value), version: row.version });
     const { load, save, preview } = access === "documentAt" ? page.sdk.documentAt("/7", { json: true }) : ownAccess(program, page);
     const withTouch = {
       load: load && (async (grant) => ({ version: Object.assign(mine, await load(grant)).version })),
@@ -164,7 +162,6 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
   /** The app reuses its live form for another record, before the handle hears of that. Returns a function that tells it. */
   function leaveEditor() {
     const { handle, form, value } = editor;
-    editor.closedWith = structuredClone(keepsText ? value : (handle.state.value ?? value));
     if (keepsText && handle.state.unsaved) warnOf(value);
     if (hasLiveForm) form.text = "Another record.";
     return () => handle.update(null);
@@ -208,11 +205,12 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     wasAlwaysShown &&= textOf(before).trim() === typed.trim();
     const text = changeText(textOf(before));
     typed = changeText(typed);
+    const isChanged = text !== textOf(before);
     noteChange(before, text);
     editor.value = isRecord ? Object.assign(report === "editInPlace" ? before : { ...before }, { text }) : text;
     if (keepsText) handle.touch();
     else reportText(before, text);
-    if (!autosave) handle.save();
+    if (!autosave && isChanged) handle.save();
   }
 
   function noteChange(before, after) {
@@ -227,8 +225,13 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     await ACTIONS.type();
     await ACTIONS.pause();
     const handle = await untilEditable();
-    if (!followsGuide) noteChange(handle.state.value, old);
-    handle.edit(followsGuide ? (current) => ({ ...current, title: "UPLOADED" }) : { ...old, title: "UPLOADED" });
+    const current = handle.state.value;
+    const withTitle = (record) => ({ ...record, title: "UPLOADED" });
+    if (!program.followsGuide) {
+      noteChange(current, old);
+      typed = old.text;
+    }
+    handle.edit(followsGuide ? withTitle : withTitle(program.followsGuide ? current : old));
     if (!autosave) handle.save();
   }
 
@@ -256,15 +259,18 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     revoke: () => service.revoke(DOC).catch(() => {}),
     colleagueReads: async () => (await service.login("bob")).lock.withLock({ ...DOC, create: true, takeOver: {} }, () => {}),
     withLock: () => void page.rtm.lock.withLock({ ...DOC, create: true }, () => {}).catch(() => {}),
-    reopen() {
+    async reopen() {
       const close = leaveEditor();
       close();
+      // An app without `load` has to keep its data current, so it reads the record after the last save.
+      if (access === "noLoad") await service.advance(40_000);
       openEditor();
     },
     async reload() {
       // The page dies during or after its last save. At a fixed time, it would be chance which SDK has sent the latest keystroke.
       const isSent = () => textOf(row.received ?? row.value).trim() === typed.trim();
       for (let i = 0; i < 100 && !isSent(); i++) await service.advance(200);
+      if (access === "noLoad") await service.advance(program.latencyMs);
       const [{ rtm }, close] = [page, leaveEditor()];
       openPage(page.sessionStorage.copy());
       close();
@@ -287,7 +293,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     if (lost.length) faults.push(`${lost} lost without a warning`);
     if (stored.includes("Another record.")) faults.push("another record is stored");
     const mergesRule = followsGuide && access === "documentAt" && report === "edit" && program.backend === "clearsAField";
-    if (mergesRule && row.version > 1 && row.value.reviewer) faults.push("the backend's rule is undone");
+    if (mergesRule && row.isRuleUndone) faults.push("the backend's rule is undone");
     return { typed: typed.trim(), stored, hasNewText: /w\d/.test(typed), wasAlwaysShown, faults };
   } finally {
     await service.stop();
