@@ -1527,6 +1527,8 @@ export interface FunctionalEdit<Value = any> {
    * Calls the function at once with the newest `value`, and makes its result the edit. Use this to change a part of a record, because a
    * `value` that you have read earlier, for example before an `await`, lacks what has changed since. The argument is undefined until the
    * handle has a value.
+   *
+   * A plain value is accepted too. Its type is `Readonly` only because `any` would swallow the function in this union.
    */
   edit(change: ((current: Value) => Value) | Readonly<Value>): void;
 }

@@ -203,6 +203,15 @@ for (const autosave of [true, false]) {
   });
 }
 
+story("fileThatIsWrittenAfterItsInputEvent_isSaved", async ({ advance, open }) => {
+  const [saved, form] = [[], { file: new File([], "first.pdf") }];
+  const handle = await open({ save: (_, { value }) => void saved.push(value.file.name) });
+  editOnInput(handle, form, { type: "file", value: "second.pdf" });
+  form.file = new File([], "second.pdf");
+  await advance(5000);
+  assert.deepEqual(saved, ["second.pdf"]);
+});
+
 const TEXT_BOX = { type: "text", value: "mine" };
 
 for (const [name, control, refill, goOn] of [

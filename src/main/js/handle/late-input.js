@@ -27,7 +27,9 @@ import { contentOf } from "./content.js";
 
 /** How long a router gets to report that the form has moved to another record. */
 const DOUBTING_MS = 1000;
-const CHOICE = /^(checkbox|radio|select)/;
+const CHOICE = /^(radio|select)/;
+/** The `value` of these controls is not what their field holds. */
+const WITHOUT_VALUE = ["checkbox", "file"];
 
 /** `window.event` is not set for a listener in a shadow tree. @type {Event | undefined} */
 let latestInput;
@@ -45,8 +47,8 @@ export function activeControl() {
 function judge({ type, text }, before, after) {
   const [old, now] = recordsOf(before.json, after.json);
   const fields = changedFields(old, now);
-  const hasInput = fields.some((key) => type === "checkbox" || JSON.stringify(now[key] ?? "").includes(text));
-  if (hasInput && fields.length === 1) return "fits";
+  const hasInput = WITHOUT_VALUE.includes(type) || fields.some((key) => JSON.stringify(now[key] ?? "").includes(text));
+  if (hasInput && fields.length <= 1) return "fits";
   return hasInput || CHOICE.test(type) ? "mayFit" : "unrelated";
 }
 
@@ -69,7 +71,8 @@ export function createLateInput(record) {
   /** Records a change that fits the control. @returns {Content | undefined} a change that may fit */
   function review(/** @type {Extract<Progress, { phase: "WATCHING" }>} */ { control, edited }) {
     const json = tryTo(() => JSON.stringify(edited.value));
-    if (!json || json === edited.json) return undefined;
+    const mayHaveChanged = json !== edited.json || control.type === "file";
+    if (!json || !mayHaveChanged) return undefined;
     const changed = contentOf(edited.value);
     const verdict = judge(control, edited, changed);
     if (verdict === "fits") record(changed);
