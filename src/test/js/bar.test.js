@@ -82,13 +82,20 @@ test(
   }),
 );
 
-for (const [status, notes] of [[503, ["retrying"]], [422, []], [413, []]]) {
-  test(`failedSave_promisesAnotherTry_unlessTheValueIsInvalid: ${status}`, withBackend(async ({ advance, backend, open }) => {
-    const handle = await open();
-    backend.PUT = () => answer(status);
-    handle.type("mine");
-    await advance(1500);
-    const shown = handleView(handle.state, {});
-    assert.deepEqual([shown.warnings[0].text, shown.notes.map(({ text }) => text)], ["saveFailed", notes]);
-  }));
+for (const [status, notes] of [
+  [503, ["retrying"]],
+  [422, []],
+  [413, []],
+]) {
+  test(
+    `failedSave_promisesAnotherTry_unlessTheValueIsInvalid: ${status}`,
+    withBackend(async ({ advance, backend, open }) => {
+      const handle = await open();
+      backend.PUT = () => answer(status);
+      handle.type("mine");
+      await advance(1500);
+      const shown = handleView(handle.state, {});
+      assert.deepEqual([shown.warnings[0].text, shown.notes.map(({ text }) => text)], ["saveFailed", notes]);
+    }),
+  );
 }
