@@ -135,6 +135,14 @@ for (const [name, formOf, saves] of [
   });
 }
 
+story("emptyEditor_thatReportsAfterThePreview_erasesNothing", async (scene) => {
+  const documentOf = (...children) => ({ root: { type: "root", version: 1, children } });
+  scene.backend.value = documentOf({ type: "text", text: "Minutes" });
+  (await openWithSlowLoad(scene)).edit(documentOf());
+  await scene.advance(5000);
+  assert.deepEqual(savedBy(scene.backend), []);
+});
+
 story("openingPreview_thatIsOutdated_isNotSavedOverTheNewerRecord", async (scene) => {
   const handle = await openWithSlowLoad(scene);
   scene.backend.write(OTHER);

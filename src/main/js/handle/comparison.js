@@ -5,7 +5,7 @@
  * @format
  */
 import { digitsOf } from "../base/values.js";
-import { contentOf, hasSameHidden } from "./content.js";
+import { contentOf, hasSameHidden, hasText } from "./content.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Content } from "./content.js" */
 /** @import { Base, Doubt, Stored } from "./save-machine.js" */
@@ -74,6 +74,12 @@ export function isPartOf(part, whole) {
   const [some, all] = recordsOf(part.json, whole.json);
   const changed = changedFields(some, all);
   return changed.length > 0 && changed.every((key) => !(key in some));
+}
+
+/** Whether a value has no text, although its fields have some in the other. @param {Content} content @param {Content} other */
+export function lacksTextOf(content, other) {
+  const [mine, theirs] = recordsOf(content.json, other.json);
+  return !hasText(mine) && Object.keys(mine).some((key) => hasText(theirs[key]));
 }
 
 /** Whether each field that differs holds a timestamp in the newer record. @param {string} [newerJson] @param {string} [olderJson] */

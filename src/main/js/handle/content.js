@@ -103,6 +103,16 @@ export function isSameEdit(a, b) {
 export const contentOfJson = (json) => contentOf(json && JSON.parse(json));
 
 /**
+ * Whether a value has a letter outside its keys, its tags and the `type` of its nodes.
+ * @param {unknown} value parsed JSON
+ * @returns {boolean}
+ */
+export function hasText(value) {
+  if (isObject(value)) return Object.entries(value).some(([key, part]) => key !== "type" && hasText(part));
+  return typeof value === "string" && /\p{L}/u.test(value.replace(/<[^<>]*>/g, ""));
+}
+
+/**
  * Whether a value is an empty form or document: it has only zeros, white space, tags without attributes, and the `type` of empty nodes.
  * @param {unknown} value parsed JSON
  * @returns {boolean}

@@ -33,6 +33,7 @@ import {
   isSameContent,
   isSameJson,
   isSameTrimmed,
+  lacksTextOf,
   originAfter,
   provesSave,
 } from "./comparison.js";
@@ -451,8 +452,9 @@ function edited(state, context, { content, saveAfterMs = Infinity, replaces, has
   // Rich-text editors report their empty content when they open, before there is a document to edit.
   const isOpening = can.load && !can.check && !hasOwnValue && state.base.read?.token === undefined && !state.edit;
   if (isOpening && content.json && !content.isOpaque && isBlank(JSON.parse(content.json))) return state;
-  // A watcher passes the opening preview back, perhaps in part or converted.
-  const echoesGlimpse = state.base.isGlimpse && !state.edit && !isTyped;
+  // A watcher passes the opening preview back, perhaps in part or converted. An editor that is still empty has not seen it.
+  const mayBeEcho = state.base.isGlimpse && !state.edit && !isTyped;
+  const echoesGlimpse = mayBeEcho && !lacksTextOf(content, state.base.content);
   const base = echoesGlimpse ? { ...state.base, isEchoed: true } : state.base;
   if (echoesGlimpse && isPartOf(content, base.content)) return { ...state, base };
   const next = { ...state, base, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
