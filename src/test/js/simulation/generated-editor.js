@@ -221,7 +221,8 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
   /** A button that waits, and then changes another field. Unless the app follows the guide, its closure has an old record. */
   async function slowButton() {
     if (keepsText || !isRecord) return;
-    const old = (await untilEditable()).state.value ?? editor.value;
+    const { value = editor.value } = (await untilEditable()).state;
+    const old = hasLiveForm ? editor.form : value;
     await ACTIONS.type();
     await ACTIONS.pause();
     const handle = await untilEditable();
