@@ -12,7 +12,7 @@ const errorOf = (cause) => ({ cause });
 
 const NORMALIZERS = {
   exact: (record) => record,
-  normalizing: (record, version) => ({ updatedAt: version, text: record.text.trim() }),
+  normalizing: (record, version) => ({ updatedAt: version, text: record.text.trim(), ...(record.id && { id: record.id }) }),
 };
 
 /**
@@ -69,7 +69,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
   const EFFECTS = {
     save({ sent, version }) {
       ensure(world.edits || world.hasAccepted, "5: a save without an edit");
-      ensure(world.edits || !world.isConfirmed, "5: the loaded value is saved twice");
+      ensure(world.edits || !world.isConfirmed, "5: the loaded value is saved twice without a load");
       ensure(sent.json !== world.invalid, "1: an invalid value is sent again at once");
       world.running = { record: { ...sent.copy() }, version, token: world.token, seen: world.seen };
       ensure(world.running.record.text !== OTHER_DOCUMENT, "2: a save has the value of another document");
@@ -290,7 +290,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
       isLoading,
       () => {
         const { row, backup } = world;
-        Object.assign(world, { row: { ...row, token: world.token }, backup: undefined });
+        Object.assign(world, { row: { ...row, token: world.token }, backup: undefined, isConfirmed: false });
         dispatch({ type: "checked" });
         dispatch({ type: "questioned" });
         dispatch({ type: "loaded", stored: { content: contentOf(row.record), version: row.version }, access: access(), backup });
