@@ -342,3 +342,15 @@ story("idThatSaveAdds_leavesNoEqualEditUnsaved", async ({ advance, open }) => {
   }
   assert.deepEqual([saved.length, handle.state.value, handle.state.unsaved], [1, { rows: [], id: 1 }, false]);
 });
+
+story("idThatSaveAdds_isNoConflictAfterALostAnswer", async ({ advance, backend, open, sdk }) => {
+  const access = sdk.documentAt("/7", { json: true });
+  const save = (grant, data) => ((data.value.id ??= 1), access.save(grant, data));
+  const handle = await open({ save });
+  backend.PUT = (serve) => ((backend.PUT = undefined), serve(), answer(504));
+  handle.type("mine");
+  await advance(1200);
+  handle.edit((current) => ({ ...current, body: "mine too" }));
+  await advance(10_000);
+  assert.deepEqual([backend.value, handle.state.drafts], [{ ...FIRST, body: "mine too", id: 1 }, []]);
+});

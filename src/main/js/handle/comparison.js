@@ -171,7 +171,9 @@ function carryOver(base, { json }, stored, edit, hasOtherHidden, isOnlyWrite) {
   );
   if (!keys.length) return edit;
   const [merged, theirs] = [edit.copy(), Object(stored.copy())];
-  if (!isRecord(merged) || !isRecord(stored.value) || keys.some((key) => !isSameValue(sent[key], mine[key]))) return undefined;
+  // The edit may already have the stored value, such as an ID that the app's `save` has added.
+  const isContested = (/** @type {string} */ key) => !isSameValue(sent[key], mine[key]) && !isSameValue(now[key], mine[key]);
+  if (!isRecord(merged) || !isRecord(stored.value) || keys.some(isContested)) return undefined;
   return contentOf({ ...merged, ...Object.fromEntries(keys.map((key) => [key, theirs[key]])) });
 }
 
