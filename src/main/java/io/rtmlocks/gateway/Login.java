@@ -91,6 +91,8 @@ final class Login implements PendingLogin {
     /** The highest id for which a shard has a cached reply to the session. */
     private long highestCachedId;
 
+    private boolean hadLoggedOut;
+
     @SuppressWarnings("NullAway.Init")
     Login(Services gateway, ClientConnection connection, RequestFrame frame) throws BadFrameException {
         this.gateway = gateway;
@@ -289,6 +291,7 @@ final class Login implements PendingLogin {
         isKnown = false;
         isSuperseded = false;
         highestCachedId = 0;
+        hadLoggedOut = false;
         if (attempt == 1) {
             findSession();
         } else {
@@ -405,6 +408,7 @@ final class Login implements PendingLogin {
             return;
         }
         isKnown |= resumed.wasKnown();
+        hadLoggedOut |= resumed.hadLoggedOut();
         highestCachedId = Math.max(highestCachedId, resumed.highestCachedRequestId());
         session.requests().onEarlierIds(resumed.highestCachedRequestId());
         List<PendingRequest> missing = waitsMissingFrom(resumed, session, shard);
@@ -521,7 +525,9 @@ final class Login implements PendingLogin {
      * the old session would answer its requests with cached replies, such as a grant that has long ended.
      */
     private boolean isKeyReused() {
-        return isUsingKey() && requestId <= highestCachedId && held.isEmpty() && waiting.isEmpty();
+        boolean mayBeRetry = attempt > 1 && !hadLoggedOut;
+        boolean hasIdsRestarted = requestId <= highestCachedId;
+        return isUsingKey() && !mayBeRetry && hasIdsRestarted && held.isEmpty() && waiting.isEmpty();
     }
 
     private void reply(ClientSession session, LoginResult result) {

@@ -201,12 +201,13 @@ final class Sessions {
         boolean isOfClient = !command.gateway().isEmpty();
         if (known == null && isOfClient && !StateAdmission.admitsSession(command.userId(), this, ledger)) {
             context.effects.add(new Effect.Resumed(
-                    command.gateway(), command.sessionId(), command.epoch(), false, 0, List.of(), List.of()));
+                    command.gateway(), command.sessionId(), command.epoch(), false, 0, List.of(), List.of(), false));
             return;
         }
         Session session =
                 known == null ? add(command.sessionId(), command.userId(), command.epoch(), command.gateway()) : known;
         boolean wasOnline = session.online;
+        boolean hadLoggedOut = session.replyEnd != null;
         connect(session, command, context);
         session.sendMissed(context);
         for (Command.WaitForbidden verdict : command.verdicts()) {
@@ -215,7 +216,7 @@ final class Sessions {
                 waiter.forbid(verdict, context);
             }
         }
-        context.effects.add(resumed(session, known != null, context));
+        context.effects.add(resumed(session, known != null, hadLoggedOut, context));
         session.ownedLocks.values().forEach(grant -> grant.resumed(context));
         if (!wasOnline) {
             presenceChanged(session, context);
@@ -364,7 +365,7 @@ final class Sessions {
         context.effects.add(new Effect.SessionLoggedOut(session.gateway, session.id, session.epoch));
     }
 
-    private static Effect resumed(Session session, boolean wasKnown, ApplyContext context) {
+    private static Effect resumed(Session session, boolean wasKnown, boolean hadLoggedOut, ApplyContext context) {
         List<LockView.HeldLock> heldLocks = new ArrayList<>();
         for (Grant grant : session.presentGrants()) {
             heldLocks.add(new LockView.HeldLock(
@@ -385,7 +386,14 @@ final class Sessions {
         }
         long highestId = session.replyCache.highestCachedRequestId();
         return new Effect.Resumed(
-                session.gateway, session.id, session.epoch, wasKnown, highestId, heldLocks, queuedRequests);
+                session.gateway,
+                session.id,
+                session.epoch,
+                wasKnown,
+                highestId,
+                heldLocks,
+                queuedRequests,
+                hadLoggedOut);
     }
 
     private static void presenceChanged(Session session, ApplyContext context) {

@@ -223,6 +223,6 @@ class AdmissionTest {
         gateway.deliver(
                 1,
                 sentEffects++,
-                new Effect.Resumed("node.n", online.sessionId(), online.epoch(), true, 0, List.of(), List.of()));
+                new Effect.Resumed("node.n", online.sessionId(), online.epoch(), true, 0, List.of(), List.of(), false));
     }
 }

@@ -93,7 +93,9 @@ class PartialLoginTest {
         Effect.Loss loss = new Effect.Loss(CHANNEL, "l", TOKEN, LockEvent.Cause.OFFLINE, 2, null);
         gateway.deliver(2, nextBatch, new Effect.LockLost("node.n", alice.sessionId, loss));
         gateway.deliver(
-                2, nextBatch + 1, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of()));
+                2,
+                nextBatch + 1,
+                new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of(), false));
         gateway.deliver(2, nextBatch + 2, granted());
 
         JsonObject first = resumed.take("news of the grant", frame -> frame.containsKey("fencingToken"));

@@ -88,7 +88,7 @@ class SessionKeyEndingsTest {
     @ParameterizedTest
     @CsvSource({
         "0, 1, 1, logout", "0, 1, 2, logout", "0, , , logout", "1, 1, 2, logout", "1, , , logout",
-        "0, 1, 1, close", "0, , , close", "1, , , close", "0, 1, 1, crash", "1, 1, 2, crash"
+        "0, 1, 1, close", "0, , , close", "1, , , close", "0, 1, 1, crash", "1, 1, 2, close"
     })
     void keyOfAnEarlierRun_beginsANewSession(
             int node, @Nullable Integer firstAttempt, @Nullable Integer secondAttempt, String ending) {

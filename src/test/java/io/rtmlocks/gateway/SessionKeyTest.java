@@ -95,6 +95,17 @@ class SessionKeyTest {
         return fencingToken;
     }
 
+    /** Each connection of these tests gives its login the id 1. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void laterAttemptWithTheSameId_getsTheCachedReplies_althoughNothingIsHeld(int node) {
+        TestClient first = logIn(0, "alice", 1);
+        long fencingToken = fencingTokenOf(first);
+        first.callLock("releaseLock", "l");
+
+        assertThat(fencingTokenOf(logIn(node, "alice", 2))).isEqualTo(fencingToken);
+    }
+
     @Test
     void firstLoginArrivesLast_doesNotTakeTheSession() {
         TestClient second = logIn(1, "alice", 2);

@@ -166,7 +166,7 @@ class SessionResumeTest {
         List<LockView.HeldLock> held =
                 List.of(new LockView.HeldLock(GatewayWithFakeShards.CHANNEL, "l", 7, 0, null, 0, 0, false));
 
-        gateway.deliver(2, 0, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, held, List.of()));
+        gateway.deliver(2, 0, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, held, List.of(), false));
 
         assertThat(alice.call("ping").getInteger("errorCode")).isZero();
     }
@@ -183,7 +183,7 @@ class SessionResumeTest {
     }
 
     private static Effect.Resumed resumed(TestClient client, long epoch, List<LockView.QueuedRequest> waiting) {
-        return new Effect.Resumed("node.n", client.sessionId, epoch, true, 0, List.of(), waiting);
+        return new Effect.Resumed("node.n", client.sessionId, epoch, true, 0, List.of(), waiting, false);
     }
 
     /** Waits for the first command of this type that matches. */

@@ -72,7 +72,7 @@ class SubscriptionsTest {
 
     private void confirmAlice() {
         long epoch = nextCommand(Command.SessionOnline.class).epoch();
-        deliver(new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of()));
+        deliver(new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of(), false));
     }
 
     /** Makes the shard know Alice's session. */
@@ -234,7 +234,7 @@ class SubscriptionsTest {
         long epoch = nextCommand(Command.SessionOnline.class).epoch();
 
         answerNextRead(7);
-        deliver(new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of()));
+        deliver(new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, List.of(), List.of(), false));
         answerNextRead(8);
 
         assertSnapshot(alice, 8);

@@ -128,6 +128,7 @@ public sealed interface Effect {
      * The session is online in this epoch, with these locks and waits.
      *
      * @param highestCachedRequestId the highest request id that has a cached reply, 0 for none
+     * @param hadLoggedOut whether the session had logged out before it came online, and its cached replies have not expired since
      */
     record Resumed(
             String gateway,
@@ -136,7 +137,8 @@ public sealed interface Effect {
             boolean wasKnown,
             long highestCachedRequestId,
             List<LockView.HeldLock> heldLocks,
-            List<LockView.QueuedRequest> queuedRequests)
+            List<LockView.QueuedRequest> queuedRequests,
+            @Since(21) boolean hadLoggedOut)
             implements Effect {}
 
     /** The answer to {@link Command.FindSessions}: those of its sessions that the shard knows. */

@@ -82,6 +82,6 @@ class SessionShardsTest {
 
     private boolean confirm(int shard, List<LockView.QueuedRequest> waits) {
         shards.register(shard);
-        return shards.onResumed(shard, new Effect.Resumed("g", "s", EPOCH, true, 0, List.of(), waits), EPOCH);
+        return shards.onResumed(shard, new Effect.Resumed("g", "s", EPOCH, true, 0, List.of(), waits, false), EPOCH);
     }
 }

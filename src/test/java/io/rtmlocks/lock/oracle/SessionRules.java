@@ -63,12 +63,13 @@ final class SessionRules {
         session.online = true;
         session.epoch = command.epoch();
         session.gateway = command.gateway();
+        boolean hadLoggedOut = model.hasTimer("replies", session);
         List.of("forget", "replies").forEach(kind -> model.cancelTimer(kind, present));
         model.cachedReplies.replaceAll(
                 each -> each.session() == present ? each.repliedAt(model.moment.monotonicMillis()) : each);
         sendKeptEffects(session);
         command.verdicts().forEach(verdict -> oracle.waiting.forbid(present, verdict));
-        reportResumed(session, wasKnown);
+        reportResumed(session, wasKnown, hadLoggedOut);
         for (ModelHolder holder : model.holdersOf(session)) {
             oracle.events.warn(holder);
             if (holder.withWaiters) {
@@ -116,7 +117,7 @@ final class SessionRules {
         session.pendingEffects.clear();
     }
 
-    private void reportResumed(ModelSession session, boolean wasKnown) {
+    private void reportResumed(ModelSession session, boolean wasKnown, boolean hadLoggedOut) {
         long highestId = oracle.replyCache.cachedRepliesOf(session).stream()
                 .mapToLong(cachedReply -> cachedReply.requestId())
                 .max()
@@ -128,7 +129,8 @@ final class SessionRules {
                 wasKnown,
                 highestId,
                 oracle.views.heldLocks(session),
-                oracle.views.queuedRequests(session)));
+                oracle.views.queuedRequests(session),
+                hadLoggedOut));
     }
 
     void resumeWaits(ModelSession session) {
