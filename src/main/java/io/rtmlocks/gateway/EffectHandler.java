@@ -102,6 +102,9 @@ record EffectHandler(
             if (session.isConnected()) {
                 sessions.countLeftovers(session);
             }
+        } else if (effect instanceof Effect.LockEnding ending) {
+            subscriptions.beforeReply(session, ending.channel());
+            session.delivery().sendEnding(ending);
         } else if (effect instanceof Effect.SessionEvent event) {
             sendEvent(session, event.channel(), event);
         } else if (effect instanceof Effect.PositionReported reported) {

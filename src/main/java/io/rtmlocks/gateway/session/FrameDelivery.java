@@ -141,6 +141,15 @@ public final class FrameDelivery {
         }
     }
 
+    /** Sends {@code LOCK_ENDING} or {@code LOCK_KEPT}. A client may date it by the heartbeats that arrive before it. */
+    public void sendEnding(Effect.LockEnding ending) {
+        if (socket == null || isHeldBack) {
+            sendIfConnected(FrameWriter.event(ending));
+        } else {
+            socket.sendEndOfGrant(FrameWriter.event(ending));
+        }
+    }
+
     /**
      * Sends the reply to a read, if the session has a connection. A long reply is not held back during a logout, because queueing it would
      * need a separate copy for each request.
@@ -195,7 +204,8 @@ public final class FrameDelivery {
                 unacknowledgedLosses.removeFirst();
             }
             unacknowledgedLosses.add(new SentLoss(loss, sentHeartbeat));
-            socket.sendLoss(FrameWriter.event(loss));
+            socket.flushFirst();
+            socket.sendEndOfGrant(FrameWriter.event(loss));
         }
     }
 

@@ -309,18 +309,18 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
-    /** Sends a heartbeat, ahead of any frames that wait in the queue. */
+    /** Sends a heartbeat, which does not wait in the queue. */
     public void sendHeartbeat(String text, long number) {
         if (shouldSend(1, text.length())) {
             queue.writeHeartbeat(text, number);
         }
     }
 
-    /** Sends a {@code LOCK_LOST} at once, after the frames that wait. A heartbeat that overtook it would extend the lost grant. */
-    public void sendLoss(String text) {
-        transport.flushFirst();
-        queue.flush();
-        send(text);
+    /** Sends an event that says that a grant has ended, or when it will. No heartbeat overtakes it. */
+    public void sendEndOfGrant(String text) {
+        if (shouldSend(1, text.length())) {
+            queue.addEndOfGrant(text);
+        }
     }
 
     /** Sends texts that other sockets get as well. */
@@ -460,7 +460,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
     private void close(short code, String reason, Closure closure) {
         if (!isClosed) {
             meters.connectionClosed(code);
-            queue.flush();
+            queue.close();
             transport.close(code, reason);
             timers.after(CLOSE_TIMEOUT_MILLIS, transport::disconnect);
             onClosed(closure);
@@ -477,7 +477,7 @@ public final class ClientSocket implements FrameTransport.Receiver {
 
     private void onClosed(Closure closure) {
         isClosed = true;
-        queue.flush();
+        queue.close();
         heartbeatTimer.cancel();
         idleTimeout.cancel();
         runOrClose(() -> listener.onClosed(closure));

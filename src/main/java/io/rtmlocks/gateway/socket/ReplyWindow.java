@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * the oldest unanswered heartbeat          | the window applies for
  * -----------------------------------------+-----------------------
  * is the first of the connection           | 1 s
- * has little data ahead of it              | 2 s
+ * has little data ahead of it              | 1.5 s
  * has much data ahead of it                | 10 s
  * follows a late answer to one with little | no time
  * </pre>
@@ -25,7 +25,10 @@ import java.util.function.LongSupplier;
 final class ReplyWindow {
 
     private static final int FIRST_ANSWER_MILLIS_MAX = 1_000;
-    private static final int ANSWER_MILLIS_MAX = 2_000;
+
+    /** Ends before the {@link SendQueue} would refuse the replies of an owner. */
+    private static final int ANSWER_MILLIS_MAX = 1_500;
+
     private static final int ANSWER_BEHIND_DATA_MILLIS_MAX = 10_000;
     private static final int LITTLE_BYTES = 32 * 1024;
 
@@ -133,15 +136,19 @@ final class ReplyWindow {
         }
     }
 
-    /** Whether a long reply may be written, however far it goes beyond the window. */
+    /** Whether a long reply may be written, however far it goes beyond the window. It never waits for a heartbeat that was not sent. */
     boolean hasRoom() {
-        return unreadBytes() <= windowBytes() || !awaitsAnswer();
+        return marks.isEmpty() || !isFull();
     }
 
-    private boolean awaitsAnswer() {
+    boolean isFull() {
+        return unreadBytes() > windowBytes() && applies();
+    }
+
+    private boolean applies() {
         Mark oldest = marks.peek();
         if (oldest == null || answersLate) {
-            return false;
+            return !answersLate;
         }
         long waitedMillis = clockMillis.getAsLong() - Math.max(oldest.sentMillis, lastAnswerMillis);
         if (!hasAnswered) {
@@ -158,7 +165,7 @@ final class ReplyWindow {
     /** Whether to send a heartbeat after a reply, so that its answer makes room for further replies. */
     boolean needsHeartbeatAfter() {
         long gapBytes = Math.max(SAMPLE_BYTES_MIN, windowBytes() / SAMPLES_PER_WINDOW);
-        return sampleBytes >= gapBytes && (marks.isEmpty() || awaitsAnswer());
+        return sampleBytes >= gapBytes && (marks.isEmpty() || applies());
     }
 
     /** Whether to send another heartbeat while a reply waits for room. */

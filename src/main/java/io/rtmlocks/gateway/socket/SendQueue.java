@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Later frames wait behind a long reply, except heartbeats, whose answers make room for it. That delay must not cost a client a lock or
  * hold up its grant. So once the long replies to an owner or a waiter have waited for {@value #OWNER_WAIT_MILLIS_MAX} ms, they are replaced
- * by short refusals if they are in the way of another frame. Confined to the gateway's context.
+ * by short refusals if they are in the way of another frame.
+ *
+ * <p>No heartbeat may overtake an event about the end of a grant, because the client would then trust that grant for too long. While such
+ * an event waits, the next heartbeat therefore empties the queue first. Confined to the gateway's context.
  */
 final class SendQueue {
 
@@ -60,6 +63,10 @@ final class SendQueue {
     private final Queue<Entry> entries = new ArrayDeque<>(1);
     private Timer recountTimer = Timer.NONE;
     private boolean awaitsTurn;
+
+    /** How many entries have to be sent before the next heartbeat. */
+    private int entriesBeforeHeartbeat;
+
     private boolean isHeartbeatScheduled;
     private long transportBytes;
     private long weight;
@@ -91,7 +98,15 @@ final class SendQueue {
         }
     }
 
+    void addEndOfGrant(String text) {
+        add(text);
+        entriesBeforeHeartbeat = entries.size();
+    }
+
     void writeHeartbeat(String text, long number) {
+        if (entriesBeforeHeartbeat > 0) {
+            flush(() -> !socket.isSlowConsumer() && !replyWindow.isFull());
+        }
         eventWindow.onHeartbeatSent(number);
         replyWindow.onHeartbeatSent(number);
         transport.write(text);
@@ -177,7 +192,7 @@ final class SendQueue {
         }
     }
 
-    /** Writes the first reply, and the frames up to the next one. A heartbeat can close the connection, which empties the queue. */
+    /** Writes the first reply, and the frames up to the next one. A heartbeat may have emptied the queue. */
     private void onTurn() {
         SharedReply reply = entries.isEmpty() ? null : entries.element().reply;
         if (reply != null && replyWindow.needsHeartbeatBefore(reply.length())) {
@@ -195,9 +210,9 @@ final class SendQueue {
         proceed();
     }
 
-    /** Empties the queue at once. Replies that would have to wait are refused. */
-    void flush() {
-        flush(() -> !socket.isSlowConsumer() && replyWindow.hasRoom());
+    /** The connection is closing. Replies that would have to wait are refused. */
+    void close() {
+        flush(this::keepsUp);
     }
 
     private void flush(BooleanSupplier hasRoom) {
@@ -215,6 +230,7 @@ final class SendQueue {
     private void sendNext(boolean withReply) {
         Entry next = entries.remove();
         weight -= next.weight();
+        entriesBeforeHeartbeat = Math.max(0, entriesBeforeHeartbeat - 1);
         if (entries.isEmpty()) {
             recountTimer.cancel();
         }

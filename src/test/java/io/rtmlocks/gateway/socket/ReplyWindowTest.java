@@ -88,7 +88,7 @@ class ReplyWindowTest {
         send(0);
         send(300);
 
-        assertWaitsFor(2_000);
+        assertWaitsFor(1_500);
     }
 
     @Test

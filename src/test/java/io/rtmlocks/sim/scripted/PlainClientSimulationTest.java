@@ -13,8 +13,11 @@ import io.rtmlocks.sim.runtime.SimulatedConnection;
 import io.rtmlocks.sim.runtime.SimulatedLink;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A {@link PlainScript} gets no lock that another user owns, and gets all its replies not much later than its line allows. */
 @Tag(Tags.SLOW)
@@ -71,6 +74,25 @@ class PlainClientSimulationTest {
                     .as("%s", script)
                     .allMatch(run -> run.listsMillis() <= millisMax, "within " + millisMax + " ms");
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"removeLock", "logout"})
+    void distantOwnerWhoseGrantEndsWhileItsListsWait_getsThemAll(String op) {
+        SimulatedCluster cluster = SimulatedCluster.of(1);
+        TestClient clerk = cluster.login(0, "clerk");
+        IntStream.range(0, 400).forEach(i -> clerk.callLock("setLock", i + "x".repeat(230)));
+        TestClient owner = new SimulatedStage(cluster, 0).connect(200);
+        owner.login("owner");
+        owner.callLock("acquireLock", "l", "create", true);
+
+        List<Long> ids = IntStream.range(0, 6)
+                .mapToObj(i -> owner.send("getLock", "channel", "c"))
+                .toList();
+        cluster.runFor(50);
+        owner.sendLock(op, "l");
+
+        assertThat(ids).map(id -> owner.reply(id).getInteger("errorCode")).containsOnly(0);
     }
 
     @Test

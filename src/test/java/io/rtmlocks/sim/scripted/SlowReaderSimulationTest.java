@@ -163,9 +163,10 @@ class SlowReaderSimulationTest {
         assertThat(owner.heartbeatGapMillisMax).isLessThan(3_000);
     }
 
-    /** A heartbeat that arrived first would make the owner trust its grant for another ttl. */
-    @Test
-    void lockLostBehindLongReplies_precedesEveryLaterHeartbeat() {
+    /** A heartbeat that arrived first would make the owner trust its grant for too long. */
+    @ParameterizedTest
+    @ValueSource(strings = {"LOCK_LOST", "LOCK_KEPT"})
+    void endOfAGrantBehindLongReplies_precedesEveryLaterHeartbeat(String type) {
         cluster = SimulatedCluster.of(3);
         TestClient clerk = cluster.login(0, "clerk");
         Reader owner = ownerBehindItsLists(clerk);
@@ -173,12 +174,16 @@ class SlowReaderSimulationTest {
         List<JsonObject> frames = new ArrayList<>();
         owner.client.forwardFrames(frames::add);
 
-        clerk.callLock("revokeLock", "pen", "owner", "owner");
+        if (type.equals("LOCK_LOST")) {
+            clerk.callLock("revokeLock", "pen", "owner", "owner");
+        } else {
+            clerk.callLock("setLock", "pen", "ifExists", "update", "maxHoldSeconds", 600);
+        }
         cluster.runFor(BUSY_MILLIS);
 
-        assertThat(frames).anyMatch(frame -> "LOCK_LOST".equals(frame.getString("type")));
-        assertThat(frames.stream().takeWhile(frame -> !"LOCK_LOST".equals(frame.getString("type"))))
-                .as("no heartbeat before the loss confirms an answer that was sent after it")
+        assertThat(frames).anyMatch(frame -> type.equals(frame.getString("type")));
+        assertThat(frames.stream().takeWhile(frame -> !type.equals(frame.getString("type"))))
+                .as("no heartbeat before the event confirms an answer that was sent after it")
                 .noneMatch(frame -> frame.getInteger("acked", 0) > 1);
         assertThat(frames).filteredOn(frame -> frame.containsKey("id")).hasSize(10);
     }
