@@ -967,8 +967,11 @@ export class LockLostError extends RtmError {
  * The methods for working with locks. If a call is rate limited (-10021), the client retries it until the call times out.
  *
  * Calls that change the same lock take effect in the order in which you make them, even if you do not await them. While a call is being
- * retried, later ones wait for it. A call that was already on its way is repeated afterwards, except a `revokeLock` or `commitLock` that
- * has succeeded. A release is sent at once, and is repeated if an earlier acquire is retried.
+ * retried, later ones wait for it. A call that was already on its way is repeated afterwards. A release is sent at once, and is repeated
+ * if an earlier acquire is retried.
+ *
+ * A `removeLock`, `revokeLock` or `commitLock` that has succeeded is never repeated, because somebody else may have the lock by then. An
+ * earlier call that is retried can therefore take effect after it, and create the lock again. To rule that out, await the earlier call.
  *
  * Most methods have two forms. Called with an object, they resolve to the reply as the wire protocol defines it. Called with positional
  * arguments, they resolve to the same reply with that form's field names, such as `channelName`.

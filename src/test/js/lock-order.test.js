@@ -118,6 +118,33 @@ for (const code of [RATE_LIMITED, OUTCOME_UNKNOWN]) {
   }
 }
 
+for (const create of [false, true])
+  test(
+    `removal_thatOvertookAnAcquireWithCreate${create}_leavesTheNextOwnerAlone`,
+    inMemory(async ({ service, advance, alice, bob, ownerNow }) => {
+      await alice.lock.setLock(DOC);
+      service.refuseNext("acquireLock", RATE_LIMITED);
+      const acquired = outcomeOf(alice.lock.acquireLock({ ...DOC, create }));
+      await alice.lock.removeLock(DOC);
+      const grant = await bob.lock.acquireLock({ ...DOC, create: true });
+      await advance(5000);
+      assert.deepEqual([await acquired, grant.signal.aborted, await ownerNow()], [-14007, false, "bob"]);
+    }),
+  );
+
+test(
+  "update_thatOvertookACallWithoutEffect_isNotRepeated",
+  inMemory(async ({ service, advance, alice, bob, look }) => {
+    await bob.lock.acquireLock({ ...DOC, create: true });
+    service.refuseNext("removeLock", RATE_LIMITED);
+    const removed = outcomeOf(alice.lock.removeLock({ ...DOC, onlyIfFree: true }));
+    await alice.lock.setLock({ ...DOC, ttl: 20, ifExists: "update" });
+    await bob.lock.setLock({ ...DOC, ttl: 30, ifExists: "update" });
+    await advance(5000);
+    assert.deepEqual([await removed, (await look()).ttl], [-14007, 30]);
+  }),
+);
+
 test(
   "release_ofAnOwnedLock_doesNotWaitForAThrottledCall",
   inMemory(async ({ service, advance, alice, ownerNow }) => {

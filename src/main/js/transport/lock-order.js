@@ -12,6 +12,7 @@
  * | frees the lock or ends a wait | It is sent at once, and so overtakes the postponed request. |
  * | has overtaken, and had no effect | It is repeated in its turn, and its caller gets the second reply. |
  * | has overtaken, and succeeded | It is repeated in its turn if the postponed request may undo it (`UNDONE_BY`). |
+ * | is a `setLock` that waits for that repeat | It is dropped if the postponed request ends without effect. |
  *
  * The Java client has the same rules in `LockOrder`.
  * @format
@@ -22,13 +23,14 @@ import { keysOf } from "../base/lock-ref.js";
 /** @import { Request } from "./requests.js" */
 
 /**
- * The operations that change a lock, each with those that undo its success if they take effect afterwards. A revocation or a commit must
- * not happen twice. If an acquire undoes a commit, releases.js releases its grant.
+ * The operations that change a lock, each with those that undo its success if they take effect afterwards. A removal, a revocation or a
+ * commit must not happen twice, because somebody else may have the lock by then. If an acquire undoes a commit, releases.js releases its
+ * grant.
  * @type {Record<string, string[]>}
  */
 const UNDONE_BY = {
   setLock: ["setLock", "removeLock"],
-  removeLock: ["setLock", "acquireLock"],
+  removeLock: [],
   acquireLock: ["releaseLock", "commitLock", "removeLock", "revokeLock"],
   releaseLock: ["acquireLock"],
   cancelAcquire: ["acquireLock"],
@@ -47,6 +49,7 @@ const OWNS_OTHERWISE = ["PARTLY_OWNED", "OTHER_MODE"];
  * @property {boolean} isPostponed
  * @property {boolean} isHeldBack it is sent as soon as no earlier request is postponed
  * @property {Set<Request>} overtaken the earlier requests that may take effect after the attempts under its current id
+ * @property {Request[]} [undoers] for a `setLock` that has succeeded: the earlier requests because of which it is repeated
  */
 
 const freesLock = (/** @type {Request} */ { op }) => op === "releaseLock" || op === "commitLock";
@@ -152,7 +155,13 @@ export function createLockOrder(transmit) {
       const isEndOfWait =
         mayBeQueued(request) && (reply.waitedMs > 0 || (reply.errorCode === BUSY && !OWNS_OTHERWISE.includes(causeOf(reply))));
       if (hadNoEffect(reply)) return overtaken.length > 0 && !isEndOfWait;
-      return overtaken.some((earlier) => UNDONE_BY[request.op].includes(earlier.op) && (!isEndOfWait || isPostponed(earlier)));
+      const undoers = overtaken.filter((earlier) => UNDONE_BY[request.op].includes(earlier.op) && (!isEndOfWait || isPostponed(earlier)));
+      const place = places.get(request);
+      if (place && request.op === "setLock") place.undoers = undoers;
+      return undoers.length > 0;
     },
+
+    /** Whether nothing has undone a request, so that its repeat could only undo the changes of others. @param {Request} request */
+    isNeedless: (request) => !request.sends && !!places.get(request)?.undoers?.every((earlier) => earlier.endedWithoutEffect),
   };
 }

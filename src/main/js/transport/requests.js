@@ -64,6 +64,7 @@ export const backoffMs = () => 500 + 1000 * Math.random();
  * @property {number} postponements how often it was answered and then had to be sent again
  * @property {boolean} [mayBeOvertaken] its caller orders it among the other requests for its lock, instead of lock-order.js
  * @property {boolean} [wasForbidden]
+ * @property {boolean} [endedWithoutEffect]
  * @property {{ key: string, token: number, isGuarded: boolean }[]} [crossed] for an acquire: the releases that may have ended its grant,
  *   each with the lock and the highest fencing token that it affects, and whether its `acquireId` guards this acquire
  * @property {Map<string, number>} [releasedAfter] for an acquire, by lock: how many `postponements` it had when a later release ended,
@@ -148,6 +149,11 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     const { sentAt, sends } = request;
     request.backoff = undefined;
     if (!pending.has(request) || order.holdsBack(request)) return false;
+    if (order.isNeedless(request)) {
+      request.endedWithoutEffect = true;
+      forget(request);
+      return false;
+    }
     // Count the attempt before sending, because the app may abandon the request in `onFrame`.
     Object.assign(request, { sentAt: sentAt ?? now(), sends: sends + 1 });
     const isSent = sendText(request.text);
@@ -233,6 +239,7 @@ export function createRequests({ timeoutMs, nextId, send, onForbidden }) {
     if (repeats(request, reply.errorCode))
       return backOff(request, reply.errorCode, Math.max(request.sends * backoffMs(), reply.retryAfterMs ?? 0));
     if (awaitsNewToken(request, reply.errorCode) || repeatsInTurn(request, reply)) return;
+    request.endedWithoutEffect = hadNoEffect(reply);
     forget(request);
     // Warn in the console, because the requests of handles and watchers have no caller that would see the error.
     if (LACKS_RIGHT.includes(reply.errorCode))

@@ -27,18 +27,19 @@ import java.util.stream.Stream;
  * frees the lock or ends a wait     | it is sent at once; AcquireCall and Renewal undo an acquire that follows
  * has overtaken, and failed         | it is repeated in its turn, and its caller gets the second reply
  * has overtaken, and succeeded      | it is repeated in its turn if the postponed request may undo it
+ * is a setLock that waits for that  | it is dropped if the postponed request ends without effect
  * </pre>
  *
  * The SDK has the same rules in {@code lock-order.js}. Confined to the event loop.
  */
 final class LockOrder {
     /**
-     * The operations that change a lock, each with those that undo its success if they take effect afterwards. A revocation or a commit
-     * must not happen twice.
+     * The operations that change a lock, each with those that undo its success if they take effect afterwards. A removal, a revocation
+     * or a commit must not happen twice, because somebody else may have the lock by then.
      */
     private static final Map<String, Set<String>> UNDONE_BY = Map.of(
             "setLock", Set.of("setLock", "removeLock"),
-            "removeLock", Set.of("setLock", "acquireLock"),
+            "removeLock", Set.of(),
             "acquireLock", Set.of("removeLock", "revokeLock"),
             "askForLock", Set.of("askForLock"),
             "changeWait", Set.of(),
@@ -54,6 +55,10 @@ final class LockOrder {
         /** The earlier requests that may take effect after the attempts under the request's current id. */
         private final Set<Place> overtaken = new HashSet<>();
 
+        /** For a {@code setLock} that has succeeded: the earlier requests because of which it is repeated. */
+        private List<Place> undoers = List.of();
+
+        private boolean endedWithoutEffect;
         private boolean isPostponed;
         private boolean isHeldBack;
 
@@ -160,14 +165,32 @@ final class LockOrder {
         boolean isEndOfWait =
                 request.mayBeQueued() && (reply.number("waitedMs") > 0 || code == LocksException.NOT_ACQUIRED);
         Set<String> undoing = UNDONE_BY.getOrDefault(request.operation(), Set.of());
+        List<Place> undoers = place.overtaken.stream()
+                .filter(earlier -> !isEndOfWait || earlier.isPostponed)
+                .filter(earlier -> undoing.contains(earlier.request.operation()))
+                .toList();
         // If one lock of a list were removed, the service would refuse to grant the list again.
-        boolean isUndone = place.locks.size() == 1
-                && place.overtaken.stream()
-                        .filter(earlier -> !isEndOfWait || earlier.isPostponed)
-                        .anyMatch(earlier -> undoing.contains(earlier.request.operation()));
+        boolean isUndone = place.locks.size() == 1 && !undoers.isEmpty();
         boolean needsRepeat = code == 0 ? isUndone : !place.overtaken.isEmpty() && !isEndOfWait;
+        if (code == 0 && request.operation().equals("setLock")) {
+            place.undoers = undoers;
+        }
+        place.endedWithoutEffect = code != 0 && !needsRepeat;
         place.overtaken.clear();
         return needsRepeat;
+    }
+
+    /**
+     * Decides whether to drop a repeat that is due. If nothing has undone the request after all, its repeat could only undo the changes of
+     * others.
+     */
+    boolean dropsRepeat(Request request) {
+        Place place = places.get(request);
+        if (place == null || place.undoers.isEmpty() || request.wasSent()) {
+            return false;
+        }
+        place.endedWithoutEffect = place.undoers.stream().allMatch(earlier -> earlier.endedWithoutEffect);
+        return place.endedWithoutEffect;
     }
 
     /** Lets the later requests that were held back try again, once the reply at hand has been handled. */

@@ -256,6 +256,10 @@ final class Requests {
 
     private boolean send(Request request) {
         boolean isDue = pending.contains(request) && !request.isInFlight && !order.holdsBack(request);
+        if (isDue && order.dropsRepeat(request)) {
+            forget(request);
+            return false;
+        }
         if (!isDue || !connection.send(request.text)) {
             return false;
         }

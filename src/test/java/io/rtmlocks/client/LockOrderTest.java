@@ -77,6 +77,32 @@ class LockOrderTest {
         node.expect("releaseLock");
     }
 
+    @Test
+    void removal_thatOvertookAnAcquire_andSucceeded_isNotRepeated() {
+        client.tryAcquireAsync("c", "l", AcquireOptions.EXISTING);
+        client.request("removeLock", LOCK);
+        node.refuse(node.expect("acquireLock"), -10021);
+        node.reply(node.expect("removeLock"), Map.of());
+        node.loop.advance(1_000);
+        node.refuse(node.expect("acquireLock"), -14007);
+        node.loop.advance(1_000);
+
+        node.expectNothing();
+    }
+
+    @Test
+    void setLock_thatOvertookARequestWithoutEffect_isNotRepeated() {
+        client.request("removeLock", LOCK);
+        client.request("setLock", LOCK);
+        node.refuse(node.expect("removeLock"), -14009);
+        node.reply(node.expect("setLock"), Map.of());
+        node.loop.advance(1_000);
+        node.refuse(node.expect("removeLock"), -14007);
+        node.loop.advance(1_000);
+
+        node.expectNothing();
+    }
+
     /** One lock at a service that has no other client. */
     private static final class Model {
         private int ttl;
@@ -125,10 +151,15 @@ class LockOrderTest {
 
         void check() {
             Model expected = new Model();
+            List<CompletableFuture<?>> calls = new ArrayList<>();
             int acquireAt = random.nextInt(6);
             for (int i = 0; i < 5; i++) {
                 String operation = i == acquireAt ? "acquireLock" : random.nextBoolean() ? "setLock" : "removeLock";
-                call(operation, 20 + i);
+                // A removal that has succeeded is never repeated, so the manual tells the app to wait for earlier calls.
+                while (operation.equals("removeLock") && !calls.stream().allMatch(CompletableFuture::isDone)) {
+                    serveFor(50);
+                }
+                calls.add(call(operation, 20 + i));
                 expected.apply(operation, 20 + i);
                 serveFor(random.nextBoolean() ? 0 : random.nextInt(500));
             }
@@ -136,15 +167,15 @@ class LockOrderTest {
             assertThat(service).as("%s", trace).usingRecursiveComparison().isEqualTo(expected);
         }
 
-        private void call(String operation, int ttl) {
+        private CompletableFuture<?> call(String operation, int ttl) {
             trace.add("call " + operation);
-            switch (operation) {
+            return switch (operation) {
                 case "acquireLock" -> client.acquireAsync("c", "l", AcquireOptions.CREATE);
                 case "setLock" ->
                     client.request(
                             operation, Map.of("channel", "c", "lockName", "l", "ifExists", "update", "ttl", ttl));
                 default -> client.request(operation, LOCK);
-            }
+            };
         }
 
         private void serveFor(int millis) {
