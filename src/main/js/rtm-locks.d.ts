@@ -853,7 +853,7 @@ export interface RTMOptions {
    * is also called when a request is refused for a missing right. That request is then tried once more with the new token.
    *
    * The client cannot log in until this function returns, so give its `fetch` a timeout. A client does not call it again while a call is
-   * running, unless that call outlasts an attempt to log in (see `connectTimeoutMs`).
+   * running, unless that call outlasts an attempt to log in, or delays a later attempt or a renewal by half of `connectTimeoutMs`.
    *
    * If it throws, the client calls it again after a pause, and reports the error as the `reason` of a `linkState` event. Display that
    * reason if the user may have to sign in again. If two new tokens in a row are refused, a handle also reports the refusal in its `error`,

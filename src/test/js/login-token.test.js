@@ -75,3 +75,38 @@ test("rightIsMissing_whileATokenIsBeingFetched_theNextCallFollowsThatOne", inWor
   await world.time.advance(2000);
   assert.deepEqual(calls, [0, 0]);
 }));
+
+/** Starts a login whose first call of `getToken` hangs, and whose first socket fails. The second socket is open. */
+async function afterAnOutage(world) {
+  const answers = [new Promise(() => {}), "second"];
+  const rtm = (await world.page()).client({ getToken: () => answers.shift() });
+  rtm.login().catch(() => {});
+  await world.last.hangUp(1006);
+  await world.time.advance(1000);
+  await world.last.accept();
+  return { rtm, answers };
+}
+
+test("getTokenThatHangsSinceAnOutage_isCalledAgain_inTimeForTheLogin", inWorld(async (world) => {
+  await afterAnOutage(world);
+  await world.time.advance(5000);
+  world.last.expect("login", { token: "second" });
+}));
+
+test("getTokenThatHangsSinceAnOutage_isNotCalledAgain_afterALogout", inWorld(async (world) => {
+  const { rtm, answers } = await afterAnOutage(world);
+  await rtm.logout();
+  await world.time.advance(10_000);
+  assert.deepEqual(answers, ["second"]);
+}));
+
+test("rightIsMissing_whileGetTokenHangs_itIsCalledAgain", inWorld(async (world) => {
+  const answers = [new Promise(() => {}), "second"];
+  const rtm = await (await world.page()).loggedIn({ token: "old", getToken: () => answers.shift() });
+  await world.last.say({ event: "session", type: "TOKEN_WILL_EXPIRE" });
+  rtm.lock.setLock(LOCK).catch(() => {});
+  await turn();
+  await world.last.refuse(world.last.expect("setLock"), -14010);
+  await world.time.advance(5000);
+  world.last.expect("renewToken", { token: "second" });
+}));

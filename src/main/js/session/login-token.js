@@ -3,21 +3,32 @@
  * The login token of a client. With `getToken`, it is replaced when it is refused, when it expires, and when it lacks a right.
  *
  * Whoever needs a token while `getToken` is running shares that call, because a provider that rotates refresh tokens may sign the user
- * out if it gets two at once. A call that seems to hang is not shared.
+ * out if it gets two at once. That call may hang, for example since an outage, so the others wait for it only for half of
+ * `connectTimeoutMs`. That leaves a login the other half.
  */
-import { now, since } from "../base/clock.js";
+import { now, since, startTimer } from "../base/clock.js";
 import { NOT_LOGGED_IN, UNDECIDED, codeOf } from "../base/errors.js";
 import { ignore } from "../base/promises.js";
 /** @import { Settings } from "../base/internal.js" */
 /** @import { Reply } from "../rtm-locks.js" */
 
 /**
+ * A call of `getToken`.
+ * @typedef {object} Call
+ * @property {number} startedAt
+ * @property {Promise<string>} result
+ * @property {boolean} isReplacement it has taken the place of a call that seems to hang
+ * @property {Promise<unknown>} [waited] resolves when the call has ended, or others have waited long enough for it
+ */
+
+/**
  * @param {Pick<Settings, "token" | "getToken" | "connectTimeoutMs">} options
  * @param {(token: string) => Promise<Reply>} send renews the token of the connection
  * @param {() => void} onRenewed called after a renewal, unless a missing right caused it: the listeners would then repeat the refused
  *   request, and trigger renewals in an endless loop
+ * @param {() => boolean} isOff whether the client has stopped connecting
  */
-export function createLoginToken({ token, getToken, connectTimeoutMs }, send, onRenewed) {
+export function createLoginToken({ token, getToken, connectTimeoutMs }, send, onRenewed, isOff) {
   let needsToken = !token;
   /** A new token that the service has not yet accepted or refused. Logins try it first. @type {string | undefined} */
   let offered;
@@ -31,20 +42,33 @@ export function createLoginToken({ token, getToken, connectTimeoutMs }, send, on
    */
   let renewal;
 
-  /** The latest call of `getToken`, until it ends. @type {{ startedAt: number, result: Promise<string> } | undefined} */
+  /** The latest call of `getToken`, until it ends. @type {Call | undefined} */
   let call;
 
-  const runningCall = () => (call && since(call.startedAt) < connectTimeoutMs ? call.result : undefined);
+  const runningCall = () => (call && since(call.startedAt) < connectTimeoutMs ? call : undefined);
+
+  const waitFor = (/** @type {Call} */ running) =>
+    (running.waited ??= new Promise((resolve) => {
+      const timer = startTimer(resolve, connectTimeoutMs / 2, undefined);
+      const onEnd = () => resolve(clearTimeout(timer));
+      running.result.then(onEnd, onEnd);
+    }));
 
   /** @param {() => string | Promise<string>} source `getToken` */
-  const fetchFrom = (source) => {
-    const running = runningCall();
-    if (running) return running;
-    const started = { startedAt: now(), result: (async () => source())() };
+  const startCall = (source, isReplacement = false) => {
+    const started = { startedAt: now(), result: (async () => source())(), isReplacement };
     const onEnd = () => call === started && (call = undefined);
     call = started;
     started.result.then(onEnd, onEnd);
     return started.result;
+  };
+
+  /** @param {() => string | Promise<string>} source `getToken` */
+  const fetchFrom = (source) => {
+    const running = runningCall();
+    if (!running) return startCall(source);
+    const afterWait = () => (call === running && !isOff() ? startCall(source, true) : (call ?? running).result);
+    return Promise.race([running.result, waitFor(running).then(afterWait)]);
   };
 
   const current = () => offered ?? token;
@@ -96,8 +120,10 @@ export function createLoginToken({ token, getToken, connectTimeoutMs }, send, on
       needsToken = false;
     },
 
-    /** An open socket has waited for `getToken` until its attempt timed out, so the next attempt calls it again. */
-    onTimeout: () => void (call = undefined),
+    /** An open socket has waited for `getToken` until its attempt timed out, so the next attempt calls it again, unless that is done. */
+    onTimeout() {
+      if (!call?.isReplacement) call = undefined;
+    },
 
     /** Discards a token that the service has refused. @returns whether the next login has another one */
     discard() {
@@ -117,8 +143,8 @@ export function createLoginToken({ token, getToken, connectTimeoutMs }, send, on
       const isRecent = renewal && renewal.startedAt > madeAt;
       if (!getToken || isRecent) return renewal?.done;
       // A call that is already running may have asked before the user gained the right.
-      const fetchAnew = () => fetchFrom(getToken);
-      const renewed = Promise.resolve(runningCall()).then(fetchAnew, fetchAnew);
+      const running = runningCall();
+      const renewed = Promise.resolve(running && waitFor(running)).then(() => fetchFrom(getToken));
       renewal = { startedAt: now(), done: replace(renewed).catch(ignore) };
       return renewal.done;
     },

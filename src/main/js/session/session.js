@@ -85,10 +85,13 @@ export function createSession(options, emit) {
 
   // Parts
 
-  const token = createLoginToken(options, (next) => start("renewToken", { token: next }).promise, () => {
+  const onRenewed = () => {
     subscriptions.onNewToken();
     tellAll(listeners.authorized);
-  });
+  };
+  /** @type {() => boolean} */
+  const isOff = () => connection.isOff();
+  const token = createLoginToken(options, (next) => start("renewToken", { token: next }).promise, onRenewed, isOff);
   const isLoginPartial = () => !!loginReply?.partial;
   const prepareLogin = async () => void (await adopting, await token.prepare());
   /** @type {import("../transport/failover.js").Stakes} */
