@@ -257,5 +257,6 @@ test("logoutOnASilentNetwork_overHttp_leavesNoRequestOpen", inWorld(async (world
   const out = rtm.logout();
   await world.time.advance(5000);
   await out;
-  assert.deepEqual([signals.length > 2, signals.every((signal) => signal?.aborted)], [true, true]);
+  assert.deepEqual([signals.length > 2, signals.slice(1).every((signal) => signal?.aborted)], [true, true]);
+  assert.equal(new Set(signals).size, signals.length, "a shared signal would collect a listener for each request");
 }));

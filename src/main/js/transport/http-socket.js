@@ -120,7 +120,14 @@ export const createHttpSocket = (url) => {
   /** Aborts the wait for frames, or the pause after it. */
   let receiving = new AbortController();
   const isInNode = !!(/** @type {Runtime} */ (globalThis).process) && !globalThis.document;
-  const termination = isInNode ? new AbortController() : undefined;
+  /**
+   * The requests that `terminate` aborts. Each has its own controller, because `fetch` leaves its listener on a signal.
+   * @type {Set<AbortController>}
+   */
+  const unfinished = new Set();
+  /** @type {WeakMap<Response, AbortController>} */
+  const controllers = new WeakMap();
+  let isTerminated = false;
   let isPausing = false;
   let sendsForms = true;
   let lateMs = BEGINS_WITHIN_MS;
@@ -135,10 +142,28 @@ export const createHttpSocket = (url) => {
 
   const encode = (/** @type {string} */ lines) => (sendsForms ? toForm(lines) : lines);
 
+  /**
+   * Lets `terminate` abort a request during this step.
+   * @template T @param {AbortController | undefined} controller @param {Promise<T>} step
+   */
+  const abortable = async (controller, step) => {
+    if (controller) unfinished.add(controller);
+    try {
+      return await step;
+    } finally {
+      if (controller) unfinished.delete(controller);
+    }
+  };
+
+  const readFrames = (/** @type {Response} */ response) => abortable(controllers.get(response), readLines(response, onLine));
+
   /** @returns {Promise<Response>} */
   const post = async (/** @type {string} */ lines, options = {}) => {
     const body = encode(lines);
-    const response = await fetch(toHttp(url), { ...postOptions(withCookies), body, signal: termination?.signal, ...options });
+    const controller = new AbortController();
+    const signal = isInNode ? controller.signal : undefined;
+    const response = await abortable(controller, fetch(toHttp(url), { ...postOptions(withCookies), body, signal, ...options }));
+    controllers.set(response, controller);
     if (response.status === BAD_REQUEST && body !== lines) {
       sendsForms = false;
       return post(lines, options);
@@ -204,7 +229,7 @@ export const createHttpSocket = (url) => {
       outgoing.splice(0, count);
       sent = count;
       lateMs += Math.min(BEGINS_WITHIN_MS, since(sentAt));
-      await readLines(response, onLine);
+      await readFrames(response);
     } catch (error) {
       end(BROKEN, `${error}`);
     }
@@ -274,7 +299,7 @@ export const createHttpSocket = (url) => {
         receiving.abort();
         repeat();
       }, lateMs);
-      post(body).then(resolve, repeat);
+      post(body).then(resolve, (error) => (isTerminated ? reject(error) : repeat()));
     }).finally(() => clearTimeout(lateTimer));
 
   const sendAll = async () => {
@@ -284,7 +309,7 @@ export const createHttpSocket = (url) => {
       const count = countOfNext(outgoing);
       try {
         const response = await postFrames(bodyOf({ sent }, outgoing.slice(0, count)));
-        await readLines(response, onLine);
+        await readFrames(response);
         outgoing.splice(0, count);
         sent += count;
         if (isPausing) receiving.abort();
@@ -295,6 +320,11 @@ export const createHttpSocket = (url) => {
     isSending = false;
   };
 
+  const terminate = () => {
+    isTerminated = true;
+    for (const controller of unfinished) controller.abort();
+  };
+
   /** @type {Socket} */
   const socket = {
     readyState: 0,
@@ -302,7 +332,7 @@ export const createHttpSocket = (url) => {
     onmessage: null,
     onclose: null,
     onerror: null,
-    terminate: termination && (() => termination.abort()),
+    terminate: isInNode ? terminate : undefined,
 
     send(text) {
       if (socket.readyState === CLOSED) return;
