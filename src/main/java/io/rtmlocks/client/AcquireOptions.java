@@ -37,9 +37,9 @@ public final class AcquireOptions {
     private final Listeners listeners;
     private final Work work;
 
-    /** The work under a lock, which a closing client waits for: a thread, a future, both or neither. */
-    record Work(@Nullable Thread thread, CompletableFuture<Void> end) {
-        private static final Work NONE = new Work(null, CompletableFuture.completedFuture(null));
+    /** The work under a lock, which delays the logout of a closing client: a thread, a future, both or neither. */
+    record Work(@Nullable Thread thread, @Nullable CompletableFuture<Void> end) {
+        private static final Work NONE = new Work(null, null);
     }
 
     /** The listeners of one call. */
@@ -91,15 +91,15 @@ public final class AcquireOptions {
 
     /**
      * Like {@link #usedBy}, for work that is not bound to one thread. If any thread closes the client, nobody else gets the lock until the
-     * grant is closed or this stage has completed.
+     * grant is closed or this stage has completed. The stage takes the place of the end of a thread. {@link LocksClient#close} does not
+     * block for it, unless {@code usedBy} names another thread that is still running.
      */
     public AcquireOptions usedUntil(@Nullable CompletionStage<?> endOfWork) {
-        CompletableFuture<Void> end = new CompletableFuture<>();
         if (endOfWork == null) {
-            end.complete(null);
-        } else {
-            var unused = endOfWork.whenComplete((value, failure) -> end.complete(null));
+            return new AcquireOptions(fields, timeout, listeners, new Work(work.thread(), null));
         }
+        CompletableFuture<Void> end = new CompletableFuture<>();
+        var unused = endOfWork.whenComplete((value, failure) -> end.complete(null));
         return new AcquireOptions(fields, timeout, listeners, new Work(work.thread(), end));
     }
 

@@ -147,9 +147,14 @@ final class LockTurns {
         if (state != State.HELD || grant == null) {
             return false;
         }
-        AcquireOptions.Work work = grant.options().work();
-        Thread worker = work.thread();
-        return !work.end().isDone() || (worker != null && worker.isAlive() && !locks.isClosedBy(worker));
+        CompletableFuture<Void> end = grant.options().work().end();
+        return end == null ? hasRunningWorker() : !end.isDone();
+    }
+
+    /** Whether the grant names a thread that is alive, and is not the one that closes the client. */
+    boolean hasRunningWorker() {
+        Thread worker = grant == null ? null : grant.options().work().thread();
+        return worker != null && worker.isAlive() && !locks.isClosedBy(worker);
     }
 
     /** Whether the client has the lock or a call waits for it, so that the client needs a connection soon. */

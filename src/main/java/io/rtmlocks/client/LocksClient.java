@@ -350,17 +350,19 @@ public final class LocksClient implements AutoCloseable {
      * fail, and the client's threads end.
      *
      * <p>A lock that {@linkplain AcquireOptions#usedBy another thread is using} is released only when that thread is done with it, and the
-     * session lasts until then. That includes the lock of a {@code LeaderElection} or an {@code RtmLock}. The same holds for
-     * {@linkplain AcquireOptions#usedUntil work on any thread}, such as a ShedLock task that has not been unlocked. This method
+     * session lasts until then. That includes the lock of a {@code LeaderElection}, an {@code RtmLock} or a ShedLock task. This method
      * waits for at most 10 seconds, after which the client finishes in the background. To wait without a limit, call
      * {@code closeAsync().join()}.
      *
      * <p>The wait is limited so that a shutdown cannot hang. A lock that is in use stays held after those 10 seconds, so that nobody else
      * gets it while the work is running. If the JVM exits first, the lock expires after its ttl.
+     *
+     * <p>A lock also stays held for {@linkplain AcquireOptions#usedUntil work that is not bound to a thread}, but this method does not wait
+     * for such work. That applies to a ShedLock task that has not been unlocked, if the calling thread locked it, or one that has ended.
      */
     @Override
     public void close() {
-        Waits.atMost(CLOSE_TIMEOUT, closeAsync());
+        Waits.atMost(CLOSE_TIMEOUT, CompletableFuture.anyOf(closeAsync(), session.detached()));
     }
 
     /** Like {@link #close}, but does not block. The future completes when the session has ended. */

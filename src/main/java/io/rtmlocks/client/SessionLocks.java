@@ -288,6 +288,11 @@ final class SessionLocks {
         return endOfWork;
     }
 
+    /** Whether a thread other than the one that closes the client is known to work under a lock. */
+    boolean hasRunningWorker() {
+        return locks.values().stream().anyMatch(lock -> lock.isInUse() && lock.hasRunningWorker());
+    }
+
     /** Whether the client is closing or closed. Any grant that arrives from then on is released at once. */
     boolean isClosed() {
         return closer != null;

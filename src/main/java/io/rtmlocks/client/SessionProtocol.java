@@ -34,6 +34,7 @@ final class SessionProtocol {
     private final SessionLocks locks;
     private final CompletableFuture<Void> loggedIn = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final CompletableFuture<Void> detached = new CompletableFuture<>();
     private final LoginToken token;
     private @Nullable String resumeToken;
 
@@ -194,12 +195,27 @@ final class SessionProtocol {
         return scheduler.submit(() -> {
             if (!locks.isClosed()) {
                 scheduler.loop().endIdleUserThreads();
-                var unused = locks.close(closer)
-                        .thenCompose(nothing -> logOut())
-                        .whenComplete((reply, failure) -> end(reply != null));
+                CompletableFuture<Void> endOfWork = locks.close(closer);
+                var unused =
+                        endOfWork.thenCompose(nothing -> logOut()).whenComplete((reply, failure) -> end(reply != null));
+                if (!endOfWork.isDone() && !locks.hasRunningWorker()) {
+                    finishInBackground();
+                }
             }
             return closed;
         });
+    }
+
+    /** Completes if the session outlasts {@link #close} only for work that may never end, so that no thread should block for it. */
+    CompletableFuture<Void> detached() {
+        return detached;
+    }
+
+    /** The JVM may exit next, so a ping first shows that the service has received the releases of the other locks. */
+    private void finishInBackground() {
+        Requests.Request ping = requests.startWithoutTimeout("ping", Map.of());
+        scheduler.onTimeout(ping, LOGOUT_MILLIS, () -> ping.cancel(false));
+        var unused = ping.whenComplete((reply, failure) -> detached.complete(null));
     }
 
     /** Sends the logout and completes with its reply, or with null if the client never logged in or is permanently disconnected. */

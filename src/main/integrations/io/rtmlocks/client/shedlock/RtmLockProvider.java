@@ -27,7 +27,8 @@ import net.javacrumbs.shedlock.support.LockException;
  *
  * <p>A process that hangs, dies or loses its network keeps the lock for {@code lockAtMostFor}, but no longer than the service's maximum
  * ttl. A warning is logged if that maximum is the shorter of the two. A task that is running when the client is closed keeps its lock until
- * it has finished, on whichever thread it runs.
+ * it has finished, on whichever thread it runs. ShedLock does not tell a task that was handed to another thread from one that is never
+ * unlocked, so that one keeps its lock too, for {@code lockAtMostFor}.
  *
  * <p>After a task has finished, its lock stays taken until {@code lockAtLeastFor} has passed. If the client is closed in that time, the
  * service keeps the lock, but for at most one day, or for its {@code lock.keepMaxSeconds} if that is shorter. A warning is logged if
@@ -108,7 +109,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String name = LockNames.of(configuration.getName());
         CompletableFuture<Void> endOfWork = new CompletableFuture<>();
-        AcquireOptions terms = terms(configuration).usedUntil(endOfWork);
+        AcquireOptions terms = terms(configuration).usedBy(Thread.currentThread()).usedUntil(endOfWork);
         Optional<Grant> acquired = Optional.empty();
         try {
             acquired = client.tryAcquireUninterruptibly(channel, name, terms);

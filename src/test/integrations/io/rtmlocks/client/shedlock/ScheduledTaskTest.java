@@ -2,6 +2,7 @@
 package io.rtmlocks.client.shedlock;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.rtmlocks.client.Grant;
 import io.rtmlocks.client.LocksClient;
@@ -244,6 +245,7 @@ class ScheduledTaskTest {
             locking.run();
         }
 
+        assertTimeout(Duration.ofSeconds(9), first::close, "close does not block for a task that may never be unlocked");
         CompletableFuture<Void> closed = first.closeAsync();
         node.advance(Duration.ofSeconds(30));
         assertThat(secondProvider.lock(task)).isEmpty();
