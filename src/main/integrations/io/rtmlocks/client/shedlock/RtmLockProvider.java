@@ -32,7 +32,8 @@ import net.javacrumbs.shedlock.support.LockException;
  *
  * <p>After a task has finished, its lock stays taken until {@code lockAtLeastFor} has passed. If the client is closed in that time, the
  * service keeps the lock, but for at most one day, or for its {@code lock.keepMaxSeconds} if that is shorter. A warning is logged if
- * {@code lockAtLeastFor} is longer than that. If the process dies while the service cannot cover the rest, the lock ends after its ttl.
+ * {@code lockAtLeastFor} is longer than that. If the service's limit is also below the lock's ttl, the closed client holds the lock itself
+ * for as long as the process lives. If the process dies while the service cannot cover the rest, the lock ends after its ttl.
  *
  * <p>A task keeps running if its lock is revoked, so a long task should check {@link #grant}. Locks can be extended, also by
  * {@code KeepAliveLockProvider}. A task's name that is not a valid lock name is hashed.
@@ -51,9 +52,6 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
 
     /** A minimum hold time that is too short is renewed this many times in its length, but at most once a second. */
     private static final int RENEWALS_PER_HOLD = 10;
-
-    /** A closing client waits for the rest of {@code lockAtLeastFor} if it is this short, because the service counts whole seconds. */
-    private static final Duration AWAITED_REST_MAX = Duration.ofSeconds(5);
 
     /** The tasks that run in a thread, the innermost one last. */
     private static final ThreadLocal<Deque<Task>> TASKS = new ThreadLocal<>();
@@ -109,7 +107,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String name = LockNames.of(configuration.getName());
         CompletableFuture<Void> endOfWork = new CompletableFuture<>();
-        AcquireOptions terms = terms(configuration).usedBy(Thread.currentThread()).usedUntil(endOfWork);
+        AcquireOptions terms =
+                terms(configuration).usedBy(Thread.currentThread()).usedUntil(endOfWork);
         Optional<Grant> acquired = Optional.empty();
         try {
             acquired = client.tryAcquireUninterruptibly(channel, name, terms);
@@ -278,7 +277,10 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             } else {
                 var unused = renewHold();
                 endAfter(left);
-                if (left.compareTo(AWAITED_REST_MAX) > 0) {
+                // A closed client holds on to the lock, which outlasts the process by its ttl, unless a release keeps
+                // it for
+                // longer than that.
+                if (task.grant.keptFor().compareTo(task.grant.ttl()) > 0) {
                     task.endOfWork.complete(null);
                 }
             }

@@ -245,7 +245,8 @@ class ScheduledTaskTest {
             locking.run();
         }
 
-        assertTimeout(Duration.ofSeconds(9), first::close, "close does not block for a task that may never be unlocked");
+        assertTimeout(
+                Duration.ofSeconds(9), first::close, "close does not block for a task that may never be unlocked");
         CompletableFuture<Void> closed = first.closeAsync();
         node.advance(Duration.ofSeconds(30));
         assertThat(secondProvider.lock(task)).isEmpty();
@@ -254,5 +255,22 @@ class ScheduledTaskTest {
         node.advance(Duration.ZERO);
         assertThat(closed).isDone();
         assertThat(secondProvider.lock(task)).isPresent();
+    }
+
+    @Test
+    void restThatTheServiceCannotKeep_isHeldByTheClosedClient() {
+        LockConfiguration task =
+                new LockConfiguration(ClockProvider.now(), "t", Duration.ofMinutes(2), Duration.ofSeconds(60));
+        SimpleLock lock = firstProvider.lock(task).orElseThrow();
+        // The service's minimum hold time now ends 50 seconds early, as with a low lock.keepMaxSeconds.
+        ClockProvider.setClock(Clock.fixed(ClockProvider.now().minusSeconds(50), ZoneOffset.UTC));
+        lock.unlock();
+        node.advance(Duration.ZERO);
+
+        CompletableFuture<Void> closed = first.closeAsync();
+        node.advance(Duration.ofSeconds(30));
+
+        assertThat(closed).isNotDone();
+        assertThat(secondProvider.lock(task)).isEmpty();
     }
 }
