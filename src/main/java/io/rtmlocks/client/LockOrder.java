@@ -80,15 +80,20 @@ final class LockOrder {
 
     private final EventLoop loop;
     private final Consumer<Request> transmit;
+    private final Consumer<Request> onAwaited;
     private final Map<Request, Place> places = new HashMap<>();
 
     /** The pending requests of each lock, oldest first. */
     private final Map<LockRef, List<Place>> queues = new HashMap<>();
 
-    /** @param transmit sends a request that was held back */
-    LockOrder(EventLoop loop, Consumer<Request> transmit) {
+    /**
+     * @param transmit sends a request that was held back
+     * @param onAwaited gets a request that holds back a later one
+     */
+    LockOrder(EventLoop loop, Consumer<Request> transmit, Consumer<Request> onAwaited) {
         this.loop = loop;
         this.transmit = transmit;
+        this.onAwaited = onAwaited;
     }
 
     void add(Request request) {
@@ -120,7 +125,9 @@ final class LockOrder {
         if (place == null) {
             return false;
         }
-        place.isHeldBack = before(place).anyMatch(place::waitsFor);
+        List<Place> awaited = before(place).filter(place::waitsFor).toList();
+        awaited.forEach(earlier -> onAwaited.accept(earlier.request));
+        place.isHeldBack = !awaited.isEmpty();
         place.isPostponed |= place.isHeldBack;
         return place.isHeldBack;
     }

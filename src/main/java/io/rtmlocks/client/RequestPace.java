@@ -13,6 +13,9 @@ import java.util.function.Predicate;
  * goes into a second queue, as do further requests that keep a lock. The two queues alternate, so that a program that renews in a tight
  * loop neither floods the service nor starves its other calls.
  *
+ * <p>A request that holds back a later one for its lock (see {@link LockOrder}) moves to the front of the backlog, because the later one
+ * would otherwise time out behind requests that have nothing to do with it.
+ *
  * <p>A lasting backlog is logged as a warning, because the program would otherwise slow down without any explanation. Confined to the event
  * loop.
  */
@@ -72,9 +75,16 @@ final class RequestPace {
 
     private void enqueue(Requests.Request request) {
         if (request.purpose() == Requests.Purpose.WORK) {
-            waiting.put(request.id(), request);
+            waiting.put(request.isAwaited() ? Long.MIN_VALUE + request.id() : request.id(), request);
         } else {
             urgent.put(request.id(), request);
+        }
+    }
+
+    /** Moves a request to the front if it is queued here, because a later one has begun to wait for it. */
+    void onAwaited(Requests.Request request) {
+        if (waiting.remove(request.id(), request)) {
+            enqueue(request);
         }
     }
 

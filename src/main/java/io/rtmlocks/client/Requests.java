@@ -51,6 +51,7 @@ final class Requests {
         private final Purpose purpose;
         private boolean isRetried = true;
         private boolean isInFlight;
+        private boolean isAwaited;
         private int sends;
         private long sentMillis;
         private long sendNumber;
@@ -103,6 +104,11 @@ final class Requests {
 
         boolean isInFlight() {
             return isInFlight;
+        }
+
+        /** Whether a later request for the same lock has had to wait for this one. */
+        boolean isAwaited() {
+            return isAwaited;
         }
 
         boolean wasSent() {
@@ -174,7 +180,7 @@ final class Requests {
         this.connection = connection;
         this.acquirePace = new RequestPace(scheduler.loop(), "limits.acquirePerSecond", this::send);
         this.otherPace = new RequestPace(scheduler.loop(), "limits.opsPerSecond", this::send);
-        this.order = new LockOrder(scheduler.loop(), this::transmit);
+        this.order = new LockOrder(scheduler.loop(), this::transmit, this::onAwaited);
         this.timeoutMillis = timeoutMillis;
     }
 
@@ -244,6 +250,14 @@ final class Requests {
             order.onPaced(request);
         } else {
             send(request);
+        }
+    }
+
+    private void onAwaited(Request request) {
+        request.isAwaited = true;
+        RequestPace pace = paceOf(request);
+        if (pace != null) {
+            pace.onAwaited(request);
         }
     }
 

@@ -103,6 +103,24 @@ class LockOrderTest {
         node.expectNothing();
     }
 
+    @Test
+    void pacedAcquire_thatHoldsBackARemoval_goesAheadOfTheBacklog() {
+        client.tryAcquireAsync("c", "first", AcquireOptions.CREATE);
+        node.refuse(node.expect("acquireLock"), -10021);
+        for (int i = 0; i < 50; i++) {
+            client.tryAcquireAsync("c", "other" + i, AcquireOptions.CREATE);
+        }
+        client.tryAcquireAsync("c", "l", AcquireOptions.EXISTING);
+        client.request("removeLock", LOCK);
+        node.expectNothing();
+        node.loop.advance(100);
+
+        JsonObject acquire = node.expect("acquireLock");
+        assertThat(acquire.getString("lockName")).isEqualTo("l");
+        node.refuse(acquire, -14007);
+        node.expect("removeLock");
+    }
+
     /** One lock at a service that has no other client. */
     private static final class Model {
         private int ttl;
@@ -155,7 +173,8 @@ class LockOrderTest {
             int acquireAt = random.nextInt(6);
             for (int i = 0; i < 5; i++) {
                 String operation = i == acquireAt ? "acquireLock" : random.nextBoolean() ? "setLock" : "removeLock";
-                // A removal that has succeeded is never repeated, so the manual tells the app to wait for earlier calls.
+                // A removal that has succeeded is never repeated, so the manual tells the app to wait for earlier
+                // calls.
                 while (operation.equals("removeLock") && !calls.stream().allMatch(CompletableFuture::isDone)) {
                     serveFor(50);
                 }
