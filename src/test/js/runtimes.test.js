@@ -82,6 +82,18 @@ for (const [when, open] of Object.entries(OPENINGS)) {
   }));
 }
 
+test("prerenderedPage_inADuplicatedTab_leavesTheSessionToTheFrozenOriginal", inWorld(async (world) => {
+  const { page } = await holding(world);
+  const copy = page.storage.copy();
+  page.fire("freeze");
+  await OPENINGS.whileItIsPrerendered(world, copy);
+  await turn();
+  const connection = world.last;
+  await connection.accept();
+  await world.time.advance(5000);
+  connection.expect("login", { resumeToken: undefined });
+}));
+
 test("hiddenPage_savesAtOnce", inWorld(async (world) => {
   const page = await world.page();
   const rtm = await page.loggedIn();

@@ -127,6 +127,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
     onHiding();
     state = "HIDDEN";
     storedSession.passOn();
+    storedSession.offer();
     if (persisted) onHidden();
   };
 

@@ -246,7 +246,14 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
       ticket ??= nextTicket ?? randomId();
       nextTicket = undefined;
       save();
-      if (storage && slot) addCode(OFFERED, ticket);
+    },
+
+    /**
+     * Tells a page with an older copy of `sessionStorage` that the session has been passed on. A duplicated tab has such a copy too, so
+     * only a page that unloads may do this.
+     */
+    offer() {
+      if (storage && slot && ticket) addCode(OFFERED, ticket);
     },
 
     /** Takes the session back when the page runs again, unless another page has adopted it meanwhile. */
