@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
  * A lock of {@link RtmLockRegistry}. The registry forgets unused locks, but the application may still have them, so a key can have several
  * of these objects. All of them act on the state of the one that the registry knows. If it knows none, the object that is being locked
  * registers again. Thread-safe.
+ *
+ * <p>This class is public only so that its methods can be called by reflection. Refer to a lock as an {@link RtmLock}.
  */
-class RegisteredLock extends RtmLock {
+public class RegisteredLock extends RtmLock {
     private interface Acquisition<E extends Exception> {
         boolean run(RtmLock lock) throws E;
     }

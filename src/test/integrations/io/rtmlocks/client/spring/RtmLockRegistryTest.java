@@ -11,6 +11,7 @@ import io.rtmlocks.client.concurrent.RtmLock;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.testing.MemoryNode;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Map;
@@ -221,5 +222,11 @@ class RtmLockRegistryTest {
                 .filteredOn(method -> method.getDeclaringClass() == RtmLock.class)
                 .extracting(Method::getName)
                 .containsExactlyInAnyOrder("newCondition", "toString");
+    }
+
+    @Test
+    void methodsOfALock_canBeCalledByReflection_fromAnyPackage() {
+        assertThat(registry.obtain("l").getClass().getMethods())
+                .allMatch(method -> Modifier.isPublic(method.getDeclaringClass().getModifiers()));
     }
 }
