@@ -2,6 +2,7 @@
 package io.rtmlocks.config;
 
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeAccess {
     private final ResolvedSettings settings;
+    private final boolean isAuthorityInEnvironment;
 
     /** @param isStrict whether to fail for any wrong name or value */
     public NodeAccess(@Nullable Path file, Map<String, String> environment, boolean isStrict) {
@@ -20,6 +22,7 @@ public final class NodeAccess {
         // A secret's file may be a pipe, which can be read only once.
         variables.keySet().removeIf(name -> !isStrict && name.endsWith(Secret.FILE_SUFFIX));
         settings = ResolvedSettings.read(file, variables, Map.of());
+        isAuthorityInEnvironment = environment.containsKey(ConfigKey.OUTBOUND_TLS_AUTHORITY.environmentVariable());
         if (isStrict) {
             settings.requireValidValues();
         }
@@ -37,11 +40,13 @@ public final class NodeAccess {
 
     /**
      * A PEM file, or empty for none. A file that this user cannot read counts as none, because it may be meant only for the node's own
-     * requests. A command then trusts only Java's authorities.
+     * requests. A command then trusts only Java's authorities. But if the user's own environment names a file that does not exist,
+     * that is a mistake, so the name is returned and the command fails with it.
      */
     public String tlsAuthority() {
         String file = settings.validText(ConfigKey.OUTBOUND_TLS_AUTHORITY);
-        return new File(file).canRead() ? file : "";
+        boolean isMistyped = isAuthorityInEnvironment && Files.notExists(Path.of(file));
+        return isMistyped || new File(file).canRead() ? file : "";
     }
 
     /** A sentence, with a leading space, to add to the message for an untrusted server. Empty unless the authority was left out. */

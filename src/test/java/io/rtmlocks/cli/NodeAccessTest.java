@@ -94,6 +94,23 @@ class NodeAccessTest {
     }
 
     @Test
+    void mistypedAuthority_inTheEnvironment_isAnError() {
+        String mistyped = directory.resolve("autority.pem").toString();
+        try (RunningNode node = RunningNode.with()) {
+            String url = " --url %s://localhost:" + node.port();
+            for (String command :
+                    List.of("exec" + url.formatted("wss") + "/rtm" + LOCKED, "health" + url.formatted("https"))) {
+                err.getBuffer().setLength(0);
+
+                assertThat(run(Map.of("RTM_OUTBOUND_TLS_AUTHORITY", mistyped), command))
+                        .isNotZero();
+
+                assertThat(err.toString()).contains(mistyped, "cannot be used");
+            }
+        }
+    }
+
+    @Test
     void brokenFile_isAnError() throws IOException {
         Path file = Files.writeString(directory.resolve("node.yaml"), "management:\n  prot: 9181\n");
 
