@@ -643,8 +643,8 @@ components:
           description: |
             errors.md explains each cause. The author of a client may need these details:
 
-            - `BUSY` has no `owner` if the lock is reserved for a request for several locks, or if the service has restarted and a client
-              may still trust an earlier grant.
+            - `BUSY` has an empty `owner` if the lock is reserved for a request for several locks, or if the service has restarted and a
+              client may still trust an earlier grant.
             - `TIMEOUT` is measured by the shard, so the reply is delayed while there is no majority.
             - `OTHER_MODE` also answers a `changeWait` whose wait is for the shared mode or for a list, and a `commitLock` of a shared lock.
             - `NOT_WAITING` answers `askForLock` and `changeWait` if the session is not waiting, and `releaseLock` if the user in `to` is

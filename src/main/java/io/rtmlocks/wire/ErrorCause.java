@@ -13,7 +13,7 @@ import io.rtmlocks.lock.model.Rejection;
 public enum ErrorCause {
     /**
      * Another session owns the lock, and the request does not wait or cannot [move](../protocol/locks.md#moving-your-own-lock) the lock to
-     * this session. If the error names no {@code owner}, the lock is free but [cannot be granted yet](asyncapi.yaml).
+     * this session. If the error's {@code owner} is empty, the lock is free but [cannot be granted yet](asyncapi.yaml).
      *
      * <p>{@link ErrorCode#NOT_ACQUIRED}
      */

@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that was written from the protocol pages, and is imperfect in ordinary ways. It runs twice, and numbers its requests from 1 each
- * time. Each run asks for the lock {@code job}, which another user owns during the second run, and lists a hall of seats.
+ * A program that was written from the protocol pages, and is imperfect in ordinary ways. It runs twice, and numbers its requests from 1
+ * each time. Each run asks for the lock {@code job}, which another user owns during the second run, and lists a hall of seats.
  *
  * @param name unique among the scripts of a service; it names the user and the channels
  * @param sessionKey the same for both runs, or null
@@ -59,7 +59,7 @@ public record PlainScript(
 
         void after(long millis, Runnable task);
 
-        void sleep(long millis) throws InterruptedException;
+        void pause(long millis) throws InterruptedException;
 
         long nowMillis();
     }
@@ -120,7 +120,7 @@ public record PlainScript(
         client.answerHeartbeats(habit(stage, isWaiting));
         client.callSuccessfully("login", "userId", name, "sessionKey", sessionKey, "attempt", attempt);
         int acquireCode = codeOf(client.call("acquireLock", "channel", name, "lockName", "job", "create", true));
-        stage.sleep(idleMillis);
+        stage.pause(idleMillis);
 
         long startMillis = stage.nowMillis();
         isWaiting.set(true);

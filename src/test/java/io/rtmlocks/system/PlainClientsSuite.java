@@ -54,7 +54,7 @@ class PlainClientsSuite {
         }
 
         @Override
-        public void sleep(long millis) throws InterruptedException {
+        public void pause(long millis) throws InterruptedException {
             RealTime.sleepMillis(millis);
         }
 

@@ -48,7 +48,7 @@ class PlainClientSimulationTest {
         }
 
         @Override
-        public void sleep(long millis) {
+        public void pause(long millis) {
             cluster.runFor(millis);
         }
 
