@@ -124,7 +124,8 @@ function openWithSlowLoad({ backend, open }, options) {
 for (const [name, formOf, saves] of [
   ["whole", (value) => ({ ...value }), []],
   ["inPart", ({ title }) => ({ title }), []],
-  ["converted", ({ title }) => ({ title, body: null }), [{ title: FIRST.title, body: null }]],
+  ["converted", ({ title, body }) => ({ title: [title], body }), [{ ...FIRST, title: [FIRST.title] }]],
+  ["inPartAndConverted", ({ title }) => ({ title: [title] }), []],
 ]) {
   story(`openingPreview_thatAWatcherPassesBack_isNoConflict: ${name}`, async (scene) => {
     const handle = await openWithSlowLoad(scene);
@@ -143,10 +144,27 @@ story("emptyEditor_thatReportsAfterThePreview_erasesNothing", async (scene) => {
   assert.deepEqual(savedBy(scene.backend), []);
 });
 
+const PRODUCT = { name: "Chair", status: "published", size: { width: 40, height: 90 } };
+
+for (const [name, edits] of Object.entries({
+  emptyText: [{ ...PRODUCT, name: "", status: "draft" }],
+  nestedZero: [{ ...PRODUCT, size: { width: 0, height: 90 } }],
+  nestedPart: [{ ...PRODUCT, size: { width: "40" } }],
+  afterAnEcho: [PRODUCT, { ...PRODUCT, name: "" }],
+})) {
+  story(`formThatReportsWhileOpening_erasesNoField: ${name}`, async (scene) => {
+    scene.backend.value = PRODUCT;
+    const handle = await openWithSlowLoad(scene);
+    for (const edit of edits) handle.edit(edit);
+    await scene.advance(5000);
+    assert.deepEqual(savedBy(scene.backend), []);
+  });
+}
+
 story("openingPreview_thatIsOutdated_isNotSavedOverTheNewerRecord", async (scene) => {
   const handle = await openWithSlowLoad(scene);
   scene.backend.write(OTHER);
-  handle.edit({ ...FIRST, body: null });
+  handle.edit({ ...FIRST, title: [FIRST.title] });
   await scene.advance(5000);
   assert.deepEqual([handle.state.value, savedBy(scene.backend)], [OTHER, []]);
 });

@@ -5,7 +5,7 @@
  * @format
  */
 import { digitsOf } from "../base/values.js";
-import { contentOf, hasSameHidden, hasText } from "./content.js";
+import { contentOf, hasSameHidden, isBlank, isObject } from "./content.js";
 /** @import { Json } from "../base/internal.js" */
 /** @import { Content } from "./content.js" */
 /** @import { Base, Doubt, Stored } from "./save-machine.js" */
@@ -68,18 +68,34 @@ export function recordsOf(...all) {
   return values.every(isRecord) ? values : values.map((value) => ({ value }));
 }
 
-/** Whether a record lacks fields of another, and has the same values in the rest. @param {Content} part @param {Content} whole */
-export function isPartOf(part, whole) {
-  if (!part.json || part.hidden?.length) return false;
-  const [some, all] = recordsOf(part.json, whole.json);
-  const changed = changedFields(some, all);
-  return changed.length > 0 && changed.every((key) => !(key in some));
+/** Unlike `isBlank`, this includes "0.00" and tags with attributes. @param {unknown} value */
+const isEmpty = (value) => (typeof value === "string" ? Number(value.replace(/<[^<>]*>/g, "")) === 0 : isBlank(value));
+
+/** Whether a field at any depth is present but empty, although it is filled in the original. @type {(a: Json, b: Json) => boolean} */
+function emptiesField(value, original) {
+  const areRecords = isRecord(value) && isRecord(original);
+  if (!areRecords && isEmpty(value)) return !isEmpty(original);
+  const haveFields = [value, original].every(isObject);
+  return haveFields && Object.keys(value).some((key) => emptiesField(value[key], original[key]));
 }
 
-/** Whether a value has no text, although its fields have some in the other. @param {Content} content @param {Content} other */
-export function lacksTextOf(content, other) {
-  const [mine, theirs] = recordsOf(content.json, other.json);
-  return !hasText(mine) && Object.keys(mine).some((key) => hasText(theirs[key]));
+/** Whether a field or a row of the original is missing at any depth. @type {(a: Json, b: Json) => boolean} */
+function lacksField(value, original) {
+  const areAlike = [value, original].every(isObject) && Array.isArray(value) === Array.isArray(original);
+  return areAlike && Object.keys(original).some((key) => !(key in value) || lacksField(value[key], original[key]));
+}
+
+/**
+ * How much of a preview an edit passes back, perhaps converted. A form that still has its empty defaults has not seen the preview.
+ * @param {Content} edit
+ * @param {Content} preview
+ * @returns {"none" | "part" | "whole"}
+ */
+export function echoOf(edit, preview) {
+  const [value, original] = recordsOf(edit.json, preview.json);
+  if (emptiesField(value, original)) return "none";
+  if (!lacksField(value, original)) return "whole";
+  return edit.hidden?.length ? "none" : "part";
 }
 
 /** Whether each field that differs holds a timestamp in the newer record. @param {string} [newerJson] @param {string} [olderJson] */

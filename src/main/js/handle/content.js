@@ -18,7 +18,7 @@ import { tryTo } from "../base/storage.js";
 /** @typedef {(copy: object, source: object) => void} Visitor gets each plain object or array of a copy, and the one it was made from */
 
 /** @param {unknown} value @returns {value is object} */
-const isObject = (value) => !!value && typeof value === "object";
+export const isObject = (value) => !!value && typeof value === "object";
 
 /** @param {unknown} value @returns {value is Record<string, unknown>} */
 export function isPlainRecord(value) {
@@ -101,16 +101,6 @@ export function isSameEdit(a, b) {
 
 /** @param {string | undefined} json */
 export const contentOfJson = (json) => contentOf(json && JSON.parse(json));
-
-/**
- * Whether a value has a letter outside its keys, its tags and the `type` of its nodes.
- * @param {unknown} value parsed JSON
- * @returns {boolean}
- */
-export function hasText(value) {
-  if (isObject(value)) return Object.entries(value).some(([key, part]) => key !== "type" && hasText(part));
-  return typeof value === "string" && /\p{L}/u.test(value.replace(/<[^<>]*>/g, ""));
-}
 
 /**
  * Whether a value is an empty form or document: it has only zeros, white space, tags without attributes, and the `type` of empty nodes.

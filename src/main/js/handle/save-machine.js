@@ -28,12 +28,11 @@
 import {
   compare,
   differsOnlyInTimes,
+  echoOf,
   hasVersion,
-  isPartOf,
   isSameContent,
   isSameJson,
   isSameTrimmed,
-  lacksTextOf,
   originAfter,
   provesSave,
 } from "./comparison.js";
@@ -452,11 +451,11 @@ function edited(state, context, { content, saveAfterMs = Infinity, replaces, has
   // Rich-text editors report their empty content when they open, before there is a document to edit.
   const isOpening = can.load && !can.check && !hasOwnValue && state.base.read?.token === undefined && !state.edit;
   if (isOpening && content.json && !content.isOpaque && isBlank(JSON.parse(content.json))) return state;
-  // A watcher passes the opening preview back, perhaps in part or converted. An editor that is still empty has not seen it.
-  const mayBeEcho = state.base.isGlimpse && !state.edit && !isTyped;
-  const echoesGlimpse = mayBeEcho && !lacksTextOf(content, state.base.content);
-  const base = echoesGlimpse ? { ...state.base, isEchoed: true } : state.base;
-  if (echoesGlimpse && isPartOf(content, base.content)) return { ...state, base };
+  // A watcher passes the opening preview back. Saving only a part of it would remove the other fields.
+  const mayBeEcho = state.base.isGlimpse && (!state.edit || state.base.isEchoed) && !isTyped;
+  const echo = mayBeEcho ? echoOf(content, state.base.content) : undefined;
+  const base = echo ? { ...state.base, isEchoed: echo !== "none" } : state.base;
+  if (echo === "part") return { ...state, base };
   const next = { ...state, base, edit: content, replacements: state.replacements + (replaces ? 1 : 0) };
   if (state.edit && isSameEdit(content, state.edit)) return next;
   const latest = Math.min(state.due.latest, now + LONGEST_WAIT * saveAfterMs);
