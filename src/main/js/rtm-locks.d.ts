@@ -1492,7 +1492,9 @@ export interface LockHandle<Value = any> {
    *
    * The handle copies the value, so you can change the same object and pass it again. `save` gets the copy, with the same types. Only an
    * instance of a class is passed on as it is, if it has not changed since, and so are the elements of a `Map` or a `Set`. If you call
-   * `edit` in a listener for `input`, the handle also picks up a field that your framework writes to that object just afterwards.
+   * `edit` in a listener for `input`, the handle also picks up the control's field if your framework writes it to that object just
+   * afterwards. It picks up no other field, and none if the object seems to hold another record by then. So if a control also changes
+   * other fields, call `edit` again after that.
    */
   edit(value: Value): void;
   /** Like `edit`, for a value that does not come from the editor, such as a draft. It also changes `contentKey`. */

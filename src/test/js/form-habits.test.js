@@ -191,7 +191,7 @@ function editOnInput(handle, form, target) {
   delete globalThis.event;
 }
 
-const CHECKBOX = { type: "checkbox", value: "on" };
+const CHECKBOX = { type: "checkbox", value: "on", checked: true };
 const SELECT = { type: "select-one", value: "Agenda" };
 
 for (const [name, control, written] of [
@@ -217,23 +217,51 @@ for (const [name, control, written] of [
   }
 }
 
-for (const autosave of [true, false]) {
-  story(`choiceThatResetsAnotherField_isSaved: autosave ${autosave}`, async ({ advance, backend, open }) => {
-    const [handle, form] = [await open({ autosave }), { ...FIRST }];
-    editOnInput(handle, form, SELECT);
-    Object.assign(form, { title: "Agenda", body: null });
+const selectOf = (type, ...values) => ({ type, selectedOptions: values.map((_value) => ({ _value, value: `${_value}` })) });
+const rowsOf = (...ticks) => ({ rows: ticks.map((isDone, id) => ({ id, isDone })) });
+
+for (const [name, control, form, written, stored = written] of [
+  ["radioButton", { type: "radio", value: "2" }, { size: 1 }, { size: 2 }],
+  ["trimmedText", { type: "text", value: " 日本 " }, { name: "" }, { name: "日本" }],
+  ["trailingSpace", { type: "text", value: "日本 " }, { name: "日本" }, { name: "日本 " }],
+  ["optionWithAnObject", selectOf("select-one", { id: 2 }), { owner: { id: 1 } }, { owner: { id: 2 } }],
+  ["emptyOption", selectOf("select-one", null), { owner: "bob" }, { owner: null }],
+  ["multiSelect", selectOf("select-multiple", 1, 3), { tags: [1, 2] }, { tags: [1, 3] }],
+  ["checkboxOfAList", { ...CHECKBOX, value: "b", checked: false }, { tags: ["a", "b"] }, { tags: ["a"] }],
+  ["checkboxWithOwnValues", { ...CHECKBOX, _trueValue: "yes" }, { isDone: "no" }, { isDone: "yes" }],
+  ["checkboxOfARow", CHECKBOX, rowsOf(true, false), rowsOf(true, true)],
+  ["checkboxOfAllRows", CHECKBOX, rowsOf(false, false), rowsOf(true, true)],
+  ["checkboxAndTotal", CHECKBOX, { isGift: false, total: 5 }, { isGift: true, total: 7 }, { isGift: true, total: 5 }],
+  ["selectAndDependentField", SELECT, FIRST, { title: "Agenda", body: "" }, { ...FIRST, title: "Agenda" }],
+]) {
+  story(`fieldOfTheControl_isSavedAlone: ${name}`, async ({ advance, backend, open }) => {
+    const [handle, live] = [await open(), { ...form }];
+    editOnInput(handle, live, control);
+    Object.assign(live, written);
     await advance(100);
-    if (!autosave) handle.save();
+    handle.update(null);
     await advance(5000);
-    assert.deepEqual(savedBy(backend), [{ title: "Agenda", body: null }]);
+    assert.deepEqual(savedBy(backend), [stored]);
   });
 }
+
+story("tick_whoseListenerMovesToTheNextRecord_isSaved", async ({ advance, backend, open }) => {
+  const [handle, form] = [await open(), { isDone: true, isUrgent: false }];
+  globalThis.event = { type: "input", target: CHECKBOX, eventPhase: 2 };
+  handle.edit(form);
+  delete globalThis.event;
+  Object.assign(form, { isDone: false, isUrgent: true });
+  handle.update(null);
+  await advance(5000);
+  assert.deepEqual(savedBy(backend), [{ isDone: true, isUrgent: false }]);
+});
 
 story("fileThatIsWrittenAfterItsInputEvent_isSaved", async ({ advance, open }) => {
   const [saved, form] = [[], { file: new File([], "first.pdf") }];
   const handle = await open({ save: (_, { value }) => void saved.push(value.file.name) });
-  editOnInput(handle, form, { type: "file", value: "second.pdf" });
-  form.file = new File([], "second.pdf");
+  const files = [new File([], "second.pdf")];
+  editOnInput(handle, form, { type: "file", files });
+  form.file = files[0];
   await advance(5000);
   assert.deepEqual(saved, ["second.pdf"]);
 });
@@ -244,6 +272,11 @@ for (const [name, control, refill, goOn] of [
   ["pickerAndSwitch", SELECT, OTHER, (handle) => handle.update(null)],
   ["pickerAndSlowSwitch", SELECT, OTHER, (handle) => sleep(500).then(() => handle.update(null))],
   ["pickerAndSave", SELECT, OTHER, (handle) => handle.save()],
+  ["pickerAndLaterSave", SELECT, OTHER, (handle) => sleep(30).then(handle.save)],
+  ["pickerAndNoSwitch", SELECT, OTHER, () => {}],
+  ["pickerOfAnId", { ...SELECT, value: "b" }, { id: "b", body: "" }, () => {}],
+  ["pickerAndOneField", { ...SELECT, value: "a" }, { title: "Agenda" }, () => {}],
+  ["pickerOfANewRecord", { ...SELECT, value: "" }, { title: "", body: null }, () => {}],
   ["oneFieldAndSave", TEXT_BOX, { body: "theirs" }, (handle) => handle.save()],
   ["noSwitch", TEXT_BOX, OTHER, () => {}],
 ]) {

@@ -3,105 +3,110 @@
  * Notices a field that a framework writes just after the app has passed its form object to `edit`. With `<form @input="edit(form)">`, Vue
  * writes a checkbox, a select or composed text only in the event that follows `input`.
  *
- * The app may also refill that object with another record before the handle hears of the switch, so the change must fit the control:
- *
- * | change by the end of the task | it becomes an edit |
- * | --- | --- |
- * | one field, which now holds the control's value | then |
- * | other changes after a choice, or beside that field; a watcher may have reset dependent fields | later, unless the handle closes first |
- * | anything else | never |
+ * The app may also refill that object with another record before the handle hears of the switch. So only the field that the control
+ * explains is added to the edit, and nothing is if the other changes look like another record.
  * @format
  */
 import { startTimer } from "../base/clock.js";
 import { tryTo } from "../base/storage.js";
-import { changedFields, recordsOf } from "./comparison.js";
-import { contentOf } from "./content.js";
+import { contentOf, hasSameHidden, isBlank, isObject } from "./content.js";
+import { listenForInput } from "./controls.js";
+/** @import { Json } from "../base/internal.js" */
 /** @import { Content } from "./content.js" */
+/** @import { Control } from "./controls.js" */
+
+/** @typedef {{ path: string[], before: unknown, now: unknown, isExplained: boolean }} Change */
+
+const hasFields = (/** @type {unknown} */ value) =>
+  isObject(value) && !("toJSON" in value) && !(value instanceof Blob) && Object.keys(value).length > 0;
+
+/** JSON does not show what a `File` or a `Set` holds. @param {unknown} value */
+const isEmpty = (value) => isBlank(value) && !contentOf(value).hasTypes;
 
 /**
- * @typedef {{ type: string, text: string }} Control the target of an `input` event, with its value as it appears inside JSON
- * @typedef {{ phase: "NONE" }
- *   | { phase: "WATCHING", control: Control, edited: Content }
- *   | { phase: "DOUBTING", changed: Content }} Progress
+ * Lists the innermost fields that differ. A list or an object that the control explains as a whole counts as one field.
+ * @param {Control} control
+ * @param {Json} before
+ * @param {Json} now
+ * @param {string[]} path
+ * @returns {Change[]}
  */
-
-/** How long a router gets to report that the form has moved to another record. */
-const DOUBTING_MS = 1000;
-const CHOICE = /^(radio|select)/;
-/** The `value` of these controls is not what their field holds. */
-const WITHOUT_VALUE = ["checkbox", "file"];
-
-/** `window.event` is not set for a listener in a shadow tree. @type {Event | undefined} */
-let latestInput;
-const noteInput = (/** @type {Event} */ event) => void (latestInput = event);
-
-/** The control whose `input` event is being dispatched, if any. @returns {Control | undefined} */
-export function activeControl() {
-  const event = latestInput?.eventPhase ? latestInput : globalThis.event;
-  if (event?.type !== "input") return undefined;
-  const { type = "", value = "" } = Object(event.composedPath?.()[0] ?? event.target);
-  return { type, text: JSON.stringify(`${value}`.trim()).slice(1, -1) };
+function changesOf(control, before, now, path = []) {
+  if (Object.is(before, now)) return [];
+  const isExplained = control.explains(before, now);
+  const isOneField = !hasFields(before) || !hasFields(now) || (isExplained && (path.length > 0 || Array.isArray(now)));
+  if (!isOneField) return Object.keys({ ...before, ...now }).flatMap((key) => changesOf(control, before[key], now[key], [...path, key]));
+  const [old, latest] = [before, now].map(contentOf);
+  return old.json === latest.json && hasSameHidden(old, latest) ? [] : [{ path, before, now, isExplained }];
 }
 
-/** @param {Control} control @param {Content} before @param {Content} after */
-function judge({ type, text }, before, after) {
-  const [old, now] = recordsOf(before.json, after.json);
-  const fields = changedFields(old, now);
-  const hasInput = WITHOUT_VALUE.includes(type) || fields.some((key) => JSON.stringify(now[key] ?? "").includes(text));
-  if (hasInput && fields.length <= 1) return "fits";
-  return hasInput || CHOICE.test(type) ? "mayFit" : "unrelated";
+/**
+ * Whether the app may have put another record into the form. A watcher may reset a dependent field or update a total, but a select
+ * that overwrites other fields cannot be told from one that picks a record.
+ * @param {Control} control
+ * @param {Change[]} changes
+ */
+function mayBeRefill({ isChoice, isCheckbox }, changes) {
+  const [explained, others] = [true, false].map((wanted) => changes.filter(({ isExplained }) => isExplained === wanted));
+  const hasOtherId = changes.some(({ path }) => path.join() === "id");
+  const ticksOneList = isCheckbox && explained.every(({ path }) => path[0] === explained[0].path[0]);
+  const isAmbiguous = explained.length > 1 && !ticksOneList;
+  const mayBeCleared = !isCheckbox && explained.some(({ now }) => isEmpty(now)) && (!isChoice || others.length > 0);
+  const overwrites = others.some(({ before, now }) => !isEmpty(before) && !isEmpty(now) && (isChoice || typeof now === "string"));
+  return hasOtherId || isAmbiguous || mayBeCleared || overwrites;
+}
+
+/** The edit as it would be if these changes had been made before it was taken. @param {Content} edited @param {Change[]} changes */
+function withChanges(edited, changes) {
+  const fields = changes.map(({ path, now }) => ({ path, content: contentOf(now) }));
+  /** @type {Content["copy"]} */
+  const copy = (visit) => {
+    const value = edited.copy(visit);
+    for (const { path, content } of fields) {
+      const parent = path.slice(0, -1).reduce((part, key) => part[key], Object(value));
+      parent[path[path.length - 1]] = content.copy(visit);
+    }
+    return value;
+  };
+  return { ...contentOf(copy()), value: edited.value, copy };
+}
+
+/** @param {Control} control @param {Content} edited @returns {Content | undefined} the edit with the control's field, if that is new */
+function completed(control, edited) {
+  const json = tryTo(() => JSON.stringify(edited.value));
+  const mayHaveChanged = json !== edited.json || edited.hasTypes;
+  if (!json || !mayHaveChanged) return undefined;
+  const changes = changesOf(control, edited.copy(), edited.value);
+  const explained = changes.filter(({ isExplained }) => isExplained);
+  if (!explained.length || mayBeRefill(control, changes)) return undefined;
+  return explained.length === changes.length ? contentOf(edited.value) : withChanges(edited, explained);
 }
 
 /** @param {(content: Content) => void} record makes the content an edit */
 export function createLateInput(record) {
-  /** @type {Progress} */
-  let progress = { phase: "NONE" };
+  /** @type {{ control: Control, edited: Content } | undefined} */
+  let watched;
   /** @type {import("../base/internal.js").Timer} */
   let timer;
-  globalThis.addEventListener?.("input", noteInput, { capture: true });
+  listenForInput();
 
-  /** Ends the present phase, and returns it. */
-  function take() {
-    const taken = progress;
-    progress = { phase: "NONE" };
+  /** Ends the watch. A change that is found while the `input` event is still being dispatched is the app's, not the framework's. */
+  function settle() {
+    const taken = watched;
+    watched = undefined;
     clearTimeout(timer);
-    return taken;
-  }
-
-  /** Records a change that fits the control. @returns {Content | undefined} a change that may fit */
-  function review(/** @type {Extract<Progress, { phase: "WATCHING" }>} */ { control, edited }) {
-    const json = tryTo(() => JSON.stringify(edited.value));
-    const mayHaveChanged = json !== edited.json || control.type === "file";
-    if (!json || !mayHaveChanged) return undefined;
-    const changed = contentOf(edited.value);
-    const verdict = judge(control, edited, changed);
-    if (verdict === "fits") record(changed);
-    return verdict === "mayFit" ? changed : undefined;
-  }
-
-  function onTimer() {
-    const taken = take();
-    if (taken.phase === "DOUBTING") record(taken.changed);
-    const changed = taken.phase === "WATCHING" && review(taken);
-    if (!changed) return;
-    progress = { phase: "DOUBTING", changed };
-    timer = startTimer(onTimer, DOUBTING_MS);
+    const content = taken && !taken.control.event.eventPhase && completed(taken.control, taken.edited);
+    if (content) record(content);
   }
 
   return {
+    settle,
+
     /** Watches an edit that was made in an `input` event. Any edit ends the watch of the one before. */
     follow(/** @type {Content} */ edited, /** @type {Control | undefined} */ control) {
-      take();
-      if (!control || typeof edited.value !== "object") return;
-      progress = { phase: "WATCHING", control, edited };
-      timer = startTimer(onTimer, 0);
-    },
-
-    /** Decides now, because the handle is about to use its value. @param {boolean} isClosed whether it has left the document */
-    settle(isClosed) {
-      const taken = take();
-      if (taken.phase === "WATCHING") review(taken);
-      if (taken.phase === "DOUBTING" && !isClosed) record(taken.changed);
+      clearTimeout(timer);
+      watched = control && isObject(edited.value) ? { control, edited } : undefined;
+      if (watched) timer = startTimer(settle, 0);
     },
   };
 }

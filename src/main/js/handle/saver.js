@@ -14,7 +14,8 @@ import { warnOnce } from "../base/warnings.js";
 import { addTo, lendCopy, withAdditions } from "./additions.js";
 import { isSameJson } from "./comparison.js";
 import { contentOf, isSameEdit } from "./content.js";
-import { activeControl, createLateInput } from "./late-input.js";
+import { activeControl } from "./controls.js";
+import { createLateInput } from "./late-input.js";
 import { isWholeRecord } from "./merge.js";
 import { LAST_SAVE, fieldOf, isMisshapen, looksLikeFailure, requireSuccess, runningCalls, storedBy, versionOf } from "./results.js";
 import {
@@ -347,7 +348,7 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     /** Records what the app has changed without reporting it yet. */
     recordPendingEdits() {
       handle.model()?.flush();
-      lateInput.settle(handle.isClosed());
+      lateInput.settle();
     },
   };
 }
