@@ -1502,7 +1502,8 @@ export interface LockHandle<Value = any> {
   /**
    * Drops the unsaved edits and deletes the drafts, for Cancel or Delete. It does not undo a save that has already been sent. If that save
    * has no answer, `value` goes back to the last confirmed one, and the handle loads again once it has the lock and the request has ended.
-   * It repeats that after ever longer pauses, because the save may arrive late. To another page or handle, such a save is somebody else's.
+   * With the `load` of `documentAt`, it repeats that after ever longer pauses, because the save may arrive late. Your own `load` is not
+   * repeated, because it may write to the editor. To another page or handle, a late save is somebody else's.
    */
   discard(): void;
   /**

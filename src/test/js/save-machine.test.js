@@ -25,8 +25,9 @@ const APPS = {
 const OWN_TEXT_APPS = {
   touch: { touches: true },
   isCurrent: { touches: true, checks: true },
-  savesItself: { savesItself: true },
-  noVersions: { hasNoVersions: true },
+  isCurrentAndRecheck: { touches: true, checks: true, cancels: true, rechecks: true },
+  savesItself: { savesItself: true, cancels: true },
+  noVersions: { hasNoVersions: true, cancels: true },
 };
 
 const ALL_APPS = { ...APPS, ...OWN_TEXT_APPS };
@@ -42,6 +43,11 @@ for (const [name, app] of Object.entries(ALL_APPS)) {
     context.diagnostic(`${explore(sdkModules()(), app, depth)} states within ${depth} events`);
   });
 }
+
+test("withoutRecheck_aDiscardedSaveThatArrivesLate_isNotShown", () => {
+  const message = /^1: an old text.* cancel load storeOldest$/;
+  assert.throws(() => createOwnTextExplorer(sdkModules()(), { touches: true, cancels: true })(7), { message });
+});
 
 test("search_sendsEveryEventOfTheMachine", () => {
   const loadModule = sdkModules([], (file) => sourceOf(file).replace("const TRANSITIONS =", "export $&"))();

@@ -155,6 +155,18 @@ test("discard_beforeALateSave_showsWhatIsStored_withFewLoads", withBackend(async
   assert.deepEqual([handle.state.value.body, requests < 12, backend.requests.length], ["sent", true, requests]);
 }));
 
+for (const method of ["edit", "touch"]) {
+  test(`discard_doesNotRepeatALoadThatMayWriteToTheEditor: ${method}`, withBackend(async ({ advance, open }) => {
+    let loads = 0;
+    const handle = await open({ load: () => (loads++, { value: FIRST, version: 1 }), save: () => answer(504) });
+    handle[method]({ ...FIRST, body: "sent" });
+    await handle.save();
+    handle.discard();
+    await advance(60_000);
+    assert.equal(loads, 2);
+  }));
+}
+
 test("discard_showsAFieldThatTheBackendHasSet_onceALoadHasFoundIt", withBackend(async ({ backend, open }) => {
   const handle = await open({ autosave: false });
   const save = (body) => (handle.edit({ ...handle.state.value, body }), handle.save());

@@ -126,9 +126,9 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   let refusalTimer;
 
   const settings = createLatestSettings(firstSettings);
-  const { options, waits, nextRender, model } = settings;
+  const { options, waits, nextRender, model, loadOnlyReads } = settings;
   const saver = createSaver(port, drafts, {
-    lock, options, nextRender, model, grant: () => state.grant, standing, isClosed: () => isClosed,
+    lock, options, nextRender, model, loadOnlyReads, grant: () => state.grant, standing, isClosed: () => isClosed,
     onConflict, onLoadFailed, onSaved, onEdit: () => onActivity(), onChange: advance,
   });
   const { dispatch, maySave, recordPendingEdits, usesEdit } = saver;

@@ -10,6 +10,7 @@ import { asRef } from "../base/values.js";
  * @property {LockRef} lock
  * @property {HandleOptions} options
  * @property {boolean} previewsAtOnce whether `preview` may run beside `load`; an app's own may show the text itself, and arrive last
+ * @property {boolean} loadOnlyReads whether `load` is known not to show the text itself
  * @property {ClaimOptions | RtmError} acquire the options of the acquire request, or why they are invalid
  */
 
@@ -39,12 +40,13 @@ export function readHandleOptions({ readDuration, readPageClaim }, given) {
   for (const name of FLAGS) define(name, () => given[name] !== "false" && (given[name] ?? undefined));
   const fields = Object.fromEntries(Object.entries(given).filter(([name]) => !OWN.includes(name)));
   if (!fields.keepSeconds && !fields.minHoldSeconds) fields.keepSeconds = fields.minHoldSeconds = undefined;
-  return { lock, options, previewsAtOnce: !!given.preview?.onlyReads, acquire: readPageClaim(fields) };
+  const [previewsAtOnce, loadOnlyReads] = [given.preview, given.load].map((read) => !!read?.onlyReads);
+  return { lock, options, previewsAtOnce, loadOnlyReads, acquire: readPageClaim(fields) };
 }
 
 /** The latest settings of a handle. The app may replace them at any time. @param {HandleSettings} first */
 export function createLatestSettings(first) {
-  let { options } = first;
+  let { options, loadOnlyReads } = first;
   /** @type {ClaimOptions} */
   let claimOptions = first.lock;
   /** @type {RtmError | undefined} */
@@ -53,7 +55,7 @@ export function createLatestSettings(first) {
   /** @param {HandleSettings} next */
   const update = (next) => {
     const { acquire } = next;
-    options = next.options;
+    ({ options, loadOnlyReads } = next);
     if (!(acquire instanceof Error)) [claimOptions, error] = [acquire, undefined];
     // Keep the old error object if the reason is the same. A component passes its options with each render, and a new object would change
     // the state and cause another render.
@@ -68,6 +70,7 @@ export function createLatestSettings(first) {
     claimOptions: () => claimOptions,
     /** Why the present options of the acquire request are invalid, if they are. */
     error: () => error,
+    loadOnlyReads: () => loadOnlyReads,
     waits: () => options.wait !== false,
     model: () => /** @type {Model | undefined} */ (Reflect.get(options, MODEL)),
     /** In React, returns a promise for the next render if the edit that `touch` has reported is not rendered yet. */

@@ -13,11 +13,11 @@
  * | `failed` | What was sent is a doubt, and a pause begins. |
  * | `tick` | A request that is overdue is aborted, and has failed. |
  * | `abandoned` | The edit becomes a draft. |
- * | `discarded` | The edit is dropped. While one of its saves may still arrive, the owner loads again after ever longer pauses. |
+ * | `discarded` | The edit is dropped. While one of its saves may still arrive, an owner with `can.recheck` loads again, with backoff. |
  *
  * The other events are described in `TRANSITIONS`. save-machine.test.js checks these invariants in every order of events:
  *
- * 1. Each edit is stored, under way, or visibly unsaved. An owner without an edit gets to see what her saves have stored.
+ * 1. Each edit is stored, under way, or visibly unsaved. With `can.recheck`, an owner without an edit gets to see her late saves.
  * 2. A document only gets values that the user gave to that document.
  * 3. A user who is alone has no conflict, and her own save never changes the text that she is typing. This needs an app that uses `edit`.
  * 4. Somebody else's change is never overwritten unseen. Where 3 and 4 cannot be told apart, 4 wins, except about trailing space.
@@ -79,8 +79,8 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {"away" | "asking" | "loading" | "holding"} lock a handle is away if it is idle or in the queue
  * @property {Access} [access] missing unless the handle has a grant that it can trust
  * @property {"soon" | "now"} [leaving] whether the grant is near its end, or the handle only waits for its last save
- * @property {{ load: boolean, check: boolean, save: boolean, autosave: boolean, merge?: boolean, repeat?: boolean }} can `check` stands
- *   for `isCurrent`, and `merge` for `mergeResponse`
+ * @property {{ load: boolean, check: boolean, save: boolean, autosave: boolean, merge?: boolean, repeat?: boolean,
+ *   recheck?: boolean }} can `check` stands for `isCurrent`, `merge` for `mergeResponse`, and `recheck` for a `load` without side effects
  * @property {(cause: "CONFLICT" | "NOT_SAVED" | "TIMEOUT", reason: string) => Error} errorOf
  */
 
@@ -162,10 +162,14 @@ export const needsLoad = (state, can, access) =>
 /** @param {State} state @param {Situation["can"]} can */
 export const maySave = ({ callers }, can) => can.save && (can.autosave || callers.length > 0);
 
-/** When to look for a discarded save that may still arrive. @param {State} state @param {Pick<Situation, "lock" | "can">} situation */
+/**
+ * When to look for a discarded save that may still arrive. The user may be typing by then, so `load` must not write to her editor.
+ * @param {State} state
+ * @param {Pick<Situation, "lock" | "can">} situation
+ */
 function recheckAt({ edit, doubts, recheck }, { lock, can }) {
   const mayStillArrive = !edit && doubts.some(({ outcome }) => outcome === "unknown");
-  return mayStillArrive && can.load && lock === "holding" ? recheck.at : Infinity;
+  return mayStillArrive && can.recheck && lock === "holding" ? recheck.at : Infinity;
 }
 
 /** The request that should begin now, if any. @param {State} state @param {Situation} situation */

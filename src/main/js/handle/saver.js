@@ -44,6 +44,7 @@ import {
  * @param {() => HandleOptions} handle.options
  * @param {() => Promise<void> | undefined} handle.nextRender
  * @param {() => import("./options.js").Model | undefined} handle.model
+ * @param {() => boolean} handle.loadOnlyReads
  * @param {() => boolean} handle.isClosed whether the app has left the document
  * @param {() => Grant | undefined} handle.grant
  * @param {() => Pick<Situation, "lock" | "leaving">} handle.standing
@@ -91,6 +92,7 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
     save: !!save,
     autosave: autosave !== false,
     merge: !!mergeResponse,
+    recheck: usesEdit && handle.loadOnlyReads(),
     repeat: autosave !== false && call?.isRepeatable,
   });
 

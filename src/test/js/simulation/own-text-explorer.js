@@ -16,11 +16,13 @@ const errorOf = (cause) => ({ cause });
  * @param {boolean} [app.checks] whether it has `isCurrent`
  * @param {boolean} [app.savesItself] whether it saves in a `withLock` task, and has no `save`
  * @param {boolean} [app.hasNoVersions]
+ * @param {boolean} [app.cancels] whether it has a Cancel button
+ * @param {boolean} [app.rechecks] whether the machine may repeat its `load` after Cancel
  */
-export function createOwnTextExplorer(loadModule, { touches, checks, savesItself, hasNoVersions }) {
+export function createOwnTextExplorer(loadModule, { touches, checks, savesItself, hasNoVersions, cancels, rechecks }) {
   const { INITIAL, dueRequest, momentsOf, needsLoad, shownContent, step } = loadModule("handle/save-machine.js");
   const { contentOf } = loadModule("handle/content.js");
-  const can = { load: true, check: !!checks, save: !savesItself, autosave: true };
+  const can = { load: true, check: !!checks, save: !savesItself, autosave: true, recheck: rechecks };
 
   let world = {
     state: INITIAL,
@@ -131,7 +133,7 @@ export function createOwnTextExplorer(loadModule, { touches, checks, savesItself
 
   const EVENTS = {
     edit: [() => world.lock === "holding", type],
-    cancel: [() => world.state.edit, () => ((world.unsaved = undefined), dispatch({ type: "discarded" }))],
+    cancel: [() => cancels && world.state.edit, () => ((world.unsaved = undefined), dispatch({ type: "discarded" }))],
     wait: [
       () => !world.state.request,
       () => {

@@ -29,7 +29,7 @@ const NORMALIZERS = {
 export function createExplorer(loadModule, { backend, autosave, redirects, keepsCopy, cancels, previews, merges }) {
   const { INITIAL, backupOf, dueRequest, momentsOf, needsLoad, shownContent, step } = loadModule("handle/save-machine.js");
   const { contentOf } = loadModule("handle/content.js");
-  const can = { load: true, check: false, save: true, autosave, merge: merges };
+  const can = { load: true, check: false, save: true, autosave, merge: merges, recheck: true };
 
   /** The world that the current event changes. */
   let world = {
