@@ -1328,8 +1328,9 @@ export interface HandleOptions<Value = any>
    * this option, the next save sends their old values again. The backend must answer a save with the whole stored record, as `load` returns
    * it. Your own `save` resolves to that `Response`, or to `{ value, version }`.
    *
-   * A field that the user has changed keeps her value, even if the backend has trimmed it. Rows are recognized by their `id`, or else by
-   * their content. `contentKey` does not change, so an editor that keeps its own copy must pass only the changed field to `edit`.
+   * A field that the user has changed keeps her value, even if the backend has trimmed it. A field that the response leaves out is kept
+   * too, so answer with null to clear one. Rows are recognized by their `id`, or else by their content, and a temporary `id` is replaced.
+   * `contentKey` does not change, so an editor that keeps its own copy must pass only the changed field to `edit`.
    */
   mergeResponse?: boolean;
   /**

@@ -12,7 +12,9 @@ const row = (name, id, more) => ({ name, ...(id && { id }), ...more });
 /** Each has the loaded record, the user's change, the backend's, her change during the save, and what then differs from her latest edit. */
 const MERGES = {
   clearedField: [{ status: "open", user: "bob" }, { status: "done" }, { user: null }, {}, { user: null }],
-  omittedField: [{ status: "open", user: "bob" }, { status: "done" }, { user: undefined }, {}, { user: undefined }],
+  omittedRelation: [{ status: "open", rows: [row("a", 1)] }, { status: "done" }, { rows: undefined }, {}, {}],
+  replacedRow: [{ rows: [row("a", 1)] }, { rows: [row("b")] }, { rows: [row("b", 2)] }, {}, { rows: [row("b", 2)] }],
+  spaceInANewRow: [{ rows: [] }, { rows: [row(" ")] }, { rows: [row("", 1)] }, {}, { rows: [row(" ", 1)] }],
   trimmedText: [{ name: "" }, { name: "oak " }, { name: "oak", at: 1 }, {}, { at: 1 }],
   sortedTags: [{ tags: ["b"] }, { tags: ["b", "a"] }, { tags: ["a", "b"] }, {}, {}],
   fieldChangedMeanwhile: [{ a: 1, b: 1, c: 1 }, { a: 2 }, { b: 2, c: 2 }, { b: 3 }, { c: 2 }],
@@ -68,6 +70,20 @@ const MERGES = {
     },
   ],
 };
+
+for (const ids of [
+  [0, 0],
+  ["", ""],
+  [-1, -1],
+  ["tmp-1", "tmp-2"],
+]) {
+  const [typed, typedLater] = [
+    ["a", "b"],
+    ["ax", "by"],
+  ].map((names) => ({ rows: names.map((name, i) => ({ name, id: ids[i] })) }));
+  const [set, taken] = [typed, typedLater].map(({ rows }) => ({ rows: rows.map(({ name }, i) => row(name, i + 2)) }));
+  MERGES[`temporaryIds ${JSON.stringify(ids)}`] = [{ rows: [row("old", 1)] }, typed, set, typedLater, taken];
+}
 
 for (const [name, [loaded, typed, set, typedLater, taken]] of Object.entries(MERGES)) {
   story(`response_isMerged: ${name}`, async ({ advance, backend, open }) => {

@@ -6,8 +6,9 @@
  */
 import { isSameValue } from "./comparison.js";
 import { contentOf, hasSameHidden, isBlank, isPlainRecord } from "./content.js";
-import { isRows, pairRows } from "./rows.js";
+import { hasId, isRows, pairRows } from "./rows.js";
 /** @import { Content } from "./content.js" */
+/** @import { Row } from "./rows.js" */
 /** @import { Base } from "./save-machine.js" */
 
 /**
@@ -24,7 +25,7 @@ const isSame = (a, b) => a === b || (isSameValue(a ?? null, b ?? null) && hasSam
 
 /** @param {Sides} sides */
 function isOnlyChangedByBackend({ shown, sent, mine, before, now }) {
-  const isPlaceholder = shown === undefined && typeof sent !== "object" && isBlank(sent);
+  const isPlaceholder = shown === undefined && !sent;
   const isUntouched = isSame(mine, sent) && (isPlaceholder || isSame(sent, shown));
   return isUntouched && !isSameValue(before, now);
 }
@@ -41,14 +42,21 @@ function mergeFields({ shown, sent, mine, before, now }) {
 /** The user's rows, in her order. If she has not touched the list, the backend may also add, remove and sort. @param {Sides} sides */
 function mergeRows(sides) {
   const rowsOf = (/** @type {unknown} */ list) => (isRows(list) ? list : []);
-  const [sent, mine, now] = [sides.sent, sides.mine, sides.now].map(rowsOf);
-  const [shownOf, beforeOf, nowOf] = [sides.shown, sides.before, now].map((list) => pairRows(sent, rowsOf(list)));
-  const sentOf = pairRows(mine, sent);
+  const idsOf = (/** @type {Row[]} */ list) => new Set(list.filter(hasId).map(({ id }) => id));
+  const [shown, sent, mine, before, now] = [sides.shown, sides.sent, sides.mine, sides.before, sides.now].map(rowsOf);
+  const [sentIds, storedIds] = [sent, [...before, ...now]].map(idsOf);
+  // Any other ID, such as 0 or "tmp-1", is a placeholder that the backend has replaced.
+  const hasStoredId = (/** @type {Row} */ { id }) => storedIds.has(id);
+  const withoutDeleted = (/** @type {Row[]} */ list) => list.filter((row) => !hasStoredId(row) || sentIds.has(row.id));
+  const [shownOf, beforeOf, nowOf] = [withoutDeleted(shown), withoutDeleted(before), now].map((list) => pairRows(sent, list, hasStoredId));
+  const sentOf = pairRows(mine, sent, hasStoredId);
   const rows = mine.map((row) => {
     const key = sentOf.get(row);
     const stored = key && nowOf.get(key);
     if (!stored) return { merged: row };
-    return { stored, merged: mergeFields({ shown: shownOf.get(key), sent: key, mine: row, before: beforeOf.get(key), now: stored }) };
+    const merged = mergeFields({ shown: shownOf.get(key), sent: key, mine: row, before: beforeOf.get(key), now: stored });
+    const isIdReplaced = hasId(stored) && row.id === key.id;
+    return { stored, merged: isIdReplaced ? { ...merged, id: stored.id } : merged };
   });
   if (!isOnlyChangedByBackend(sides)) return rows.map(({ merged }) => merged);
   const mergedOf = new Map(rows.map(({ stored, merged }) => [stored, merged]));
@@ -58,13 +66,15 @@ function mergeRows(sides) {
 /** @param {Sides} sides @returns {unknown} */
 function merge(sides) {
   const { sent, mine, now } = sides;
+  // A response may leave out relations. A backend that clears a field answers with null.
+  if (now === undefined) return mine;
   if ([sent, mine, now].every(isPlainRecord)) return mergeFields(sides);
   if ([sent, mine, now].every(isRows)) return mergeRows(sides);
   return isOnlyChangedByBackend(sides) ? now : mine;
 }
 
 /**
- * Whether a response can be the stored form of what was sent. Merging `{ ok: true }` would remove every field.
+ * Whether a response can be the stored form of what was sent. Merging `{ ok: true }` would add a field to the record.
  * @param {Content} sent
  * @param {unknown} returned
  */

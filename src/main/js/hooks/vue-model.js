@@ -12,7 +12,7 @@ import { warnOnce } from "../base/warnings.js";
 import { isSameContent } from "../handle/comparison.js";
 import { contentOf, copyOf, isPlainRecord, isSameEdit } from "../handle/content.js";
 import { MODEL } from "../handle/options.js";
-import { isRows, pairRows } from "../handle/rows.js";
+import { hasId, isRows, pairRows } from "../handle/rows.js";
 import { LOCK } from "./lock-stores.js";
 import { watchWrites } from "./vue-writes.js";
 /** @import { Json } from "../base/internal.js" */
@@ -36,7 +36,8 @@ function patch(part, before, after) {
   if (before === after || isSameEdit(contentOf(before), contentOf(after))) return part;
   const all = [part, before, after];
   if (all.every(isRows)) {
-    const [partners, partOf] = [pairRows(after, before), pairRows(before, part)];
+    // The backend may have replaced a temporary ID.
+    const [partners, partOf] = [pairRows(after, before, () => false), pairRows(before, part, hasId)];
     const rows = after.map((/** @type {Json} */ row) => patch(partOf.get(partners.get(row) ?? row), partners.get(row), row));
     part.splice(0, part.length, ...rows);
     return part;
