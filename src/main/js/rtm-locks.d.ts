@@ -1489,7 +1489,8 @@ export interface LockHandle<Value = any> {
   save(): Promise<boolean>;
   /**
    * Replaces the value with the user's edited value. The handle saves it, or else keeps it as a draft. The idle time starts again, and an
-   * `idle` handle asks for the lock. A value that equals the stored one causes no autosave.
+   * `idle` handle asks for the lock. A value that equals the stored one causes no autosave. Another order of keys is a change, except in
+   * the first second after a load, when a form's watcher may pass the value back in its own order.
    *
    * The handle copies the value, so you can change the same object and pass it again. `save` gets the copy, with the same types. Only an
    * instance of a class is passed on as it is, if it has not changed since, and so are the elements of a `Map` or a `Set`. If you call

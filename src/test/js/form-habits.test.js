@@ -86,6 +86,22 @@ for (const [name, values] of Object.entries({
   }
 }
 
+for (const autosave of [true, false]) {
+  for (const [who, afterMs, unsaved] of [
+    ["aWatcher", 0, false],
+    ["theUser", 1000, true],
+  ]) {
+    story(`loadedValue_inAnotherOrderOfKeys: from ${who}, autosave ${autosave}`, async ({ advance, backend, open }) => {
+      const handle = await open({ autosave });
+      await advance(afterMs);
+      handle.edit({ body: FIRST.body, title: FIRST.title });
+      assert.equal(handle.state.unsaved, unsaved);
+      await advance(5000);
+      assert.equal(savedBy(backend).length, unsaved && autosave ? 1 : 0);
+    });
+  }
+}
+
 story("loadedValue_thatTheOwnerSaves_isSentOnce", async ({ advance, backend, open }) => {
   const handle = await open();
   assert.equal(await handle.save(), true);

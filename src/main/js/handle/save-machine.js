@@ -67,6 +67,7 @@ import { isConflict, isInvalid, isRefusal, isTemporary } from "./results.js";
  * @property {boolean} [isOffered] whether it was read without the lock
  * @property {boolean} [isGlimpse] whether it is only shown until the first load. No edit can be based on it, unless it is echoed.
  * @property {boolean} [isEchoed] whether the app has passed it back to `edit`, and so has it in its form
+ * @property {number} [shownAt] when a load or a preview gave it to the app
  * @property {boolean} [isOwn] whether it comes from the handle's own save
  * @property {Partial<Access>} [read] under which it was known to be current
  * @property {{ token?: number, response?: SaveResponse }} [disputed] demands a load, usually to explain this answer to a save
@@ -112,6 +113,8 @@ const PAUSE_MS_MAX = 30_000;
 const URGENT_PAUSE_MS_MAX = 4000;
 /** An edit is saved after this multiple of `saveAfterMs` at the latest, even if the user keeps typing. */
 const LONGEST_WAIT = 5;
+/** An edit that comes this soon after a value was shown is a watcher's. No user reorders anything so quickly. */
+const ECHO_MS = 1000;
 /** The backup is written at each keystroke, so it has only the latest doubts. */
 const BACKUP_DOUBTS_MAX = 4;
 
@@ -235,11 +238,11 @@ function answer(state, { emit }, isSaved) {
 const withoutEdit = (state) => ({ ...state, edit: undefined, due: NEVER, retry: NO_FAILURES, settling: undefined });
 
 /** Makes the edit the base if there is nothing to save. @param {State} state @param {Context} context @returns {State} */
-function dropIfUnchanged(state, context) {
+function dropIfUnchanged(state, context, mayBeEcho = false) {
   const { base, edit } = state;
-  // A form that passes a preview back may have its own order of keys.
+  // A form that passes a preview or a loaded value back may have its own order of keys.
   const isPreview = base.isOffered && context.can.load && context.lock !== "holding";
-  const isSame = isPreview ? isSameContent : isSameEdit;
+  const isSame = isPreview || mayBeEcho ? isSameContent : isSameEdit;
   // Without `load`, the handle cannot know that its last save is still what is stored.
   const isUnchanged = edit && isSame(edit, base.content) && (context.can.load || base.stored) && !openDoubts(state).length;
   if (!isUnchanged) return state;
@@ -391,7 +394,9 @@ function loaded(state, context, { stored, access }) {
 
   if (!edit?.json) {
     const isReplaced = !mine && content.json !== base.content.json;
-    return { ...rebase(state, (!edit && mine) || content), replacements: state.replacements + (isReplaced ? 1 : 0) };
+    const next = rebase(state, (!edit && mine) || content);
+    const shownAt = marks.isOwn ? undefined : context.now;
+    return { ...next, base: { ...next.base, shownAt }, replacements: state.replacements + (isReplaced ? 1 : 0) };
   }
   if (!mine) return rebase(conflict(state, context), content);
   if (isStored && !openDoubts(rebase(state, mine)).length) {
@@ -465,7 +470,8 @@ function edited(state, context, { content, saveAfterMs = Infinity, replaces, has
   const latest = Math.min(state.due.latest, now + LONGEST_WAIT * saveAfterMs);
   const isCorrection = isInvalid(state.problem?.error) && state.retry.at > now;
   const due = { at: Math.min(latest, now + saveAfterMs), latest };
-  const result = dropIfUnchanged({ ...next, due, retry: isCorrection ? NO_FAILURES : state.retry }, context);
+  const isJustShown = !state.edit && now < (base.shownAt ?? -Infinity) + ECHO_MS;
+  const result = dropIfUnchanged({ ...next, due, retry: isCorrection ? NO_FAILURES : state.retry }, context, isJustShown);
   return state.edit ? result : { ...result, problem: state.problem, retry: state.retry };
 }
 
@@ -484,7 +490,7 @@ const TRANSITIONS = {
     return { ...next, base: { ...next.base, isEchoed: false, disputed }, recheck: FIRST_RECHECK, problem: undefined };
   },
 
-  offered(state, { can, emit }, /** @type {{ content: Content, isGlimpse?: boolean }} */ { content, isGlimpse }) {
+  offered(state, { now, can, emit }, /** @type {{ content: Content, isGlimpse?: boolean }} */ { content, isGlimpse }) {
     const { base, edit, replacements } = state;
     if (edit || !content.json) return state;
     emit({ type: "removeDraft", json: content.json });
@@ -492,7 +498,8 @@ const TRANSITIONS = {
     if (base.stored ? isSameJson(content.json, base.stored) : isSameTrimmed(content.json, base.content.json)) return state;
     // Without `load`, a new value may be the app's own state, which it is about to pass to `edit`.
     const stored = can.load || !base.content.json ? content.json : undefined;
-    return { ...state, base: { content, stored, isOffered: true, isGlimpse, read: outdated(base).read }, replacements: replacements + 1 };
+    const offered = { content, stored, isOffered: true, isGlimpse, shownAt: now, read: outdated(base).read };
+    return { ...state, base: offered, replacements: replacements + 1 };
   },
 
   asked(state, context, /** @type {{ caller: unknown }} */ { caller }) {
