@@ -98,7 +98,8 @@ function createModel(store, originals, merges) {
   /** @returns {boolean} whether there were writes to report */
   function flush() {
     const isPending = phase === "PENDING";
-    if (isPending) report();
+    // A synchronous watcher may write again during a report.
+    while (phase === "PENDING") report();
     return isPending;
   }
 

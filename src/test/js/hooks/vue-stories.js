@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The composables follow the rules of Vue. Each export is a story; see `stories.js`. */
-import { KeepAlive, computed, createApp, effectScope, h, reactive, ref } from "vue";
+import { KeepAlive, computed, createApp, effectScope, h, reactive, ref, watch } from "vue";
 import { useClient, useLock, useOnline, useOwner, useOwners, useViewers } from "rtm-locks/vue";
 import { PAPER, assertEqual } from "./stories.js";
 
@@ -195,6 +195,19 @@ export const model_copiesALoopOnce_beforeSave = savesALoop(({ lock }) => lock.va
 export const model_copiesALoopOnce_beforeRelease = savesALoop(({ lock }) => lock.value.release());
 export const model_copiesALoopOnce_beforeASwitch = savesALoop(({ id }) => (id.value = "table"));
 export const model_copiesALoopOnce_beforeUnmounting = savesALoop((_, scene) => (scene.unmount(), delete scene.unmount));
+
+export async function model_thatASynchronousWatcherWrites_goesOnReporting(scene) {
+  const stored = { chair: { count: 1, price: 5, total: 5 } };
+  const { lock } = await mountForm(scene, "{{ lock.model?.total }}", stored);
+  const stop = watch(() => lock.value.value, ({ count, price }) => (lock.value.model.total = count * price), { flush: "sync" });
+  await scene.pass();
+  Object.assign(lock.value.model, { count: 2, price: 7 });
+  await scene.pass();
+  lock.value.model.name = "Chair";
+  await scene.pass();
+  stop();
+  assertEqual(stored.chair, { count: 2, price: 7, total: 14, name: "Chair" });
+}
 
 export async function model_followsRefsAndSets_thatAreAddedToIt(scene) {
   const { lock, saves } = await mountForm(scene, "{{ lock.model?.name }}", { chair: {} });
