@@ -1307,7 +1307,8 @@ export interface HandleOptions<Value = any>
    * Your function that saves the edits. It should store `data.value` only if the stored data still has `data.version`, and resolve to the
    * new version. If the versions differ, it should resolve to `"conflict"`. `data` is omitted if the handle knows neither a value nor a
    * version. `data.value` is a copy. Properties that you add to it or that were null, such as the IDs of new rows, are also set on the
-   * objects that you passed to `edit`, unless the handle has moved to another lock.
+   * objects that you passed to `edit`, unless the handle has moved to another lock. So create a new object for each blank row: a shared
+   * one would keep the first row's ID.
    *
    * The function may also resolve to a `Response`, with the new version in the header `Document-Version`. A response that is not `ok` is a
    * failed save, and so is any other result with `ok: false` and a numeric `status`. Everything else counts as stored, so throw an error
