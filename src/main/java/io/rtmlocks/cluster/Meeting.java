@@ -59,6 +59,10 @@ final class Meeting {
         private long votersUp() {
             return voters.stream().filter(nodesUp::contains).count();
         }
+
+        private boolean isMostlyUp() {
+            return votersUp() > voters.size() / 2;
+        }
     }
 
     /**
@@ -122,10 +126,12 @@ final class Meeting {
         return isAfterRestore || rival.voters.contains(voter) || rival.nodesUp.contains(voter);
     }
 
-    /** A few nodes of a cluster that is otherwise gone must not stop a larger one for the sake of the few shards that they can serve. */
+    /**
+     * A few nodes of a cluster that is otherwise gone must not stop a larger one for the sake of the few shards that they can serve. That
+     * one's voters count whether they are up or not, because they may only be restarting.
+     */
     private static boolean canTakeOver(Side higher, Side lower) {
-        boolean isMostlyUp = higher.votersUp() > higher.voters.size() / 2;
-        boolean isOutnumbered = higher.nodesUp.size() < lower.nodesUp.size() && !lower.hasGivenWay;
-        return higher.canServe && (isMostlyUp || !isOutnumbered);
+        boolean isOutnumbered = higher.nodesUp.size() < lower.possibleVoters(higher.nodesUp) && !lower.hasGivenWay;
+        return higher.canServe && (higher.isMostlyUp() || !isOutnumbered);
     }
 }

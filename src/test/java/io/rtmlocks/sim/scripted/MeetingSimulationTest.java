@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Two clusters with random histories and sizes meet while some of their nodes are down. Those start in a random order and at random times.
- * The expected winner follows from the histories alone, so the verdict cannot depend on that order. {@link Meetings} has the invariants,
- * and {@code -Drtm.trace=true} prints what was drawn.
+ * The expected winner follows from the histories alone, so the verdict cannot depend on that order, nor change when one of the winner's
+ * nodes restarts afterwards. {@link Meetings} has the invariants, and {@code -Drtm.trace=true} prints what was drawn.
  */
 @Tag(Tags.SLOW)
 class MeetingSimulationTest {
@@ -39,6 +39,8 @@ class MeetingSimulationTest {
 
         private enum Origin {
             BEGUN_SEPARATELY,
+            /** Only one or two nodes are left of the older cluster, which had four or five. */
+            MOSTLY_LOST,
             RESTORED,
             /** Only one of the restored folders is ever started. */
             DRILL
@@ -63,8 +65,9 @@ class MeetingSimulationTest {
                             Origin.BEGUN_SEPARATELY,
                             Origin.RESTORED,
                             Origin.RESTORED,
+                            Origin.MOSTLY_LOST,
                             Origin.DRILL)
-                    .get(random.nextInt(5));
+                    .get(random.nextInt(6));
             hasFolders = origin != Origin.BEGUN_SEPARATELY || random.nextInt(4) > 0;
             int shards = 1 + random.nextInt(SHARDS_MAX);
             meetings = new Meetings(random.nextLong(), shards, hasFolders);
@@ -73,11 +76,18 @@ class MeetingSimulationTest {
         }
 
         void run() {
-            int sizeMin = origin == Origin.BEGUN_SEPARATELY ? 1 : 3;
+            int sizeMin = switch (origin) {
+                case BEGUN_SEPARATELY -> 1;
+                case RESTORED, DRILL -> 3;
+                case MOSTLY_LOST -> 4;
+            };
             List<Integer> olderNodes = names.subList(0, random.nextInt(sizeMin, SIZE_MAX + 1));
             History older = begin("older", olderNodes);
-            History winner =
-                    origin == Origin.BEGUN_SEPARATELY ? beginSecond(older, olderNodes) : restore(older, olderNodes);
+            History winner = switch (origin) {
+                case BEGUN_SEPARATELY -> beginSecond(older, olderNodes);
+                case RESTORED, DRILL -> restore(older, olderNodes);
+                case MOSTLY_LOST -> replace(olderNodes);
+            };
             List<Integer> down = drawDownNodes();
             trace(winner + " has to go on; down at the meeting: " + down);
 
@@ -91,6 +101,11 @@ class MeetingSimulationTest {
                 meetings.start(node);
             }
             meetings.assertGoesOn(winner);
+
+            if (hasFolders) {
+                restart(shuffled(meetings.nodesOf(winner)).get(0));
+                meetings.assertGoesOn(winner);
+            }
         }
 
         private History begin(String name, List<Integer> members) {
@@ -112,6 +127,17 @@ class MeetingSimulationTest {
             History later = begin("later", laterNodes);
             int olderVoters = meetings.votersKnownTo(olderNodes.get(0)).size();
             return meetings.votersKnownTo(laterNodes.get(0)).size() > olderVoters ? later : older;
+        }
+
+        /** At most half of the older cluster's voters remain, so it cannot take over. */
+        private History replace(List<Integer> olderNodes) {
+            List<Integer> voters = shuffled(List.copyOf(meetings.votersKnownTo(olderNodes.get(0))));
+            List<Integer> lost = new ArrayList<>(olderNodes);
+            lost.removeAll(voters.subList(0, voters.size() / 2));
+            trace("lost for good: " + lost);
+            lost.forEach(meetings::stop);
+            lost.forEach(nodes::remove);
+            return begin("later", names.subList(SIZE_MAX, SIZE_MAX + 3));
         }
 
         /** The restored nodes have names of the old cluster, new names, or some of each. */
@@ -138,11 +164,15 @@ class MeetingSimulationTest {
         private void restartSometimes(List<Integer> down) {
             int node = shuffled(List.copyOf(nodes)).get(0);
             if (hasFolders && !down.contains(node) && random.nextInt(3) == 0) {
-                trace("n" + node + " restarts");
-                meetings.stop(node);
-                pause();
-                meetings.start(node);
+                restart(node);
             }
+        }
+
+        private void restart(int node) {
+            trace("n" + node + " restarts");
+            meetings.stop(node);
+            pause();
+            meetings.start(node);
         }
 
         private void pause() {

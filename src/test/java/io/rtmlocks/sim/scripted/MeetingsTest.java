@@ -169,4 +169,22 @@ class MeetingsTest {
         assertThat(meetings.granting()).containsExactly(production);
         assertThat(meetings.hasStopped(0)).isFalse();
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0123", "01234"})
+    void productionNodeRestartsBesideTwoNodesOfALostCluster_productionGoesOn(String lostNodes) {
+        meetings.begin("lost", nodes(lostNodes));
+        History production = meetings.begin("production", nodes("567"));
+        nodes(lostNodes.substring(2)).forEach(meetings::stop);
+        meetings.runFor(6_000);
+        meetings.meet();
+        meetings.assertGoesOn(production);
+
+        meetings.stop(7);
+        meetings.runFor(10_000);
+
+        assertThat(meetings.granting()).containsExactly(production);
+        meetings.start(7);
+        meetings.assertGoesOn(production);
+    }
 }
