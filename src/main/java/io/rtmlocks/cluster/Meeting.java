@@ -98,13 +98,24 @@ final class Meeting {
         Side lower = outranks ? other : one;
         boolean takesOver = canTakeOver(higher, lower);
         boolean higherWaits = !takesOver && lower.canServe && !lower.hasGivenWay;
+        boolean staysWithLower = !takesOver && isIntactWith(self, lower, higher);
         // A voter without data would change the verdict if it joined the other cluster.
-        boolean isHigherPreferred = !higherWaits || higher.voters.contains(self);
+        boolean isHigherPreferred = !staysWithLower && (!higherWaits || higher.voters.contains(self));
         if (outranks) {
             return new Verdict(true, higherWaits ? State.WAITING : State.ACTIVE, isHigherPreferred);
         }
         State stopped = loses ? State.SUSPENDED : State.PAUSED;
         return new Verdict(false, takesOver ? stopped : State.ACTIVE, !isHigherPreferred);
+    }
+
+    /**
+     * Whether the cluster lists this node and shows no sign of being lost: most of its voters are up, or no other one is down. Its rival
+     * may then be a drill, which a node that has lost its disk must not help to a majority.
+     */
+    private static boolean isIntactWith(String self, Side side, Side rival) {
+        boolean isNoOtherDown = side.voters.stream()
+                .allMatch(node -> node.equals(self) || side.nodesUp.contains(node) || rival.nodesUp.contains(node));
+        return side.voters.contains(self) && (side.isMostlyUp() || isNoOtherDown);
     }
 
     private boolean certainlyOutranks(Side side, Side rival, boolean winsTie) {

@@ -89,14 +89,16 @@ class MeetingsTest {
         assertThat(meetings.nodesOf(restored)).hasSize(5);
     }
 
-    @Test
-    void oneRestoredNodeStartsWithAnEmptyFolder_itJoinsTheRestoredCluster() {
+    @ParameterizedTest
+    @ValueSource(strings = {"012", "021", "03142", "04132"})
+    void oneRestoredNodeStartsWithAnEmptyFolder_itJoinsTheRestoredCluster(String startOrder) {
         History old = meetings.begin("old", nodes("01234"));
         History restored = meetings.restore(old, 0, nodes("012"), nodes("012"));
         meetings.loseDisk(1);
+        nodes(startOrder).forEach(meetings::stop);
         meetings.meet();
 
-        meetings.startInTurn(nodes("012"));
+        meetings.startInTurn(nodes(startOrder));
 
         meetings.assertGoesOn(restored);
     }
@@ -186,5 +188,20 @@ class MeetingsTest {
         assertThat(meetings.granting()).containsExactly(production);
         meetings.start(7);
         meetings.assertGoesOn(production);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"134, 3", "012, 0", "034, 0"})
+    void productionNodeReturnsEmptyDuringADrill_itJoinsProduction(String names, int started) {
+        History production = meetings.begin("production", nodes("012"));
+        meetings.restore(production, 1, nodes(names), List.of(started));
+        meetings.loseDisk(1);
+        meetings.runFor(6_000);
+        meetings.meet();
+
+        meetings.startInTurn(List.of(started, 1));
+
+        meetings.assertGoesOn(production);
+        assertThat(meetings.nodesOf(production)).contains(1);
     }
 }
