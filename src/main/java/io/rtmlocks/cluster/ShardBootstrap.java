@@ -34,6 +34,7 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
 
     private static final BinaryCodec<ShardBootstrap> CODEC = BinaryCodecs.of(ShardBootstrap.class);
     private static final char RECOVERED = '+';
+    private static final String RESTORED = "restored-";
     private static final char TIME = '@';
     private static final Pattern FIRST_TIME = Pattern.compile("[^+@]*@(\\d{1,18})");
 
@@ -56,23 +57,30 @@ public record ShardBootstrap(String id, List<Member> initialMembers) {
         return unique.toString() + TIME + clocks.utcMillis().getAsLong();
     }
 
-    /** The bootstrap of a restored cluster. Its initial members have never run, so their folders alone identify them. */
+    /**
+     * The bootstrap of a restored cluster. Its id records the restore, and so do the ids that recoveries derive from it. Its initial
+     * members have never run, so their folders alone identify them.
+     */
     public static ShardBootstrap ofRestore(String id, Map<String, String> folderIdsByNode) {
         return new ShardBootstrap(
-                id,
+                RESTORED + id,
                 folderIdsByNode.entrySet().stream()
                         .map(each -> new Member(each.getKey(), each.getValue()))
                         .toList());
     }
 
-    /** Whether this bootstrap, which the member runs, comes from {@link #ofRestore}. Only a member with a folder can tell. */
+    /**
+     * Whether this bootstrap, which the member runs, goes back to a restore. Releases up to 1.3.0 do not record that in the id, so only a
+     * member that still has its restored folder can tell.
+     */
     boolean isRestoredOn(Member member) {
-        return member.hasFolder() && initialMembers.stream().noneMatch(Member::hasFolder);
+        return id.contains(RESTORED)
+                || (member.hasFolder() && initialMembers.contains(new Member(member.name(), member.stateId())));
     }
 
     /** The bootstrap under which the shards recover from this member's copy. */
     ShardBootstrap recoveredBy(Member member, String newId) {
-        return new ShardBootstrap(id + RECOVERED + newId, List.of(member));
+        return new ShardBootstrap(id + RECOVERED + (isRestoredOn(member) ? RESTORED : "") + newId, List.of(member));
     }
 
     /** Whether this initial Raft group replaces the other one, because recoveries derived it from that. Each recovery extends the id. */

@@ -135,11 +135,8 @@ class MeetingsTest {
     /** The lost node n0 would make it a tie, which the older cluster wins. */
     @Test
     void mostOldNodesReturnToAClusterRestoredUnderNewNames_theyPauseEvenWhileItIsDown() {
-        History old = meetings.begin("old", nodes("012"));
-        History restored = meetings.restore(old, 0, nodes("345"), nodes("345"));
-        nodes("012").forEach(meetings::stop);
-        meetings.meet();
-        meetings.startInTurn(nodes("34512"));
+        History restored = restoreUnderNewNames();
+        meetings.startInTurn(nodes("12"));
         meetings.assertGoesOn(restored);
 
         nodes("45").forEach(meetings::stop);
@@ -203,5 +200,29 @@ class MeetingsTest {
 
         meetings.assertGoesOn(production);
         assertThat(meetings.nodesOf(production)).contains(1);
+    }
+
+    private History restoreUnderNewNames() {
+        History old = meetings.begin("old", nodes("012"));
+        History restored = meetings.restore(old, 0, nodes("345"), nodes("345"));
+        nodes("012").forEach(meetings::stop);
+        meetings.meet();
+        meetings.startInTurn(nodes("345"));
+        return restored;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "12"})
+    void restoredClusterRecoversFromOneDisk_itStillOutranksTwoOldNodes(String returningFirst) {
+        History restored = restoreUnderNewNames();
+        meetings.startInTurn(nodes(returningFirst));
+        nodes("45").forEach(meetings::loseDisk);
+        meetings.runFor(6_000);
+        meetings.startInTurn(nodes("45"));
+        meetings.runFor(60_000);
+
+        meetings.startInTurn(nodes("12"));
+
+        meetings.assertGoesOn(restored);
     }
 }
