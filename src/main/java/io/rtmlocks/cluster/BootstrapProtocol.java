@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *              |   replicas votes,                                   |
  *              |   and no disk has a copy, for QUORUM_LOST_MILLIS    | NONE, the bootstrap is abandoned
  *              |   and only this node's disk has, for                | BOOTSTRAPPED with one that supersedes
- *              |   RECOVERY_MILLIS                                   |   this one: recovers from the copy
+ *              |   RECOVERY_MILLIS, if the guard allows it           |   this one: recovers from the copy
  *              |   and another disk has                              | BOOTSTRAPPED as before
  * BOOTSTRAPPED | the same, but a replica has stopped                 | BOOTSTRAPPED as before
  * </pre>
@@ -411,7 +411,7 @@ final class BootstrapProtocol implements SplitClusterGuard.Shard {
             abandonedIds.add(current.id());
             return null;
         }
-        return withCopies.equals(List.of(self)) && lostMillis >= RECOVERY_MILLIS
+        return withCopies.equals(List.of(self)) && lostMillis >= RECOVERY_MILLIS && guard.mayRecover()
                 ? current.recoveredBy(self, idSupplier.get())
                 : current;
     }

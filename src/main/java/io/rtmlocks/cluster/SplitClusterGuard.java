@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A cluster has <em>given way</em> when so many voters are SUSPENDED that the others are no majority. It then displaces no other
  * cluster, and new nodes do not join it. That outlasts a restart, a recovery and the disappearance of the other cluster, whose clients may
- * still own locks. Pure; confined to one context.
+ * still own locks. A PAUSED cluster neither gets new nodes nor recovers from one disk, because an empty node must not count as a voter that
+ * has returned. Pure; confined to one context.
  */
 final class SplitClusterGuard {
 
@@ -147,7 +148,18 @@ final class SplitClusterGuard {
                 || !reports.isLeaderless(other)
                 || other.initialMembers().size() > 1;
         boolean isLastCluster = rivalsOf(other).containsValue(self.name()) && isOnlyBootstrap(other);
-        return isKnownWell && (!mayHaveGivenWay(other) || isLastCluster);
+        return isKnownWell && !isPaused(other) && (!mayHaveGivenWay(other) || isLastCluster);
+    }
+
+    private boolean isPaused(ShardBootstrap other) {
+        return reports.isLeaderless(other)
+                && reports.nodesOf(other).values().stream()
+                        .anyMatch(status -> status.suspension().state() == State.PAUSED);
+    }
+
+    /** A recovery would make this node the only voter, and so end its pause although no other copy has returned. */
+    boolean mayRecover() {
+        return suspension.state() != State.PAUSED;
     }
 
     /** Which of two separate bootstraps a node without one takes. */

@@ -224,7 +224,9 @@ final class ServiceRules {
         String toKeepThisOne = state == Suspension.State.SUSPENDED
                 ? "If the other cluster is gone for good, wait until its locks have expired, stop this one, and run"
                         + " 'data restore' on its folders"
-                : "The verdict is not final: if this cluster's missing nodes start, it may replace the other one";
+                : "The verdict is not final: if this cluster's missing nodes start with their data, it may replace the other one."
+                        + " To keep this cluster without them, stop both clusters, wait until their locks have expired, run"
+                        + " 'data restore' on this one's folders, and start only the restored nodes";
         return "this node and " + rivals
                 + " began separate clusters, so this one has stopped serving, and its data is kept. " + toKeepThisOne
                 + ". To join the other cluster, which lacks this one's locks and storage, stop this node, move its data folder to a safe"

@@ -164,6 +164,16 @@ final class Meetings {
      * @param installed the nodes that are stopped and get their folder
      */
     History restore(History original, int source, List<Integer> names, List<Integer> installed) {
+        return restore(original, source, names, installed, () -> grant(original, source, "after-the-backup"));
+    }
+
+    /** Restores a cluster that has stopped serving from its own folders, so the result has all its leases. */
+    History restoreFromFolders(History original, int source, List<Integer> names) {
+        return restore(original, source, names, names, () -> {});
+    }
+
+    private History restore(
+            History original, int source, List<Integer> names, List<Integer> installed, Runnable afterBackup) {
         long utcMillis = cluster.process(source).utcMillis();
         List<Snapshot> tables = IntStream.range(0, shards)
                 .mapToObj(shard -> {
@@ -179,7 +189,7 @@ final class Meetings {
         histories.add(restored);
         restored.bootstrapIds.add(bootstrap.id());
         restored.leases.addAll(original.leases);
-        grant(original, source, "after-the-backup");
+        afterBackup.run();
         for (int node : installed) {
             stop(node);
             cluster.installDisk(node, "copy" + node, restoredDisk("n" + node, bootstrap, tables));

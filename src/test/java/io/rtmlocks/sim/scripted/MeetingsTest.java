@@ -225,4 +225,56 @@ class MeetingsTest {
 
         meetings.assertGoesOn(restored);
     }
+
+    @ParameterizedTest
+    @CsvSource({"0, 345", "0, 45", "3, 345"})
+    void emptyNodesStartBesidePausedOldNodes_theRestoredClusterStillGoesOn(String empty, String down) {
+        History restored = restoreUnderNewNames();
+        meetings.startInTurn(nodes("12"));
+        nodes(down).forEach(meetings::stop);
+        nodes(empty).forEach(meetings::loseDisk);
+        meetings.runFor(6_000);
+
+        meetings.startInTurn(nodes(empty));
+        meetings.runFor(45_000);
+
+        assertThat(meetings.granting()).isEmpty();
+        meetings.startInTurn(nodes(down));
+        meetings.assertGoesOn(restored);
+    }
+
+    /** After its restart, the paused node has forgotten the restored ones, so all nodes that it knows are up. */
+    @Test
+    void onlyOnePausedOldNodeHasItsDisk_itDoesNotRecover() {
+        History restored = restoreUnderNewNames();
+        meetings.startInTurn(nodes("1"));
+        nodes("1345").forEach(meetings::stop);
+        nodes("02").forEach(meetings::loseDisk);
+        meetings.runFor(6_000);
+
+        meetings.startInTurn(nodes("102"));
+        meetings.runFor(45_000);
+
+        assertThat(meetings.granting()).isEmpty();
+        meetings.startInTurn(nodes("345"));
+        meetings.assertGoesOn(restored);
+    }
+
+    /** To the nodes, this looks the same as two old nodes that return to a restored cluster. */
+    @Test
+    void twoFoldersOfADrillStartWhileANodeIsLost_productionPausesUntilItIsRestoredFromItsFolders() {
+        History production = meetings.begin("production", nodes("012"));
+        meetings.restore(production, 0, nodes("345"), nodes("34"));
+        meetings.loseDisk(2);
+        meetings.meet();
+        meetings.startInTurn(nodes("34"));
+        nodes("34").forEach(meetings::stop);
+        meetings.runFor(10_000);
+        assertThat(meetings.reasonOf(0)).contains("'data restore' on this one's folders");
+
+        History restored = meetings.restoreFromFolders(production, 0, nodes("012"));
+        meetings.startInTurn(nodes("012"));
+
+        meetings.assertGoesOn(restored);
+    }
 }
