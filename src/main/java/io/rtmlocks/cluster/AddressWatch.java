@@ -5,7 +5,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
-/** Keeps a node's {@link NodeAddresses} current while somebody asks for them, without making the caller wait for a name server. */
+/**
+ * Keeps a node's {@link NodeAddresses} current while somebody asks for them, without making the caller wait for a name server. A name that
+ * no longer resolves keeps its addresses, or a failure of the name server would let waiting nodes begin a cluster.
+ */
 final class AddressWatch {
 
     static final long REFRESH_MILLIS = 2_000;
@@ -23,10 +26,10 @@ final class AddressWatch {
      * @param executor runs the later ones, which may block too
      */
     AddressWatch(MemberAddresses source, Executor executor, LongSupplier clockMillis) {
-        this.source = source;
+        this.source = source.withLastKnownAddresses();
         this.executor = executor;
         this.clockMillis = clockMillis;
-        latest = source.toReport();
+        latest = this.source.toReport();
         lookedUpMillis = clockMillis.getAsLong();
     }
 
@@ -37,11 +40,9 @@ final class AddressWatch {
         return latest;
     }
 
-    /** A name that no longer resolves keeps its addresses, or a failure of the name server would let waiting nodes begin a cluster. */
     private void lookUp() {
         try {
-            NodeAddresses found = source.toReport();
-            latest = found.shared().isEmpty() ? latest : found;
+            latest = source.toReport();
         } finally {
             lookedUpMillis = clockMillis.getAsLong();
             isLookingUp.set(false);

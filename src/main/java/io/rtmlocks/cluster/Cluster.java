@@ -396,8 +396,8 @@ public final class Cluster extends VerticleBase {
         if (!blocking.isEmpty() && members.size() >= size) {
             return "half or more of the addresses behind the name in cluster.members do not answer, and a cluster may be running there: "
                     + blocking
-                    + ". Start these nodes or open the firewall. If they are gone for good, list the live addresses in"
-                    + " cluster.members";
+                    + ". Start these nodes or open the firewall. If they are gone for good, or are second addresses of the"
+                    + " running nodes, as behind NAT, list the live addresses in cluster.members, one for each node";
         }
         long replyMillis = membership.replyMillis();
         return replyMillis <= REPLY_MILLIS_MAX

@@ -124,6 +124,18 @@ class MemberAddressesTest {
     }
 
     @Test
+    void watchedNameShrinksToTheOwnAddress_itIsNoLongerShared() {
+        AtomicLong clock = new AtomicLong();
+        AddressWatch watch = new AddressWatch(of("192.0.2.1", "all:5701,unknown:5701"), Runnable::run, clock::get);
+        assertThat(watch.latest().shared()).hasSize(3);
+
+        names.put("all", "192.0.2.1");
+        clock.addAndGet(AddressWatch.REFRESH_MILLIS);
+
+        assertThat(watch.latest().shared()).isEmpty();
+    }
+
+    @Test
     void nameThatCanGrow_isToldFromAFixedAddress() {
         assertThat(of("192.0.2.1", "one:5701").hasOpenName()).isTrue();
         assertThat(of("192.0.2.1", "192.0.2.1:5701").hasOpenName()).isFalse();
