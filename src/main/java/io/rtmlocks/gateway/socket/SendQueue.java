@@ -212,7 +212,9 @@ final class SendQueue {
 
     /** The connection is closing. Replies that would have to wait are refused. */
     void close() {
-        flush(this::keepsUp);
+        while (!entries.isEmpty()) {
+            sendNext(keepsUp());
+        }
     }
 
     private void flush(BooleanSupplier hasRoom) {
