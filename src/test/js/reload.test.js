@@ -64,6 +64,19 @@ for (const [name, atScript, atLogin, loadMs] of [
     assert.equal((await world.last.comeBack()).reloadMs, 1.5 * loadMs);
   })());
 
+test("reloadMs_clockThatAnAppsTestSetsBack_isNotNegative", (context) => inWorld(async (world) => {
+  const own = Object.getOwnPropertyDescriptor(globalThis, "navigator") ?? { value: undefined };
+  context.after(() => Object.defineProperty(globalThis, "navigator", own));
+  Object.defineProperty(globalThis, "navigator", { value: { userActivation: CLICKED }, configurable: true });
+  globalThis.document = {};
+  const page = await world.page();
+  world.time.freeze(5000);
+  page.client().login();
+  world.time.freeze(-4000);
+
+  assert.equal((await world.last.comeBack()).reloadMs, 0);
+})());
+
 for (const isAcquiredAfterAll of [false, true])
   test(`reload_acquiringInTheOtherMode_${isAcquiredAfterAll ? "thenInItsOwn_keepsTheLock" : "givesTheLockBack"}`, inWorld(async (world) => {
     const page = await world.page();

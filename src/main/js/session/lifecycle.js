@@ -77,7 +77,7 @@ const isJustActivated = () => {
  */
 export const reloadMs = (isFirst) => {
   if (!globalThis.document) return undefined;
-  const busyMs = performance.now() - idleMs;
+  const busyMs = Math.max(0, performance.now() - idleMs);
   if (isFirst) loadedInMs = busyMs < LOADING_MS_MAX ? busyMs : scriptAtMs;
   return loadedInMs < LOADING_MS_MAX ? Math.round(loadedInMs * SLOWER_LOAD) : undefined;
 };
