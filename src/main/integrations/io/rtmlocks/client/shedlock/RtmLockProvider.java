@@ -277,9 +277,8 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             } else {
                 var unused = renewHold();
                 endAfter(left);
-                // A closed client holds on to the lock, which outlasts the process by its ttl, unless a release keeps
-                // it for
-                // longer than that.
+                // A lock that a closed client holds on to outlasts the process by its ttl.
+                // Let the client release it only if the service then keeps it for longer.
                 if (task.grant.keptFor().compareTo(task.grant.ttl()) > 0) {
                     task.endOfWork.complete(null);
                 }
