@@ -23,6 +23,9 @@ import { watchWrites } from "./vue-writes.js";
 const jsonOf = (/** @type {unknown} */ value) => tryTo(() => JSON.stringify(value));
 
 const CHANGED_IN_PLACE = "a change of lock.value is not saved. Bind v-model to lock.model, or call lock.edit.";
+/** A synchronous watcher may write again during a report, and one that writes a new object does so for ever. */
+const REPORTS_MAX = 10;
+
 const OUTDATED = "a change of an outdated lock.model is not saved. Read lock.model again for each change.";
 
 /**
@@ -98,8 +101,11 @@ function createModel(store, originals, merges) {
   /** @returns {boolean} whether there were writes to report */
   function flush() {
     const isPending = phase === "PENDING";
-    // A synchronous watcher may write again during a report.
-    while (phase === "PENDING") report();
+    for (let reports = 0; reports < REPORTS_MAX && phase === "PENDING"; reports++) report();
+    if (phase === "PENDING") {
+      phase = "REPORTED";
+      writes.resume();
+    }
     return isPending;
   }
 

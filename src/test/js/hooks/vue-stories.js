@@ -209,6 +209,19 @@ export async function model_thatASynchronousWatcherWrites_goesOnReporting(scene)
   assertEqual(stored.chair, { count: 2, price: 7, total: 14, name: "Chair" });
 }
 
+export async function model_thatAWatcherWritesAtEveryReport_comesToRest(scene) {
+  const stored = { chair: { name: "" } };
+  const { lock } = await mountForm(scene, "{{ lock.model?.name }}", stored);
+  let runs = 0;
+  const derive = ({ name }) => ++runs < 500 && (lock.value.model.words = name.split(" "));
+  const stop = watch(() => lock.value.value, derive, { flush: "sync" });
+  await scene.pass();
+  lock.value.model.name = "Oak chair";
+  await scene.pass();
+  stop();
+  assertEqual([stored.chair, runs < 100], [{ name: "Oak chair", words: ["Oak", "chair"] }, true]);
+}
+
 export async function model_followsRefsAndSets_thatAreAddedToIt(scene) {
   const { lock, saves } = await mountForm(scene, "{{ lock.model?.name }}", { chair: {} });
   const count = ref(1);
