@@ -13,6 +13,7 @@ const row = (name, id, more) => ({ name, ...(id && { id }), ...more });
 const MERGES = {
   clearedField: [{ status: "open", user: "bob" }, { status: "done" }, { user: null }, {}, { user: null }],
   omittedRelation: [{ status: "open", rows: [row("a", 1)] }, { status: "done" }, { rows: undefined }, {}, {}],
+  rowOfTheBackendInPlaceOfMine: [{ rows: [] }, { rows: [row("", "u2")] }, { rows: [row("Shipping", "fee")] }, {}, {}],
   replacedRow: [{ rows: [row("a", 1)] }, { rows: [row("b")] }, { rows: [row("b", 2)] }, {}, { rows: [row("b", 2)] }],
   spaceInANewRow: [{ rows: [] }, { rows: [row(" ")] }, { rows: [row("", 1)] }, {}, { rows: [row(" ", 1)] }],
   trimmedText: [{ name: "" }, { name: "oak " }, { name: "oak", at: 1 }, {}, { at: 1 }],

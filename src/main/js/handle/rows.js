@@ -33,7 +33,10 @@ function mostSimilar({ row, index }, candidates, hasFinalId) {
   let bestScore = -Infinity;
   for (const candidate of candidates) {
     if (hasFinalId(row) && hasFinalId(candidate.row)) continue;
-    const score = countEqualCells(row, candidate.row) + 1 / (2 + Math.abs(index - candidate.index));
+    const equalCells = countEqualCells(row, candidate.row);
+    const isUnrelated = equalCells === 0 && hasId(row) && hasId(candidate.row);
+    if (isUnrelated) continue;
+    const score = equalCells + 1 / (2 + Math.abs(index - candidate.index));
     if (score > bestScore) [best, bestScore] = [candidate, score];
   }
   return best;
