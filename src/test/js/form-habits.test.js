@@ -141,6 +141,7 @@ for (const [name, formOf, saves] of [
   ["whole", (value) => ({ ...value }), []],
   ["inPart", ({ title }) => ({ title }), []],
   ["converted", ({ title, body }) => ({ title: [title], body }), [{ ...FIRST, title: [FIRST.title] }]],
+  ["convertedToAFlag", (value) => ({ ...value, body: false }), [{ ...FIRST, body: false }]],
   ["inPartAndConverted", ({ title }) => ({ title: [title] }), []],
 ]) {
   story(`openingPreview_thatAWatcherPassesBack_isNoConflict: ${name}`, async (scene) => {

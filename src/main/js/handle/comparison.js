@@ -74,7 +74,8 @@ const isEmpty = (value) => (typeof value === "string" ? Number(value.replace(/<[
 /** Whether a field at any depth is present but empty, although it is filled in the original. @type {(a: Json, b: Json) => boolean} */
 function emptiesField(value, original) {
   const areRecords = isRecord(value) && isRecord(original);
-  if (!areRecords && isEmpty(value)) return !isEmpty(original);
+  const isConvertedToFlag = typeof value === "boolean" && typeof original === "string";
+  if (!areRecords && isEmpty(value)) return !isEmpty(original) && !isConvertedToFlag;
   const haveFields = [value, original].every(isObject);
   return haveFields && Object.keys(value).some((key) => emptiesField(value[key], original[key]));
 }
