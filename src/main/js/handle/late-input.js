@@ -9,6 +9,7 @@
  */
 import { startTimer } from "../base/clock.js";
 import { tryTo } from "../base/storage.js";
+import { warnOnce } from "../base/warnings.js";
 import { contentOf, hasSameHidden, isBlank, isObject } from "./content.js";
 import { listenForInput } from "./controls.js";
 /** @import { Json } from "../base/internal.js" */
@@ -16,6 +17,9 @@ import { listenForInput } from "./controls.js";
 /** @import { Control } from "./controls.js" */
 
 /** @typedef {{ path: string[], before: unknown, now: unknown, isExplained: boolean }} Change */
+
+const NOT_RECORDED =
+  "several fields changed just after edit(form), so none of them is saved. Unless it now shows another record, call edit again.";
 
 const hasFields = (/** @type {unknown} */ value) =>
   isObject(value) && !("toJSON" in value) && !(value instanceof Blob) && Object.keys(value).length > 0;
@@ -78,7 +82,8 @@ function completed(control, edited) {
   if (!json || !mayHaveChanged) return undefined;
   const changes = changesOf(control, edited.copy(), edited.value);
   const explained = changes.filter(({ isExplained }) => isExplained);
-  if (!explained.length || mayBeRefill(control, changes)) return undefined;
+  if (!explained.length) return undefined;
+  if (mayBeRefill(control, changes)) return void warnOnce(NOT_RECORDED);
   return explained.length === changes.length ? contentOf(edited.value) : withChanges(edited, explained);
 }
 
