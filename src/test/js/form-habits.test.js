@@ -141,7 +141,6 @@ for (const [name, formOf, saves] of [
   ["whole", (value) => ({ ...value }), []],
   ["inPart", ({ title }) => ({ title }), []],
   ["converted", ({ title, body }) => ({ title: [title], body }), [{ ...FIRST, title: [FIRST.title] }]],
-  ["convertedToAFlag", (value) => ({ ...value, body: false }), [{ ...FIRST, body: false }]],
   ["inPartAndConverted", ({ title }) => ({ title: [title] }), []],
 ]) {
   story(`openingPreview_thatAWatcherPassesBack_isNoConflict: ${name}`, async (scene) => {
@@ -177,6 +176,14 @@ for (const [name, edits] of Object.entries({
     assert.deepEqual(savedBy(scene.backend), []);
   });
 }
+
+story("openingPreview_whoseTextBecomesAFlag_isNoConflict", async (scene) => {
+  scene.backend.value = { ...PRODUCT, active: "no" };
+  const handle = await openWithSlowLoad(scene);
+  handle.edit({ ...PRODUCT, active: false });
+  await scene.advance(5000);
+  assert.deepEqual([handle.state.drafts, savedBy(scene.backend)], [[], [{ ...PRODUCT, active: false }]]);
+});
 
 story("openingPreview_thatIsOutdated_isNotSavedOverTheNewerRecord", async (scene) => {
   const handle = await openWithSlowLoad(scene);
