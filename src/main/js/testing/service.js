@@ -72,6 +72,8 @@ export class Service {
   connections = new Set();
   /** By resume token. @type {Map<string, Session>} */
   sessions = new Map();
+  /** The session keys that have started over, and so resume nothing, each with its last `attempt`. @type {Map<string, number>} */
+  reusedKeys = new Map();
   /**
    * The users who were unreachable when the test stopped the service. When their clients try to resume a session, they get a close code
    * that stops them from reconnecting.
@@ -289,15 +291,23 @@ export class Service {
     const { "session.heartbeatMs": heartbeatMs, "session.offlineAfterMs": offlineAfterMs } = this.settings;
     const owner = this.sessions.get(request.resumeToken)?.userId;
     if (request.resumeToken && !owner && this.stoppedUsers.has(userId)) return this.close(connection, TAKEN_OVER);
-    // The session key serves as the resume token of a session's first login.
-    const used = owner === userId ? request.resumeToken : sessionKey && `${userId}\n${sessionKey}`;
-    const resumed = this.sessions.has(used);
-    const session = this.sessions.get(used) ?? this.newSession(userId);
-    if (attempt && used === session.resumedBy.token && attempt < session.resumedBy.attempt) {
+    const key = owner !== userId && sessionKey && `${userId}\n${sessionKey}`;
+    const claimed = owner === userId ? request.resumeToken : key;
+    const known = this.sessions.get(claimed);
+    const lastAttempt = known?.resumedBy.token === claimed ? known?.resumedBy.attempt : this.reusedKeys.get(claimed);
+    if (attempt && attempt < (lastAttempt ?? 0)) {
       const reason = "a newer login attempt has taken over this session: use that connection";
       this.refuseFrame(connection, request, new Refusal(-14009, reason, { cause: "OUTDATED_LOGIN" }));
       return this.close(connection, TRY_AGAIN);
     }
+    if (key && known?.isStartingOver(request)) {
+      this.reusedKeys.set(key, attempt);
+      this.forget(known);
+    }
+    const used = this.reusedKeys.has(claimed) ? undefined : claimed;
+    const resumed = this.sessions.has(used);
+    const session = this.sessions.get(used) ?? this.newSession(userId);
+    if (known?.connection && known !== session) this.close(known.connection, TAKEN_OVER);
     if (used) {
       session.resumedBy = { token: used, attempt };
       this.sessions.set(used, session);

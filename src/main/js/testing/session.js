@@ -13,6 +13,7 @@ export class Session {
   isOnline = false;
   /** The session keeps its locks and waits until this time, even if their ttl is shorter. */
   keptUntil = 0;
+  hasLeft = false;
   /** The resume token that the latest login used, and its `attempt`. */
   resumedBy = { token: "", attempt: 0 };
   /** The requests by ID: those that are still waiting, and answered ones with their reply, which is sent again if the client retries. */
@@ -55,6 +56,14 @@ export class Session {
   view() {
     const held = this.grants().map((owner) => ({ ...owner.lock.ref, mode: owner.mode, ...owner.grantView() }));
     return { held, waiting: this.waiters().flatMap((waiter) => waiter.waitViews()) };
+  }
+
+  /** Whether a login with this session's key is a new run of its client, and no retry (`gateway/Login.java`). @param {any} login */
+  isStartingOver({ id, attempt = 0 }) {
+    const mayBeRetry = attempt > 1 && !this.hasLeft;
+    const hasIdsRestarted = [...this.requests.values()].some((request) => request.reply && request.id >= id);
+    const hasNothing = !this.grants().length && !this.waiters().length;
+    return !mayBeRetry && hasIdsRestarted && hasNothing;
   }
 
   /** The `held` list of a heartbeat, which is omitted if there are too many grants. */
@@ -175,6 +184,7 @@ export class Session {
   setOnline(/** @type {boolean} */ isOnline) {
     const hasChanged = this.isOnline !== isOnline;
     this.isOnline = isOnline;
+    this.hasLeft &&= !isOnline;
     if (isOnline) this.flush();
     if (hasChanged) for (const each of [...this.grants(), ...this.waiters()]) each.presenceChanged();
     this.service.settlement.run();
@@ -189,6 +199,7 @@ export class Session {
   leave() {
     for (const waiter of this.waiters()) waiter.refuse("LOGOUT", "you logged out");
     this.isOnline = false;
+    this.hasLeft = true;
     for (const owner of this.grants()) owner.lock.endOwnership(owner, "RELEASED", "LOGOUT", { publisher: this.userId });
     this.service.settlement.run();
   }
