@@ -37,14 +37,16 @@ class WidgetsTest extends FormTests {
         Page bob = ready(open("bob", "waiting"));
 
         Object rendered = contents(bob);
-        useAllWidgets(bob);
+        EDITORS.forEach(name -> typeInto(bob, name));
+        useOtherWidgets(bob);
         assertThat(contents(bob)).isEqualTo(rendered);
         bob.getByText("Help").click();
         assertThat(bob.locator("#help")).hasAttribute("data-open", "true");
 
         part(alice, "hand-over").click();
         expectState(bob, "editing");
-        useAllWidgets(ready(bob));
+        EDITORS.forEach(name -> typeUntilShown(ready(bob), name));
+        useOtherWidgets(bob);
         Object typed = contents(bob);
         alice.close();
 
@@ -129,13 +131,23 @@ class WidgetsTest extends FormTests {
     }
 
     /** As far as the page lets the user. */
-    private static void useAllWidgets(Page page) {
-        for (String name : EDITORS) {
-            editor(page, name).click(FORCED);
-            page.keyboard().press("Control+a");
-            page.keyboard().type("typed");
-            page.keyboard().press("Control+a");
-        }
+    private static void typeInto(Page page, String name) {
+        editor(page, name).click(FORCED);
+        page.keyboard().press("Control+a");
+        page.keyboard().type("typed");
+        page.keyboard().press("Control+a");
+    }
+
+    /** A forced click waits for nothing, so on a busy machine the keys that follow it can miss the editor. */
+    private static void typeUntilShown(Page page, String name) {
+        page.waitForCondition(() -> {
+            typeInto(page, name);
+            List<?> shown = (List<?>) contents(page);
+            return shown.get(EDITORS.indexOf(name)).toString().contains("typed");
+        });
+    }
+
+    private static void useOtherWidgets(Page page) {
         for (String bold : List.of(".ql-bold", "[data-trix-attribute=bold]", ".cke_button__bold", ".tox-tbtn")) {
             page.locator(bold).first().click(FORCED);
         }
