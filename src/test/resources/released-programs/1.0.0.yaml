@@ -21,6 +21,16 @@ groups:
         by: >-
           PlaceAsWell", inWorld(async (world) => { const page = await world.page();
           (await page.loggedIn()).lock.acquireLock({ ...LOCK, lockName: "m", retry: true });
+    differences:
+      - test: ownerAsksAgainBeforeItIsRepeated_theReleasedTokenIsNoGrant
+        failure: no frame, expected acquireLock
+        corrects: &overtaking A call overtook an earlier one for the same lock that was waiting for its retry.
+      - test: releaseWithoutToken_stillToBeAskedAgain_whatIsGrantedMeanwhile_isGivenBack
+        failure: no frame, expected acquireLock
+        corrects: *overtaking
+      - test: rateLimit_isWaitedFor_byWhatHasToDoWithLocks
+        failure: each with its id, and not all at once
+        corrects: *overtaking
 
   package:
     tests:

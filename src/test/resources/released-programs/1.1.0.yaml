@@ -29,6 +29,15 @@ groups:
       - test: loadReturnsTheWrongShape_isCurrentCannotVouchForALaterEdit
         failure: drafts.test.js:529
         corrects: *refusedEdit
+      - test: ownerAsksAgainBeforeItIsRepeated_theReleasedTokenIsNoGrant
+        failure: no frame, expected acquireLock
+        corrects: &overtaking A call overtook an earlier one for the same lock that was waiting for its retry.
+      - test: releaseWithoutToken_stillToBeAskedAgain_whatIsGrantedMeanwhile_isGivenBack
+        failure: no frame, expected acquireLock
+        corrects: *overtaking
+      - test: rateLimit_isWaitedFor_byWhatHasToDoWithLocks
+        failure: each with its id, and not all at once
+        corrects: *overtaking
 
   package:
     tests:

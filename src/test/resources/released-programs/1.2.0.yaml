@@ -35,6 +35,16 @@ groups:
         by: backend.requests.slice(-3).map(({ keepalive })
     excluded:
       draft_isRestoredOnlyIfThatUndoesNoLaterChange: Tests an internal function of the bar.
+    differences:
+      - test: ownerAsksAgainBeforeItIsRepeated_theReleasedTokenIsNoGrant
+        failure: no frame, expected acquireLock
+        corrects: &overtaking A call overtook an earlier one for the same lock that was waiting for its retry.
+      - test: releaseWithoutToken_stillToBeAskedAgain_whatIsGrantedMeanwhile_isGivenBack
+        failure: no frame, expected acquireLock
+        corrects: *overtaking
+      - test: rateLimit_isWaitedFor_byWhatHasToDoWithLocks
+        failure: each with its id, and not all at once
+        corrects: *overtaking
 
   package:
     tests:
