@@ -15,36 +15,7 @@ concurrency:
 
 jobs:
   check:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    container:
-      image: debian:12
-      # The tests create network namespaces, mount file systems, leave orphaned processes and run browsers.
-      options: --privileged --init --shm-size 2g
-    env:
-      LANG: C.UTF-8
-    steps:
-      - name: Install the build tools
-        run: |
-          apt-get update
-          apt-get install --yes --no-install-recommends ca-certificates git maven openjdk-17-jdk binutils procps openssl
-          git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0 # The upgrade test builds the previous release from its commit.
-          persist-credentials: false
-      - uses: actions/setup-node@v6
-        with:
-          node-version: 22
-          package-manager-cache: false
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
-      # Firefox refuses to run as root with another user's home folder.
-      - run: HOME=/root .ci/run
-      - if: failure()
-        uses: actions/upload-artifact@v7
-        with:
-          name: test-reports
-          path: target/*-reports
+    uses: ./.github/workflows/check.yml
+    with:
+      command: .ci/run
+      reports: test-reports
