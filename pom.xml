@@ -49,6 +49,7 @@
     <javadoc.phase>install</javadoc.phase>
     <archive.phase>none</archive.phase>
     <sbom.phase>none</sbom.phase>
+    <fixtures.phase>none</fixtures.phase>
 
     <!-- More JVMs than cores, because many tests wait for browsers or real time. FreePorts has a range of ports for each. -->
     <test.jvm.count>4</test.jvm.count>
@@ -708,7 +709,182 @@
   </build>
 
   <profiles>
-    <!-- What only the tests and the static analysis need, so that -DskipTests does not download it. -->
+    <!-- Node.js for all platforms, unless -Dnode names an installed one. -->
+    <profile>
+      <id>download-node</id>
+      <activation>
+        <property><name>!node</name></property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <dependencies>
+              <dependency>
+                <groupId>com.microsoft.playwright</groupId>
+                <artifactId>driver-bundle</artifactId>
+                <version>${playwright.version}</version>
+              </dependency>
+            </dependencies>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Every test with its full number of seeds, and the static analysis. A missing browser, network namespace or server is a failure. -->
+    <profile>
+      <id>all</id>
+      <properties>
+        <excludedGroups/>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <forbiddenapis.skip>false</forbiddenapis.skip>
+        <rtm.size>full</rtm.size>
+        <test.jvm.count>5</test.jvm.count>
+        <!-- Page faults are expensive in virtual machines. -->
+        <test.jvm.linux>-XX:+UseTransparentHugePages</test.jvm.linux>
+        <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF ${nullaway}</analysis.main>
+        <analysis.tests>-Xplugin:ErrorProne -XepDisableAllWarnings</analysis.tests>
+        <javadoc.phase>verify</javadoc.phase>
+        <fixtures.phase>process-test-resources</fixtures.phase>
+        <archive.phase>pre-integration-test</archive.phase>
+        <sbom.phase>prepare-package</sbom.phase>
+      </properties>
+      <build>
+        <plugins>
+          <!-- The same as in the profile bench, because one profile cannot activate another. -->
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths>
+                <!-- The last version that runs on Java 17. -->
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>2.42.0</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>0.14.4</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compileSourceRoots combine.children="append"><root>${project.basedir}/src/bench/java</root></compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Only `mvn checkstyle:check -Pall` runs this, as in the stage lint of .ci/run. -->
+          <plugin>
+            <artifactId>maven-checkstyle-plugin</artifactId>
+            <version>3.6.0</version>
+            <dependencies>
+              <!-- The last version that runs on Java 17. -->
+              <dependency>
+                <groupId>com.puppycrawl.tools</groupId>
+                <artifactId>checkstyle</artifactId>
+                <version>12.3.1</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <configLocation>.ci/linters/checkstyle.xml</configLocation>
+              <sourceDirectories>src/main/java,src/main/integrations,src/test/java,src/test/integrations,src/bench/java</sourceDirectories>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Compiles the benchmarks into target/test-classes, with the tests whose classes they use. -->
+    <profile>
+      <id>bench</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compileSourceRoots combine.children="append"><root>${project.basedir}/src/bench/java</root></compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Turkish case rules, Arabic digits, German system errors, a time zone at +12:45 and an 8-bit charset. Child processes inherit these
+         variables. `.ci/deep locale` generates the locale. -->
+    <profile>
+      <id>locale</id>
+      <properties>
+        <test.charset>ISO-8859-9</test.charset>
+        <test.locale.java>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab -Dfile.encoding=${test.charset}</test.locale.java>
+        <test.locale.node>ar_EG.UTF-8</test.locale.node>
+        <test.timeZone>Pacific/Chatham</test.timeZone>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
+                <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
+                <LOCPATH>${project.basedir}/target/locales</LOCPATH>
+                <LANGUAGE>de</LANGUAGE>
+                <TZ>${test.timeZone}</TZ>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <environmentVariables>
+                <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
+                <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
+                <LOCPATH>${project.basedir}/target/locales</LOCPATH>
+                <LANGUAGE>de</LANGUAGE>
+                <TZ>${test.timeZone}</TZ>
+              </environmentVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- `mvn -DskipTests -Parchive verify` builds the download with its own Java runtime. -->
+    <profile>
+      <id>archive</id>
+      <properties>
+        <archive.phase>pre-integration-test</archive.phase>
+        <sbom.phase>prepare-package</sbom.phase>
+      </properties>
+    </profile>
+    <!-- -DskipTests builds only the jars: no static analysis and no test classes. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <maven.test.skip>true</maven.test.skip>
+        <analysis.main>-proc:none</analysis.main>
+      </properties>
+      <build>
+        <!-- A directory of its own, so that `mvn verify` never reuses classes that skipped the analysis. -->
+        <directory>target/quick</directory>
+      </build>
+    </profile>
+
+    <!-- The rest of this file is what only the tests need. It is a profile, so that -DskipTests does not download it. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -922,81 +1098,15 @@
           </exclusions>
         </dependency>
       </dependencies>
-    </profile>
-    <!-- Node.js for all platforms, unless -Dnode names an installed one. -->
-    <profile>
-      <id>download-node</id>
-      <activation>
-        <property><name>!node</name></property>
-      </activation>
       <build>
         <plugins>
-          <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <dependencies>
-              <dependency>
-                <groupId>com.microsoft.playwright</groupId>
-                <artifactId>driver-bundle</artifactId>
-                <version>${playwright.version}</version>
-              </dependency>
-            </dependencies>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Every test with its full number of seeds, and every check. A missing browser, network namespace or server is a failure. -->
-    <profile>
-      <id>all</id>
-      <properties>
-        <excludedGroups/>
-        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-        <forbiddenapis.skip>false</forbiddenapis.skip>
-        <rtm.size>full</rtm.size>
-        <test.jvm.count>5</test.jvm.count>
-        <!-- Page faults are expensive in virtual machines. -->
-        <test.jvm.linux>-XX:+UseTransparentHugePages</test.jvm.linux>
-        <analysis.main>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:MissingSummary:OFF ${nullaway}</analysis.main>
-        <analysis.tests>-Xplugin:ErrorProne -XepDisableAllWarnings</analysis.tests>
-        <javadoc.phase>verify</javadoc.phase>
-        <archive.phase>pre-integration-test</archive.phase>
-        <sbom.phase>prepare-package</sbom.phase>
-      </properties>
-      <build>
-        <plugins>
-          <!-- The same as in the profile bench, because one profile cannot activate another. -->
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths>
-                <!-- The last version that runs on Java 17. -->
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>2.42.0</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>0.14.4</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compileSourceRoots combine.children="append"><root>${project.basedir}/src/bench/java</root></compileSourceRoots>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <!-- RegistryContractTest loads Spring Integration 6 from this folder. -->
               <execution>
                 <id>spring6</id>
-                <phase>process-test-resources</phase>
+                <phase>${fixtures.phase}</phase>
                 <goals><goal>copy</goal></goals>
                 <configuration>
                   <outputDirectory>${project.basedir}/target/spring6</outputDirectory>
@@ -1055,7 +1165,7 @@
                    src/docs/operating/upgrade.md and in its table of releases. -->
               <execution>
                 <id>other-jars</id>
-                <phase>process-test-resources</phase>
+                <phase>${fixtures.phase}</phase>
                 <goals><goal>copy</goal></goals>
                 <configuration>
                   <outputDirectory>${project.basedir}/target/other-jars</outputDirectory>
@@ -1086,126 +1196,7 @@
               </execution>
             </executions>
           </plugin>
-          <!-- The linters run after the unit tests, so that a misplaced space does not hide a failing test. -->
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <phase>pre-integration-test</phase>
-                <goals><goal>check</goal></goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-checkstyle-plugin</artifactId>
-            <version>3.6.0</version>
-            <dependencies>
-              <!-- The last version that runs on Java 17. -->
-              <dependency>
-                <groupId>com.puppycrawl.tools</groupId>
-                <artifactId>checkstyle</artifactId>
-                <version>12.3.1</version>
-              </dependency>
-            </dependencies>
-            <configuration>
-              <configLocation>.ci/linters/checkstyle.xml</configLocation>
-              <sourceDirectories>src/main/java,src/main/integrations,src/test/java,src/test/integrations,src/bench/java</sourceDirectories>
-            </configuration>
-            <executions>
-              <execution>
-                <phase>pre-integration-test</phase>
-                <goals><goal>check</goal></goals>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
-      </build>
-    </profile>
-    <!-- Compiles the benchmarks into target/test-classes, with the tests whose classes they use. -->
-    <profile>
-      <id>bench</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compileSourceRoots combine.children="append"><root>${project.basedir}/src/bench/java</root></compileSourceRoots>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Turkish case rules, Arabic digits, German system errors, a time zone at +12:45 and an 8-bit charset. Child processes inherit these
-         variables. `.ci/deep locale` generates the locale. -->
-    <profile>
-      <id>locale</id>
-      <properties>
-        <test.charset>ISO-8859-9</test.charset>
-        <test.locale.java>-Duser.language=tr -Duser.country=TR -Duser.extensions=u-nu-arab -Dfile.encoding=${test.charset}</test.locale.java>
-        <test.locale.node>ar_EG.UTF-8</test.locale.node>
-        <test.timeZone>Pacific/Chatham</test.timeZone>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <environmentVariables>
-                <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
-                <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
-                <LOCPATH>${project.basedir}/target/locales</LOCPATH>
-                <LANGUAGE>de</LANGUAGE>
-                <TZ>${test.timeZone}</TZ>
-              </environmentVariables>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <environmentVariables>
-                <JDK_JAVA_OPTIONS>${test.locale.java}</JDK_JAVA_OPTIONS>
-                <LC_MESSAGES>${test.locale.node}</LC_MESSAGES>
-                <LOCPATH>${project.basedir}/target/locales</LOCPATH>
-                <LANGUAGE>de</LANGUAGE>
-                <TZ>${test.timeZone}</TZ>
-              </environmentVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- `mvn -DskipTests -Parchive verify` builds the download with its own Java runtime. -->
-    <profile>
-      <id>archive</id>
-      <properties>
-        <archive.phase>pre-integration-test</archive.phase>
-        <sbom.phase>prepare-package</sbom.phase>
-      </properties>
-    </profile>
-    <!-- -DskipTests builds only the jars: no static analysis and no test classes. -->
-    <profile>
-      <id>quick</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>true</value>
-        </property>
-      </activation>
-      <properties>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-        <maven.test.skip>true</maven.test.skip>
-        <analysis.main>-proc:none</analysis.main>
-      </properties>
-      <build>
-        <!-- A directory of its own, so that `mvn verify` never reuses classes that skipped the analysis. -->
-        <directory>target/quick</directory>
       </build>
     </profile>
   </profiles>

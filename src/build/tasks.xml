@@ -76,7 +76,7 @@
     <delete><fileset dir="target" includes="*.jar"/></delete>
     <condition property="skipsTaggedTests"><equals arg1="${excludedGroups}" arg2="any()"/></condition>
     <echo if:set="skipsTaggedTests" level="info"
-          message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone, format, style, Javadoc."/>
+          message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone and Javadoc."/>
   </target>
 
   <!-- The Java client, and the in-memory service for tests of Java programs. -->
