@@ -38,6 +38,22 @@ public record Config(
         List<WebhookTarget> webhooks,
         List<SecretFile> secretFiles) {
 
+    /** The root URL of the port for clients, for an operator on another machine. Ends with a slash. */
+    public String clientsUrl(int actualPort) {
+        return HostAddress.url(http.scheme(), advertised(http.host()), actualPort);
+    }
+
+    /** Like {@link #clientsUrl}, for the management port. */
+    public String managementUrl(int actualPort) {
+        return HostAddress.url("http", advertised(management.host()), actualPort);
+    }
+
+    /** A port that listens on all addresses also listens on the one by which the other nodes know this node. */
+    private String advertised(String listenHost) {
+        boolean hasOwnAddress = !cluster.isSingleNode() || !HostAddress.isLoopback(cluster.host());
+        return HostAddress.isWildcard(listenHost) && hasOwnAddress ? cluster.host() : listenHost;
+    }
+
     /**
      * @param name unique in the cluster, and the same after a restart
      * @param zone the node's failure domain, such as a rack, whose nodes may fail together; empty for none
@@ -81,7 +97,11 @@ public record Config(
 
         /** The root URL with this port, for a browser or program on this machine. Ends with a slash. */
         public String url(int actualPort) {
-            return HostAddress.url(tls.isSet() ? "https" : "http", host, actualPort);
+            return HostAddress.url(scheme(), host, actualPort);
+        }
+
+        private String scheme() {
+            return tls.isSet() ? "https" : "http";
         }
     }
 

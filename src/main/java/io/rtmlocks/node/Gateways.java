@@ -40,7 +40,7 @@ final class Gateways {
     private static final int FREE_SHARED_PORT = -1;
 
     private final Vertx vertx;
-    private final Config.HttpSettings http;
+    private final Config config;
     private final Authenticator authenticator;
     private final GatewayVerticle first;
     private final List<GatewayVerticle> all = new ArrayList<>();
@@ -48,7 +48,7 @@ final class Gateways {
 
     Gateways(Vertx vertx, Config config, NodeKeys keys, NodeBus bus, NodeClocks clocks, Meters meters) {
         this.vertx = vertx;
-        this.http = config.http();
+        this.config = config;
         ProcessLimits process = ProcessLimits.current();
         GatewaySettings settings = new GatewaySettings(config, process.connectionsMax(config), keys.resumeSecrets());
         TicketSigner tickets = keys.ticketSigner();
@@ -92,13 +92,14 @@ final class Gateways {
 
     /** Starts to accept clients, see {@link GatewayVerticle#listen}. */
     Future<Void> listen(Supplier<ServiceState> service) {
-        int port = http.port() == 0 && all.size() > 1 ? FREE_SHARED_PORT : http.port();
+        int configuredPort = config.http().port();
+        int port = configuredPort == 0 && all.size() > 1 ? FREE_SHARED_PORT : configuredPort;
         return first.listen(port, service)
                 .compose(v -> Future.all(all.stream()
                         .skip(1)
                         .map(each -> each.listen(port, service))
                         .toList()))
-                .onSuccess(listening -> url = http.url(first.port()))
+                .onSuccess(listening -> url = config.clientsUrl(first.port()))
                 .mapEmpty();
     }
 

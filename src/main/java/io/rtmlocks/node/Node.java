@@ -350,7 +350,7 @@ public final class Node {
             return counts().map(counts -> new Status(
                     Release.VERSION,
                     parts.gateways().url(),
-                    parts.config().management().url(managementPort()),
+                    parts.config().managementUrl(managementPort()),
                     service.state(),
                     counts.connections(),
                     counts.httpConnections()));

@@ -32,6 +32,30 @@ class ConfigTest {
     @TempDir
     private Path directory;
 
+    @ParameterizedTest
+    @CsvSource({
+        "0.0.0.0, 10.0.0.11, 10.0.0.12:5701, 10.0.0.11",
+        "::, fd00::11, 10.0.0.12:5701, [fd00::11]",
+        "0.0.0.0, 127.0.0.2, 127.0.0.3:5701, 127.0.0.2",
+        "192.168.0.5, 10.0.0.11, 10.0.0.12:5701, 192.168.0.5",
+        "127.0.0.1, 10.0.0.11, 10.0.0.12:5701, 127.0.0.1",
+        "0.0.0.0, 10.0.0.11, '', 10.0.0.11",
+        "0.0.0.0, 127.0.0.1, '', localhost"
+    })
+    void urlsForOperators_haveTheNodesOwnAddress(
+            String listenHost, String clusterHost, String members, String expected) {
+        Config config = Config.of(Map.of(
+                "http.host", listenHost,
+                "management.host", listenHost,
+                "cluster.host", clusterHost,
+                "cluster.members", members,
+                "cluster.secret", SECRET,
+                "insecure.anonymous", "true"));
+
+        assertThat(config.clientsUrl(1)).isEqualTo("http://" + expected + ":1/");
+        assertThat(config.managementUrl(2)).isEqualTo("http://" + expected + ":2/");
+    }
+
     @Test
     void noSettings_configureLoopbackNode() {
         Config config = Config.of(Map.of());
