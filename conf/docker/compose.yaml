@@ -7,6 +7,7 @@
 # The settings are in conf/production.yaml: put your app's origin there.
 # Clients connect to ws://localhost:8080/rtm, or to the ports 8081 and 8082, and need a token with rights:
 #   docker compose … exec node-a rtm-locks token create -u alice --allow 'documents=*'
+# The management ports stay inside the containers. For Prometheus and the admin page, add monitoring.yaml.
 # Restart one node at a time, when the others can do without it, and wait until it is ready:
 #   until docker compose … exec node-a rtm-locks health --stoppable; do sleep 1; done
 #   docker compose … restart node-a

@@ -6,10 +6,13 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Response;
+import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.support.tls.TestCertificate;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpServer;
 import java.nio.file.Path;
@@ -139,6 +142,18 @@ class ProxyTest {
         Page administration = window.newPage();
         administration.navigate("https://localhost:" + proxy.port + "/locks-admin/admin");
         assertThat(administration.locator("#locks")).containsText("B2");
+    }
+
+    @Test
+    void unreachableManagementPort_isExplained() throws Exception {
+        List<String> nodes = List.of("127.0.0.1:" + node.port());
+        TestCertificate certificate = new TestCertificate(directory, "localhost");
+        proxy = new ReverseProxy(ReverseProxy.Kind.NGINX, nodes, FreePorts.one(), certificate, directory);
+
+        Response response = window.newPage().navigate("https://localhost:" + proxy.port + "/locks-admin/admin/");
+
+        Assertions.assertThat(response.status()).isEqualTo(502);
+        Assertions.assertThat(response.text()).contains("location /locks-admin/", "management.host");
     }
 
     @Test

@@ -59,6 +59,29 @@ class ShippedFilesTest {
     }
 
     @Test
+    void monitoringFile_opensEachManagementPortToThisMachineOnly_withAToken() throws Exception {
+        String command =
+                "docker-compose -f conf/docker/compose.yaml -f \"$1\" --project-directory . config --format json";
+        JsonObject services =
+                new JsonObject(findings(command, Path.of("conf/docker/monitoring.yaml"))).getJsonObject("services");
+
+        assertThat(services.fieldNames()).hasSize(3).allSatisfy(name -> {
+            JsonObject service = services.getJsonObject(name);
+            assertThat(service.getJsonObject("environment").getMap())
+                    .containsEntry("RTM_NODE_NAME", name)
+                    .containsEntry("RTM_MANAGEMENT_HOST", "0.0.0.0")
+                    .containsEntry("RTM_MANAGEMENT_TOKEN_FILE", "/run/secrets/management");
+            assertThat(service.getJsonArray("secrets"))
+                    .map(secret -> ((JsonObject) secret).getString("source"))
+                    .containsExactlyInAnyOrder("cluster", "hmac", "management");
+            assertThat(service.getJsonArray("ports"))
+                    .map(JsonObject.class::cast)
+                    .map(port -> port.getString("host_ip") + " to " + port.getInteger("target"))
+                    .containsExactlyInAnyOrder("127.0.0.1 to 8080", "127.0.0.1 to 9080");
+        });
+    }
+
+    @Test
     void secretsOfTheComposeFile_areIgnoredByGit() throws Exception {
         String command = """
                 files=$(docker-compose -f "$1" --project-directory "$2" config --format json | jq -er '.secrets[].file') &&

@@ -28,7 +28,7 @@
  * <ul>
  *   <li>The Dockerfile: {@code ImageSuite} builds and runs it on base images made from Debian. The default base images would need a
  *       registry.
- *   <li>{@code docker/compose.yaml} would need a Docker engine. {@code ShippedFilesTest} loads it with Docker Compose.
+ *   <li>The Compose files in {@code docker} would need a Docker engine. {@code ShippedFilesTest} loads them with Docker Compose.
  *   <li>{@code kubernetes/rtm-locks.yaml}: {@code KubernetesSuite} applies it to an API server. Its pods would need a container engine.
  *   <li>The systemd unit and its environment file would need a machine booted with systemd. {@code ShippedFilesTest} checks the unit with
  *       {@code systemd-analyze}.
