@@ -115,7 +115,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Remove this once it resolves in the version above. -->
+      <!-- Remove this once it resolves in the version above, together with its advisories in src/build/advisories.json. -->
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-web</artifactId>
@@ -577,11 +577,24 @@
             <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
+              <excludeArtifactIds>hazelcast</excludeArtifactIds>
               <includes>META-INF/maven/**/pom.properties</includes>
               <outputDirectory>${project.build.outputDirectory}/META-INF/libraries</outputDirectory>
               <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
               <stripVersion>true</stripVersion>
               <stripType>true</stripType>
+              <overWriteReleases>true</overWriteReleases>
+            </configuration>
+          </execution>
+          <!-- Only those of Hazelcast's embedded libraries that the shade plugin keeps. -->
+          <execution>
+            <id>hazelcast-versions</id>
+            <phase>prepare-package</phase>
+            <goals><goal>unpack-dependencies</goal></goals>
+            <configuration>
+              <includeArtifactIds>hazelcast</includeArtifactIds>
+              <includes>**/com.hazelcast/*/pom.properties,**/tools.jackson.jr/*/pom.properties,**/tools.jackson.core/jackson-core/pom.properties</includes>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/libraries/hazelcast</outputDirectory>
               <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
@@ -638,6 +651,23 @@
                     <exclude>THIRD-PARTY*</exclude>
                     <exclude>META-INF/*LICENSE*</exclude>
                     <exclude>META-INF/*NOTICE*</exclude>
+                  </excludes>
+                </filter>
+                <!-- Embedded libraries for what the service never uses: YAML configuration, JDBC, Jet and the check of the class path.
+                     Nothing uses the two copies of jackson-databind. Hazelcast loads jackson-jr when it starts, so that stays. -->
+                <filter>
+                  <artifact>com.hazelcast:hazelcast</artifact>
+                  <excludes>
+                    <exclude>**/com/hazelcast/shaded/com/fasterxml/**</exclude>
+                    <exclude>**/com/hazelcast/shaded/com/zaxxer/**</exclude>
+                    <exclude>**/com/hazelcast/shaded/io/github/classgraph/**</exclude>
+                    <exclude>**/com/hazelcast/shaded/nonapi/**</exclude>
+                    <exclude>**/com/hazelcast/shaded/org/everit/**</exclude>
+                    <exclude>**/com/hazelcast/shaded/org/json/**</exclude>
+                    <exclude>**/com/hazelcast/shaded/org/snakeyaml/**</exclude>
+                    <exclude>**/com/hazelcast/shaded/tools/jackson/databind/**</exclude>
+                    <exclude>META-INF/services/com.hazelcast.shaded.com.fasterxml.*</exclude>
+                    <exclude>META-INF/services/com.hazelcast.shaded.tools.jackson.databind.*</exclude>
                   </excludes>
                 </filter>
               </filters>

@@ -1,4 +1,5 @@
-// Adds to the bill of materials what Maven does not see: the libraries that other libraries embed, and the Java runtime of the archive.
+// Adds to the bill of materials what Maven does not see: the libraries that other libraries embed, the advisories in advisories.json, and
+// the Java runtime of the archive.
 //   node complete-sbom.js libraries SBOM FOLDER    FOLDER has a subfolder for each library, with the pom.properties files of its jar
 //   node complete-sbom.js runtime SBOM VERSION VENDOR
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -59,6 +60,17 @@ function addLibraries(folder) {
   }
   const { version } = JSON.parse(readFileSync("src/manual/node_modules/lunr/package.json", "utf8"));
   add(application, { type: "library", "bom-ref": `pkg:npm/lunr@${version}`, name: "lunr", version, purl: `pkg:npm/lunr@${version}` });
+  addAdvisories();
+}
+
+/** Fails after an update of a library with advisories, because their analysis holds only for one version. */
+function addAdvisories() {
+  const advisories = JSON.parse(readFileSync(new URL("advisories.json", import.meta.url), "utf8"));
+  sbom.vulnerabilities = advisories.flatMap(({ ids, library, analysis }) => {
+    const component = sbom.components.find(({ purl }) => purl === `pkg:maven/${library}?type=jar`);
+    if (!component) throw new Error(`${library} is not in the jar. Update advisories.json and .github/SECURITY.md.`);
+    return ids.map((id) => ({ id, analysis, affects: [{ ref: component["bom-ref"] }] }));
+  });
 }
 
 /**

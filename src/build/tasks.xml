@@ -74,6 +74,8 @@
   <target name="before-jars">
     <!-- A running node keeps reading a jar that was deleted, but would break if the jar were overwritten. -->
     <delete><fileset dir="target" includes="*.jar"/></delete>
+    <!-- An earlier build may have listed libraries that are gone. -->
+    <delete dir="${project.build.outputDirectory}/META-INF/libraries"/>
     <condition property="skipsTaggedTests"><equals arg1="${excludedGroups}" arg2="any()"/></condition>
     <echo if:set="skipsTaggedTests" level="info"
           message="Left to -Pall: tests tagged browser, root, external, process, mutation or slow; Error Prone and Javadoc."/>

@@ -219,7 +219,7 @@ class ArchiveIT {
     void runtime_isInTheSbomAndInTheVersion_andHasTheBase64IntrinsicOff() throws IOException {
         String version = Runtime.version().toString();
 
-        assertThat(home.resolve("sbom.json")).content().contains("\"openjdk\"", version, "jackson-databind");
+        assertThat(home.resolve("sbom.json")).content().contains("\"openjdk\"", version, "jackson-jr-objects");
         assertThat(outputOf("", "version", "--java"))
                 .contains("Java " + version, home.resolve("runtime").toString());
         assertThat(outputOf("-XX:+PrintCommandLineFlags", "version")).contains("-XX:-UseBASE64Intrinsics");

@@ -4,7 +4,6 @@ package io.rtmlocks.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.hazelcast.core.Hazelcast;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.Tags;
@@ -13,11 +12,9 @@ import io.vertx.core.json.JsonObject;
 import java.io.File;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Properties;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Tag;
@@ -65,30 +62,6 @@ class JarIT {
                         .contains("vertx-core", "netty-handler", "hazelcast", "microraft", "logback-classic")
                         .doesNotContain("junit-jupiter");
             }
-        }
-    }
-
-    /** Scanners read the bill of materials, or the files pom.properties in the jar. */
-    @Test
-    @Tag(Tags.EXTERNAL)
-    void librariesThatHazelcastEmbeds_areInTheSbomAndHaveTheirMetadata() throws Exception {
-        String sbom = Files.readString(Path.of("target/rtm-locks-sbom.json"));
-        URI hazelcast = Hazelcast.class
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI();
-        try (JarFile jar = new JarFile(PackagedJar.PATH.toFile());
-                JarFile original = new JarFile(Path.of(hazelcast).toFile())) {
-            assertThat(original.stream().filter(entry -> entry.getName().endsWith("/pom.properties")))
-                    .anyMatch(entry -> entry.getName().contains("jackson-databind"))
-                    .allSatisfy(entry -> {
-                        Properties pom = new Properties();
-                        pom.load(jar.getInputStream(jar.getEntry("META-INF/libraries/hazelcast/" + entry.getName())));
-                        assertThat(sbom)
-                                .contains("pkg:maven/%s/%s@%s?"
-                                        .formatted(pom.get("groupId"), pom.get("artifactId"), pom.get("version")));
-                    });
         }
     }
 

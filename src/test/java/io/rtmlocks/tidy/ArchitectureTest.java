@@ -96,6 +96,8 @@ class ArchitectureTest {
     private static final Map<String, String> LIBRARY_PACKAGES = Map.of(
             "io.microraft..",
             "shard.raft",
+            "io.vertx.ext.web..",
+            "gateway",
             "com.hazelcast..",
             "cluster",
             "io.vertx.spi.cluster.hazelcast..",
@@ -148,6 +150,15 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAPackage(ROOT_PACKAGE + "..").and(not(resideInAnyPackage(allowed))))
                 .because("ALLOWED_DEPENDENCIES does not list it: move the type, or pass the value as an argument")
+                .check(MAIN);
+    }
+
+    @Test
+    void vertxWeb_isUsedOnlyForItsRouter() {
+        noClasses()
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.vertx.ext.web.*.."))
+                .because("the security policy says so about the library's advisories")
                 .check(MAIN);
     }
 
