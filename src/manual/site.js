@@ -30,6 +30,8 @@ const DOCS = "src/docs";
 const INDEX_PAGE = "README.md";
 /** By the path of its index page. A page belongs to the last book whose folder it is in. */
 const BOOKS = { [INDEX_PAGE]: "Manual", "protocol/README.md": "Protocol", "internals/README.md": "For contributors" };
+/** The list of entry points on this page continues the manual's sidebar. */
+const SDK_PAGE = "reference/sdk.md";
 
 const withoutAnchor = (/** @type {string} */ href) => href.replace(/#.*/, "");
 
@@ -79,12 +81,13 @@ export function createSite(repository) {
     return { path, title: sections[0].heading, html, sections };
   });
 
-  /** The links in the lists of a book's index page, each page where it is first listed. @param {string} index */
+  /** The links in the lists of an index page, each page where it is first listed. @param {string} index */
   const contentsOf = (index) =>
     listedLinksIn(repository.read(`${DOCS}/${index}`))
       .map(({ href, ...link }) => ({ ...link, path: withoutAnchor(targetOf(`${DOCS}/${index}`, href) ?? "") }))
       .filter(({ path }, i, all) => path && !(path in BOOKS) && all.findIndex((other) => other.path === path) === i);
   const contents = new Map(Object.keys(BOOKS).map((index) => [index, contentsOf(index)]));
+  contents.get(INDEX_PAGE)?.push(...contentsOf(SDK_PAGE));
   const books = Object.entries(BOOKS).map(([path, label]) => ({ group: "", path, label }));
   const contentsFor = (/** @type {Page} */ { path }) => contents.get(bookOf(path) ?? INDEX_PAGE) ?? [];
   const searchable = pages

@@ -121,6 +121,7 @@ function siteWith(markdown, moved = "") {
     "src/docs/internals/README.md": "# For contributors",
     "src/docs/diagrams/states.svg": "",
     "src/docs/README.md": "# Manual\n\n## Guides\n\n- [First](guides/a.md), [again](guides/a.md#x)\n\n## More\n\n- [Second](b.md)",
+    "src/docs/reference/sdk.md": "# SDK\n\n## Entry points\n\n- [Testing](../../main/js/testing/index.d.ts)",
     "src/docs/b.md": "# B",
     "src/docs/guides/a.md": markdown,
   };
@@ -175,6 +176,7 @@ test("sidebar_followsTheIndexPage_andListsTheHeadingsOfTheCurrentOne", () => {
     '<details open><summary>Guides</summary>\n<ul><li><a href="a.md" aria-current="page">First</a>'
       + '<ul><li><a class="heading" href="#step">Step</a></li></ul></li></ul></details>',
     '<details><summary>More</summary>\n<ul><li><a href="../b.md">Second</a>',
+    '<details><summary>Entry points</summary>\n<ul><li><a href="../reference/sdk/testing.md">Testing</a>',
   );
 });
 
