@@ -2,21 +2,7 @@
 /**
  * The browser client of the lock service. Its API is documented in rtm-locks.d.ts.
  *
- * The folders are layers, and a module imports only from its own layer and those below it. .ci/linters/eslint.config.js enforces that.
- *
- * | layer      | what it holds                                                                                   |
- * |------------|-------------------------------------------------------------------------------------------------|
- * | bar/       | the status bar of a handle; it shares its DOM and texts with `<rtm-lock>` in elements/          |
- * | hooks/     | stores behind the hooks for React and Vue; they use this module and handle.js as an app would   |
- * | handle/    | the handle of a page: when it wants its lock, loads, saves and gives way, and its drafts        |
- * | api/       | the calls of a client: `withLock`, `keepLock`, Web Locks, owners, and the forms of other SDKs   |
- * | session/   | one session over many connections and pages; session.js joins the layers below                  |
- * | channels/  | one subscription for each channel, and the owners of its locks                                  |
- * | locks/     | the state machine of each lock, the claims that drive it, and which grants are valid            |
- * | transport/ | one connection at a time, over a WebSocket or HTTP, and the requests that have no reply yet     |
- * | base/      | the clock, errors, events, promises, shared types, and the checks of arguments                  |
- *
- * server/ is for an app's backend, and uses only base/.
+ * The folders are layers, which src/docs/internals/architecture.md#the-clients lists and .ci/linters/eslint.config.js enforces.
  *
  * The client is one class with all its methods, so a bundler cannot leave out `keepLock`, `locks()` or the positional calls. Loading them
  * on demand would make them fail while the page is offline.
