@@ -711,6 +711,7 @@ components:
             description: "If true, the client leaves only with `logout` or close code 4001, and the close codes 1000 and 1001 do not release
             locks."}
           withHeld: {type: boolean, default: false, description: "If true, heartbeats list the session's grants."}
+          fewerPings: {type: boolean, default: false, description: "If true, the node omits WebSocket pings while you answer heartbeats."}
           urgent: {type: boolean, default: false,
             description: "Set it when you resume a session that owns locks or waits for some: a busy node resumes those first."}
         # end of generated part

@@ -228,6 +228,7 @@ export const CHECKS = /** @type {Record<string, Check[]>} */ ({
     optional("reloadMs", integer(0, 60000)),
     optional("announcesLeave", flag, false),
     optional("withHeld", flag, false),
+    optional("fewerPings", flag, false),
     optional("urgent", flag, false),
   ],
   logout: [],

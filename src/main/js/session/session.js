@@ -189,7 +189,7 @@ export function createSession(options, emit) {
     const id = storedSession.nextId();
     const urgent = (!!storedSession.resumeToken() && (hasLocks() || storedSession.hadLocks())) || undefined;
     const resume = { ...storedSession.nextLogin(!loginReply), urgent };
-    const page = { reloadMs: reloadMs(!loginReply), announcesLeave: true, withHeld: true };
+    const page = { reloadMs: reloadMs(!loginReply), announcesLeave: true, withHeld: true, fewerPings: true };
     return { id, op: "login", userId, token: token.forLogin(), ...resume, ...page };
   }
 

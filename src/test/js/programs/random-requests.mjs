@@ -74,6 +74,7 @@ const item = (random) =>
 const VALUES = {
   acquireId: (random, { acquireIds }) => random.mostly([1, ...acquireIds.slice(-4)], [0]),
   announcesLeave: flag,
+  fewerPings: flag,
   attempt: (random) => random.mostly([1, 2, 3, 1000], [0, 1001]),
   channel: (random) => random.channel,
   channelType: (random) => random.mostly([1, "MESSAGE"], [2, "STREAM", 3]),
@@ -135,7 +136,7 @@ const WRITE_OPTIONS = ["lockName", "fencingToken", "mode", "ticket", "majorRevis
 
 /** The fields that each operation needs (one of each pair), and its options. `close` is no request: it ends the connection. */
 const OPERATIONS = {
-  login: { needs: ["resumeToken"], options: ["token", "sessionKey", "reloadMs", "attempt", "announcesLeave", "withHeld", "urgent"] },
+  login: { needs: ["resumeToken"], options: ["token", "sessionKey", "reloadMs", "attempt", "announcesLeave", "withHeld", "fewerPings", "urgent"] },
   logout: {},
   close: { needs: ["code"] },
   renewToken: { options: ["token"] },

@@ -217,7 +217,7 @@ final class Page {
     }
 
     private JsonObject loginRequest() {
-        JsonObject login = JsonObject.of("op", "login", "userId", user, "withHeld", true, "announcesLeave", true);
+        JsonObject login = JsonObject.of("op", "login", "userId", user, "withHeld", true, "announcesLeave", true).put("fewerPings", true);
         return resumeToken == null
                 ? login
                 : login.put("resumeToken", resumeToken)

@@ -88,6 +88,7 @@ final class SessionProtocol {
         frame.put("userId", settings.userId());
         frame.put("announcesLeave", true);
         frame.put("withHeld", true);
+        frame.put("fewerPings", true);
         if (resumeToken != null) {
             loginAttempts = Math.min(ATTEMPT_MAX, loginAttempts + 1);
             frame.put("resumeToken", resumeToken);

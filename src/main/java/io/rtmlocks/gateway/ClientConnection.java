@@ -380,6 +380,11 @@ final class ClientConnection implements ClientSocket.Listener {
     }
 
     @Override
+    public boolean needsPing(boolean pongCounts) {
+        return session == null || gateway.heartbeats().needsPing(session, pongCounts);
+    }
+
+    @Override
     public void onExtraHeartbeatDue() {
         if (session != null) {
             gateway.heartbeats().onExtraDue(session);

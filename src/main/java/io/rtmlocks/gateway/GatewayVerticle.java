@@ -280,7 +280,7 @@ public final class GatewayVerticle extends VerticleBase {
         locator = new SessionLocator(bus, sessions, shardSender, presence, timers);
         signOuts = new SignOuts(shardSender, sessions, presence, timers, config.auth());
         logins = new LoginQueue(context, timers, (int) shared.partOf(settings.resumesMax()));
-        heartbeats = new Heartbeats(shardSender, timers, config.session().heartbeatMs(), shared.clients::get);
+        heartbeats = new Heartbeats(shardSender, timers, config.session(), shared.clients::get);
         publicUrls = new PublicUrls(bus, config.node().name(), config.http().publicUrl());
         requestForwarder = new RequestForwarder(
                 bus, sessions, new Signatures(settings.resumeSecrets()), timers, () -> server.httpConnections());

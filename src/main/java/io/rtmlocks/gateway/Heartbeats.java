@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.gateway;
 
+import io.rtmlocks.config.Config.SessionSettings;
 import io.rtmlocks.gateway.session.ClientSession;
 import io.rtmlocks.gateway.session.FrameDelivery;
 import io.rtmlocks.gateway.socket.ClientSocket;
@@ -50,16 +51,20 @@ final class Heartbeats {
     private final IntSupplier nodeClients;
     private final TimerWheel timers;
     private final int heartbeatMs;
+    /** Whether a page behind a dialog stays online if its first pong comes one heartbeat interval late. */
+    private final boolean survivesLatePing;
+
     private final Map<ClientSession, Timer> ownerTimers = new HashMap<>();
     /** The sessions that get a heartbeat as soon as all their shards count them as online again. */
     private final Set<ClientSession> unconfirmed = new LinkedHashSet<>();
 
     /** @param nodeClients the number of connections of this node */
-    Heartbeats(ShardSender shardSender, TimerWheel timers, int heartbeatMs, IntSupplier nodeClients) {
+    Heartbeats(ShardSender shardSender, TimerWheel timers, SessionSettings settings, IntSupplier nodeClients) {
         this.nodeClients = nodeClients;
         this.shardSender = shardSender;
         this.timers = timers;
-        this.heartbeatMs = heartbeatMs;
+        this.heartbeatMs = settings.heartbeatMs();
+        this.survivesLatePing = settings.offlineAfterMs() >= 3 * heartbeatMs;
     }
 
     /** The regular heartbeat of the session's connection is due. */
@@ -67,6 +72,29 @@ final class Heartbeats {
         if (!session.shards().isAwaiting()) {
             send(session, standingOf(session));
         }
+    }
+
+    /**
+     * Whether a WebSocket ping has to precede the regular heartbeat (protocol/sessions.md#pings).
+     *
+     * <p>A client that has asked for fewer pings gets none while it answers heartbeats, unless the pong could decide when a lock expires. A
+     * dialog may have blocked a visible page since its last answer. If the network then failed as well, a missing pong would start the ttl
+     * up to one heartbeat interval too early.
+     *
+     * @param pongCounts whether a pong would keep the session online if the heartbeat got no answer
+     */
+    boolean needsPing(ClientSession session, boolean pongCounts) {
+        boolean exchangesHeartbeats =
+                session.delivery().isLatestHeartbeatAcknowledged() && !session.shards().isAwaiting();
+        if (!session.options().fewerPings() || !exchangesHeartbeats) {
+            return true;
+        }
+        return pongCounts && (mayOwnOrWait(session) || !survivesLatePing);
+    }
+
+    private boolean mayOwnOrWait(ClientSession session) {
+        boolean areGrantsKnown = shardSender.isConfirmedOnline(session) && !session.shards().isPartlyReported();
+        return !areGrantsKnown || session.grants().hasAny() || session.requests().size() > 0;
     }
 
     /**

@@ -84,6 +84,8 @@ public final class RequestFields {
                     + " 1001 [do not release locks](protocol/sessions.md#leaving-and-going-offline).");
     static final Field WITH_HELD = flag("withHeld", false)
             .means("If true, [heartbeats](protocol/sessions.md#heartbeats) list the session's grants.");
+    static final Field FEWER_PINGS = flag("fewerPings", false)
+            .means("If true, the node [omits WebSocket pings](protocol/sessions.md#pings) while you answer heartbeats.");
     static final Field URGENT = flag("urgent", false)
             .means("Set it when you resume a session that owns locks or waits for some: a busy node resumes those"
                     + " first.");
@@ -346,6 +348,7 @@ public final class RequestFields {
                         RELOAD_MS,
                         ANNOUNCES_LEAVE,
                         WITH_HELD,
+                        FEWER_PINGS,
                         URGENT);
             case LOGOUT, PING -> List.of();
             case RENEW_TOKEN -> List.of(TOKEN);

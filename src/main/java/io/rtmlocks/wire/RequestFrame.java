@@ -52,6 +52,7 @@ import static io.rtmlocks.wire.RequestFields.URGENT;
 import static io.rtmlocks.wire.RequestFields.USER_ID;
 import static io.rtmlocks.wire.RequestFields.VALUE;
 import static io.rtmlocks.wire.RequestFields.VISIBLE;
+import static io.rtmlocks.wire.RequestFields.FEWER_PINGS;
 import static io.rtmlocks.wire.RequestFields.WITH_HELD;
 import static io.rtmlocks.wire.RequestFields.WITH_LOCK;
 import static io.rtmlocks.wire.RequestFields.WITH_POSITION;
@@ -159,7 +160,8 @@ public final class RequestFrame {
         return new LoginOptions(
                 (int) fields.check(RELOAD_MS).number(RELOAD_MS),
                 fields.check(ANNOUNCES_LEAVE).flag(ANNOUNCES_LEAVE),
-                fields.check(WITH_HELD).flag(WITH_HELD));
+                fields.check(WITH_HELD).flag(WITH_HELD),
+                fields.check(FEWER_PINGS).flag(FEWER_PINGS));
     }
 
     /** @return the ticket of the user on whose behalf the request writes to storage; null if there is none */

@@ -392,6 +392,7 @@ class ConnectionTest {
         node.open(node.settings());
         assertThat(node.welcome(false).getMap())
                 .containsEntry("announcesLeave", true)
+                .containsEntry("fewerPings", true)
                 .containsEntry("withHeld", true)
                 .doesNotContainKey("attempt");
         node.hangUp(1001);

@@ -133,6 +133,7 @@ public final class MisbehavingUser {
         connections.add(connection);
         JsonObject login = frame("login").put("userId", NAME).put("token", choose(8) == 0 ? narrowerToken : token);
         login.put("urgent", true).put("announcesLeave", choose(2) == 0).put("withHeld", choose(2) == 0);
+        login.put("fewerPings", choose(2) == 0);
         if (resumeToken != null) {
             login.put("resumeToken", resumeToken).put("attempt", choose(2) == 0 ? null : 1 + choose(3));
         }

@@ -301,6 +301,11 @@ public final class FrameDelivery {
         socket.sendHeartbeat(frame, sentHeartbeat);
     }
 
+    /** False before the first heartbeat of the connection. */
+    public boolean isLatestHeartbeatAcknowledged() {
+        return sentHeartbeat > 0 && acknowledgedHeartbeat == sentHeartbeat;
+    }
+
     /** The client has received all that was sent before this heartbeat. Ignores numbers that were never sent. */
     public void onHeartbeatAcknowledged(long heartbeat) {
         if (heartbeat <= sentHeartbeat) {

@@ -67,6 +67,13 @@ public final class ClientSocket implements FrameTransport.Receiver {
         /** It is time for a regular heartbeat. Not called while the connection's write queue is full. */
         void onHeartbeatDue();
 
+        /**
+         * Whether the ping before the regular heartbeat is needed.
+         *
+         * @param pongCounts whether a pong would keep the session online if the heartbeat got no answer
+         */
+        boolean needsPing(boolean pongCounts);
+
         /** The client has been sent much data, and a heartbeat should show how fast it reads. */
         void onExtraHeartbeatDue();
 
@@ -415,7 +422,9 @@ public final class ClientSocket implements FrameTransport.Receiver {
         if (staysJammed) {
             closeAsSlow();
         } else if (!isSlowConsumer()) {
-            transport.ping();
+            if (listener.needsPing(idleTimeout.countsPongs())) {
+                transport.ping();
+            }
             runOrClose(listener::onHeartbeatDue);
             if (!isClosed && queue.giveUpIfSilent()) {
                 runOrClose(listener::onWritable);

@@ -76,9 +76,14 @@ final class IdleTimeout {
      */
     boolean onPong() {
         lastReceivedMillis = timers.millis();
+        return countsPongs() && onActive();
+    }
+
+    /** Whether a pong that arrives now counts as activity. */
+    boolean countsPongs() {
         boolean mayShowDialog =
-                isVisible && lastReceivedMillis - lastDataMillis < Times.DIALOG_MILLIS_MAX - settings.offlineAfterMs();
-        return (!repliesToHeartbeats || mayShowDialog) && onActive();
+                isVisible && timers.millis() - lastDataMillis < Times.DIALOG_MILLIS_MAX - settings.offlineAfterMs();
+        return !repliesToHeartbeats || mayShowDialog;
     }
 
     /**

@@ -176,6 +176,9 @@ public final class ClientLogins {
         if (!isEarlierRelease && random.nextBoolean()) {
             login.put("withHeld", true);
         }
+        if (!isEarlierRelease && random.nextBoolean()) {
+            login.put("fewerPings", true);
+        }
         return login;
     }
 }

@@ -18,6 +18,7 @@ import io.vertx.core.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,6 @@ public final class SimulatedWebSocket implements SimulatedConnection {
 
     private final VirtualScheduler scheduler;
     private final SimulatedProcess serverProcess;
-    private final SplittableRandom random;
     private final ClientHandler client;
     private final String clientName;
     private final Defect defect;
@@ -43,6 +43,8 @@ public final class SimulatedWebSocket implements SimulatedConnection {
     private Handler<WebSocketFrame> frameHandler = frame -> {};
     private Handler<Object> drainHandler = none -> {};
     private Handler<Object> closeHandler = none -> {};
+    private LongUnaryOperator arrivalMillis;
+    private int pings;
     private long lastToServerMillis;
     private long lastToClientMillis;
     private @Nullable ChannelInboundHandler inbound;
@@ -63,8 +65,18 @@ public final class SimulatedWebSocket implements SimulatedConnection {
         this.defect = defect;
         this.scheduler = scheduler;
         this.serverProcess = serverProcess;
-        this.random = random;
+        this.arrivalMillis = sentMillis -> sentMillis + random.nextInt(DELAY_MILLIS_MAX);
         this.client = client;
+    }
+
+    /** Replaces the random delays. The function maps the time at which a frame is sent to that of its arrival. */
+    public void setArrivalTimes(LongUnaryOperator newArrivalMillis) {
+        arrivalMillis = newArrivalMillis;
+    }
+
+    /** The number of pings that the server has sent. */
+    public int pings() {
+        return pings;
     }
 
     // --- the client's end
@@ -148,7 +160,7 @@ public final class SimulatedWebSocket implements SimulatedConnection {
     /** Delivers in order in each direction; nothing after the connection has broken. */
     private void deliverLater(boolean isToServer, Runnable arrival) {
         long lastArrivalMillis = isToServer ? lastToServerMillis : lastToClientMillis;
-        long atMillis = Math.max(lastArrivalMillis, scheduler.nowMillis() + random.nextInt(DELAY_MILLIS_MAX));
+        long atMillis = Math.max(lastArrivalMillis, arrivalMillis.applyAsLong(scheduler.nowMillis()));
         if (isToServer) {
             lastToServerMillis = atMillis;
         } else {
@@ -218,6 +230,7 @@ public final class SimulatedWebSocket implements SimulatedConnection {
     }
 
     private @Nullable Object ping() {
+        pings++;
         toClient(() -> toServer(frame(WebSocketFrameType.PONG, Buffer.buffer())));
         return null;
     }
