@@ -99,6 +99,36 @@ test("watchOwners_leavesOutARemovedLock_andNeverShowsItAsFree", inMemory(async (
   assert.deepEqual(seen, [["bob"], []]);
 }));
 
+test("watchOwners_givesPlainObjects_thatTheListenerMayKeepAndChange", inMemory(async ({ advance, alice, bob }) => {
+  const seen = [];
+  alice.lock.watchOwners(DOC.channel, (owners, users) => {
+    seen.push([owners, users]);
+    users.constructor.push?.("mine");
+  });
+  await advance(1);
+  await bob.lock.acquireLock({ ...LOCK, lockName: "constructor" });
+  await bob.lock.acquireLock({ ...LOCK, lockName: "__proto__" });
+  await advance(1000);
+  assert.deepEqual(seen, [
+    [{}, {}],
+    [{ constructor: "" }, { constructor: ["mine"] }],
+    [{ constructor: "bob" }, { constructor: ["bob", "mine"] }],
+    [{ constructor: "bob", ["__proto__"]: "" }, { constructor: ["bob", "mine"], ["__proto__"]: [] }],
+    [{ constructor: "bob", ["__proto__"]: "bob" }, { constructor: ["bob", "mine"], ["__proto__"]: ["bob"] }],
+  ]);
+}));
+
+test("watchOwners_onlyANoteOrTheQueueChanges_isNotCalled", inMemory(async ({ advance, alice, bob }) => {
+  let calls = 0;
+  await bob.lock.acquireLock(LOCK);
+  const { seen } = watch(alice, { ...DOC, withQueue: true }, ({ note }) => note);
+  alice.lock.watchOwners(DOC.channel, () => calls++);
+  await advance(1000);
+  await bob.lock.acquireLock({ ...LOCK, note: "proofreading" });
+  await advance(1000);
+  assert.deepEqual([seen.at(-1), calls], ["proofreading", 1]);
+}));
+
 test("watch_keepsTheOptionsOfTheApp_andAddsNoEventsOfItsOwn", inMemory(async ({ advance, alice, bob, sent }) => {
   const heard = new Set();
   for (const type of ["lock", "storage"]) alice.addEventListener(type, ({ eventType }) => heard.add(eventType));

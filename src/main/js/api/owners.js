@@ -6,6 +6,28 @@ import { ignore } from "../base/promises.js";
 import { FREE } from "../channels/channel-view.js";
 /** @import { LockApi, OwnerState, RtmError } from "../rtm-locks.js" */
 
+/** @typedef {Map<string, import("../channels/channel-view.js").LockView>} Locks */
+
+/**
+ * Builds the arguments of a `watchOwners` listener, which may keep or change them.
+ *
+ * The objects get their prototype last. Engines store an object without one as a hash table, which makes filling it with thousands of names
+ * several times faster. A lock named `__proto__` also becomes an ordinary property this way.
+ * @param {Locks} locks
+ * @returns {[Record<string, string>, Record<string, string[]>]}
+ */
+function copyOwners(locks) {
+  const ownerByLock = Object.create(null);
+  const usersByLock = Object.create(null);
+  locks.forEach(({ users }, lockName) => {
+    ownerByLock[lockName] = users[0] ?? "";
+    usersByLock[lockName] = users.slice();
+  });
+  Object.setPrototypeOf(ownerByLock, Object.prototype);
+  Object.setPrototypeOf(usersByLock, Object.prototype);
+  return [ownerByLock, usersByLock];
+}
+
 /** @param {import("../session/session.js").Session} session @param {string} userId @returns {Pick<LockApi, "owner" | "watchOwners">} */
 export function createOwners({ subscriptions, ownTokens, grants }, userId) {
   /**
@@ -58,25 +80,35 @@ export function createOwners({ subscriptions, ownTokens, grants }, userId) {
     watchOwners(channel, show, onError) {
       const ref = readWatch(channel, false);
       const [tell, tellError] = [guarded(show), guarded(onError ?? console.error)];
-      /**
-       * The map of locks and each lock's users at the latest call of `show`, to skip calls in which nothing has changed.
-       * @type {[unknown, string[][]]}
-       */
-      let shown = [undefined, []];
+      /** The channel's locks at the latest call of `show`. A snapshot replaces this map, and an event changes it. @type {Locks | undefined} */
+      let shownLocks;
+      /** The users of each lock at that call. A lock keeps its array until its users change. @type {Map<string, string[]>} */
+      let shownUsers = new Map();
       /** @type {RtmError | undefined} */
       let reported;
-      let onChange = () => {
+
+      /** @param {Locks} locks @param {string} [lockName] @returns {boolean} whether there is anything new to show */
+      const catchUp = (locks, lockName) => {
+        if (locks !== shownLocks) {
+          shownLocks = locks;
+          shownUsers = new Map([...locks].map(([name, { users }]) => [name, users]));
+          return true;
+        }
+        if (lockName === undefined) return false;
+        const users = locks.get(lockName)?.users;
+        if (users === shownUsers.get(lockName)) return false;
+        if (users) shownUsers.set(lockName, users);
+        else shownUsers.delete(lockName);
+        return true;
+      };
+
+      /** @type {(lockName?: string) => void} */
+      let onChange = (lockName) => {
         const { locks, error } = look(ref);
         if (error && !error.retryable && error !== reported) tellError((reported = error));
-        const all = [...(locks ?? [])];
-        const [before, usersBefore] = shown;
-        const isSame = locks === before && all.length === usersBefore.length && all.every(([, { users }], i) => users === usersBefore[i]);
-        if (!locks || isSame) return;
-        shown = [locks, all.map(([, { users }]) => users)];
-        const owners = all.map(([name, { users }]) => [name, users[0] ?? ""]);
-        tell(Object.fromEntries(owners), Object.fromEntries(all.map(([name, { users }]) => [name, [...users]])));
+        if (locks && catchUp(locks, lockName)) tell(...copyOwners(locks));
       };
-      const end = watch(ref, { onChange: () => onChange() });
+      const end = watch(ref, { onChange: (lockName) => onChange(lockName) });
       // If the channel already has watchers, no new snapshot comes, so show the current state.
       queueMicrotask(() => onChange());
       return () => {

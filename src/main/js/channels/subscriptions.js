@@ -27,7 +27,7 @@ import { createChannelView } from "./channel-view.js";
  * @typedef {object} Watcher
  * @property {string} [lockName] if set, the watcher is told only about this lock
  * @property {boolean} [withQueue]
- * @property {() => void} onChange
+ * @property {(lockName?: string) => void} onChange gets the name of the lock, if an event has changed one
  *
  * @typedef {object} Channel
  * @property {ChannelRef} ref
@@ -76,7 +76,7 @@ export function createSubscriptions({ start, grants, self, hasLocksIn, isLoggedI
   /** @param {Channel} channel @param {string} [lockName] */
   const tell = ({ watchers }, lockName) => {
     const groups = lockName === undefined ? [...watchers.values()] : [watchers.get(undefined), watchers.get(lockName)];
-    for (const group of groups) forEachListener(group, ({ onChange }) => onChange());
+    for (const group of groups) forEachListener(group, ({ onChange }) => onChange(lockName));
   };
 
   const open = (/** @type {ChannelRef} */ given) => {
