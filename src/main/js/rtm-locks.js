@@ -19,7 +19,7 @@ import { readClient, readDuration, readLogin, readPageClaim, readRequest } from 
 import { now } from "./base/clock.js";
 import { LockLostError, RtmError, refusal, waitsForItself } from "./base/errors.js";
 import { createEvents } from "./base/events.js";
-import { defaultUrl, toWebSocketUrl } from "./base/urls.js";
+import { defaultUrl, shuffled, toWebSocketUrl } from "./base/urls.js";
 import { blockerOf } from "./locks/lock-turns.js";
 import { createSession } from "./session/session.js";
 /** @import { RTMOptions } from "./rtm-locks.js" */
@@ -28,7 +28,8 @@ export default class RTM {
   /** @param {RTMOptions | string} first options, or an app id that is not used @param {string} [userId] @param {object} [more] */
   constructor(first, userId, more) {
     const given = readClient(optionsOf(first, userId, more));
-    const options = { ...given, urls: [given.url ?? defaultUrl()].flat().map(toWebSocketUrl) };
+    const urls = [given.url ?? defaultUrl()].flat().map(toWebSocketUrl);
+    const options = { ...given, urls: given.shuffleUrls ? shuffled(urls) : urls };
     const events = createEvents();
     const session = createSession(options, withEventAliases(events.emit));
     const { connection, subscriptions, login, logout, renewToken } = session;

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import assert from "node:assert/strict";
+import { setMaxListeners } from "node:events";
 import { test } from "node:test";
 import { FailoverSimulation } from "./simulation/simulated-failover.js";
 import { sdkOfPage } from "./simulation/simulated-tab.js";
 import { inWorld } from "./support/page.js";
+import { mulberry32 } from "./support/random.js";
 import { LOCK, turn } from "./support/scripted-server.js";
 import { FAILOVER_SEEDS, forEachSeed } from "./support/seeds.js";
 
@@ -39,8 +41,8 @@ async function loginOf(world, spare) {
   return spare.expect("login", { resumeToken: "r1" });
 }
 
-const resume = (spare, login) =>
-  spare.reply(login, { resumed: true, resumeToken: "r2", heartbeatMs: 5000, offlineAfterMs: 15_000, waiting: [], ...HELD });
+const resume = (spare, login, held = HELD) =>
+  spare.reply(login, { resumed: true, resumeToken: "r2", heartbeatMs: 5000, offlineAfterMs: 15_000, waiting: [], ...held });
 
 test("ownerAtASilentNode_movesAtHalfOfItsValidity", inWorld(async (world) => {
   const { rtm, grant } = await owner(world);
@@ -59,6 +61,82 @@ test("nodeThatCatchesUp_getsNoLogin", inWorld(async (world) => {
   await world.time.advance(250);
   assert.deepEqual([spare.received, spare.closedWith, world.last.closedWith], [[], 4000, undefined]);
 }));
+
+async function viewer(world) {
+  const page = await world.page();
+  const rtm = await page.loggedIn({ url: URLS });
+  await world.time.advance(3000);
+  return { page, rtm };
+}
+
+test("onlineAgain_socketIsDead_movesAfterASecond", inWorld(async (world) => {
+  const { page, rtm } = await viewer(world);
+  const old = world.last;
+  page.fire("online");
+  old.expect("ping");
+  const spare = await spareAfter(world, 1000);
+  await resume(spare, await loginOf(world, spare), { held: [] });
+  assert.deepEqual([rtm.linkState, old.closedWith], ["CONNECTED", 4000]);
+  await world.time.advance(10_000);
+  assert.equal(world.server.spares.length, 1, "the new socket is not under test");
+}));
+
+test("onlineAgain_socketAnswers_opensNoSpare", inWorld(async (world) => {
+  const { page } = await viewer(world);
+  page.fire("online");
+  await world.time.advance(900);
+  await world.last.reply(world.last.expect("ping"));
+  await world.time.advance(10_000);
+  assert.equal(world.server.spares.length, 0);
+}));
+
+test("onlineAgain_socketIsSlow_staysInUse", inWorld(async (world) => {
+  const { page } = await viewer(world);
+  page.fire("online");
+  const spare = await spareAfter(world, 1000);
+  await world.time.advance(2000);
+  await spare.accept();
+  await world.last.reply(world.last.expect("ping"));
+  await world.time.advance(5000);
+  assert.deepEqual([spare.received, spare.closedWith, world.last.closedWith], [[], 4000, undefined]);
+}));
+
+test("onlineAgain_otherFramesArrive_onlyPostponeTheMove", inWorld(async (world) => {
+  const { page, rtm } = await viewer(world);
+  const calls = [1, 2, 3, 4].map(() => (rtm.ping(), world.last.expect("ping")));
+  page.fire("online");
+  for (const call of calls) {
+    await world.time.advance(900);
+    await world.last.reply(call);
+  }
+  assert.equal(world.server.spares.length, 0);
+  // The measured round trip has grown to its maximum of a second.
+  await spareAfter(world, 2000);
+}));
+
+test("onlineTwice_onlyTheFirstPingIsAnswered_moves", inWorld(async (world) => {
+  const { page } = await viewer(world);
+  page.fire("online");
+  const first = world.last.expect("ping");
+  page.fire("online");
+  await world.last.reply(first);
+  await spareAfter(world, 1000);
+}));
+
+for (const shuffleUrls of [undefined, true])
+  test(`listOfUrls_${shuffleUrls ? "shuffled_clientsSpread" : "byDefault_clientsStartWithTheFirst"}`, inWorld(async (world) => {
+    const url = Object.freeze([...URLS, "ws://three/rtm"]);
+    const page = await world.page();
+    setMaxListeners(0, page.window);
+    const { random } = Math;
+    Math.random = mulberry32(1);
+    for (let i = 0; i < 90; i++) page.client({ url, shuffleUrls, userId: `user-${i}` }).login().catch(() => {});
+    Math.random = random;
+    await turn();
+    const counts = url.map((each) => world.server.connections.filter((connection) => connection.url === each).length);
+    if (shuffleUrls) assert.ok(Math.min(...counts) >= 20, `${counts}`);
+    else assert.deepEqual(counts, [90, 0, 0]);
+  }));
 
 test("behindOneUrl_attemptsThatHangAreReplaced", inWorld(async (world) => {
   await owner(world, URLS[0]);

@@ -170,6 +170,7 @@ const MUTATIONS = [
     ownersMoveTooLate: [scaledTimeouts(5), "aFailedNodeCostsNoGrant"],
     waitersMoveTooLate: [receiving((frame) => (frame.heartbeatMs ? { ...frame, heartbeatMs: 50_000 } : frame)), "aFailedNodeIsLeft"],
     aHeartbeatNeedsNoQuorum: [receiving((frame) => ("quorum" in frame ? { ...frame, quorum: true } : frame)), TRUST],
+    aTestOfTheSocketIsNotSent: [sending(dropping(({ op }) => op === "ping")), "aSlowSocketStaysInUse"],
   }],
 ];
 

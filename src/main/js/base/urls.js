@@ -21,4 +21,10 @@ export const toWebSocketUrl = (/** @type {string} */ url) => {
   }
 };
 
+/** Returns a copy in random order. @param {string[]} urls */
+export function shuffled(urls) {
+  const left = [...urls];
+  return urls.flatMap(() => left.splice(Math.floor(Math.random() * left.length), 1));
+}
+
 export const toHttp = (/** @type {string} */ url) => url.replace(/^ws/, "http");

@@ -91,8 +91,9 @@ export const reloadMs = (isFirst) => {
  * @param {() => void} options.onLeaving the page is being closed or left, and will get no more replies
  * @param {() => void} options.onHidden closes the connection, and ends the grants
  * @param {() => void} options.onBack
+ * @param {() => Promise<unknown>} options.ping
  */
-export function createLifecycle({ storedSession, connection, checkGrants, onHiding, onLeaving, onHidden, onBack }) {
+export function createLifecycle({ storedSession, connection, checkGrants, onHiding, onLeaving, onHidden, onBack, ping }) {
   let state = "OUT";
 
   const onWake = () => {
@@ -104,6 +105,11 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
     if (state === "HIDDEN") onBack();
     state = "ACTIVE";
     if (!connection.isOff()) connection.open();
+  };
+
+  const onOnline = () => {
+    onWake();
+    if (connection.isLoggedIn()) connection.testSocket(ping());
   };
 
   const onFreeze = () => {
@@ -143,7 +149,7 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
   };
 
   const listeners = Object.entries({
-    online: onWake,
+    online: onOnline,
     pageshow: onWake,
     resume: onWake,
     visibilitychange: onWake,

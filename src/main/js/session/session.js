@@ -147,6 +147,7 @@ export function createSession(options, emit) {
     storedSession,
     connection,
     checkGrants: grants.check,
+    ping: () => requests.start("ping", {}).promise,
     onHiding: () => tellAll(listeners.hidden),
     onLeaving: () => tellAll(listeners.leaving),
     onHidden() {

@@ -372,6 +372,7 @@ export function createConnection(options, hooks) {
     refusalListeners: failures.listeners,
     tokenError: failures.tokenError,
     state: () => state,
+    testSocket: failover.testSocket,
     isLoggedIn,
     isOff: () => state === "IDLE" || state === "FAILED",
 

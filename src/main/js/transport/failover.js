@@ -6,6 +6,7 @@
  * | state | what happens | next state |
  * | --- | --- | --- |
  * | SERVED | a grant has half of its validity left, or the node has been silent or without quorum too long | OVERDUE: a spare opens |
+ * | SERVED | the page is online again, and its socket stays silent after a `ping` | OVERDUE: a spare opens |
  * | OVERDUE | the node catches up | SERVED: the spare closes |
  * | OVERDUE | the spare has been open for `GRACE_MS` | COMMITTED: it logs in |
  * | OVERDUE, COMMITTED | the spare fails, or takes too long | the same, with another spare |
@@ -27,6 +28,11 @@ const LATE_MS = 2500;
  * frames may arrive just as the spare opens, and the session then need not move.
  */
 const GRACE_MS = 250;
+/**
+ * How long a socket that is being tested may stay silent, in addition to a round trip. A socket that is merely slow still wins, because its
+ * reply needs one round trip and the spare needs several.
+ */
+const TEST_MS = 1000;
 /** The time between two attempts: the minimum, the maximum on a slow network or at a busy node, and the maximum during a long outage. */
 const STEP_MS = 500;
 const SLOW_STEP_MS = 2000;
@@ -73,6 +79,8 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
   let nextAttemptAt = 0;
   /** Set while the spare socket is open and waiting to log in. Calling it sends the login. @type {(() => void) | undefined} */
   let logIn;
+  /** Set while the socket is being tested. @type {{ silentSince: number } | undefined} */
+  let socketTest;
   let reviewAt = Infinity;
   /** @type {Timer} */
   let timer;
@@ -88,7 +96,8 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     if (!isLoggedIn()) return Math.min(halfValidAt(), afterLastServed(1));
     if (isCommitted) return -Infinity;
     const patienceMs = hasLocks() ? login.heartbeatMs + LATE_MS : login.offlineAfterMs + yieldMs;
-    return Math.max(login.at + LATE_MS, Math.min(halfValidAt(), servedAt + patienceMs));
+    const testFailsAt = socketTest ? socketTest.silentSince + TEST_MS + roundTripMs() : Infinity;
+    return Math.max(login.at + LATE_MS, Math.min(halfValidAt(), servedAt + patienceMs, testFailsAt));
   };
 
   /** @param {number} lineShare how much of the time to connect the step has to cover */
@@ -165,6 +174,21 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
     isCommitted: () => isCommitted && isLoggedIn(),
 
     /**
+     * Tests the socket after a change of network, which can leave it open but dead. Other frames only postpone the verdict, because they
+     * may have arrived before the change.
+     * @param {Promise<unknown>} reply of a request that has just been sent
+     */
+    testSocket(reply) {
+      const test = { silentSince: socketTest?.silentSince ?? now() };
+      const endTest = () => {
+        if (socketTest === test) socketTest = undefined;
+      };
+      socketTest = test;
+      reply.then(endTest, endTest);
+      reviewSoon();
+    },
+
+    /**
      * Called when a socket begins to open, and schedules the next attempt. With a single URL, that attempt comes sooner, because this
      * socket is likely to reach the failed node again.
      */
@@ -208,6 +232,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
       quorumAt = servedAt = now();
       hasQuorum = true;
       isCommitted = false;
+      socketTest = undefined;
       endMove();
       wait(REVIEW_MS);
     },
@@ -218,6 +243,7 @@ export function createFailover(stakes, { urls, isLoggedIn, openSpare, closeSpare
         if (hasQuorum) [quorumAt, yieldMs] = [now(), spreadMs && spreadMs * Math.random()];
       }
       servedAt = hasQuorum ? now() : quorumAt;
+      if (socketTest) socketTest.silentSince = now();
       reviewSoon();
     },
   };

@@ -14,6 +14,10 @@ const LONG_MS = 45_000;
 /** By then the cluster counts the sessions of a failed node as offline, and passes their waits over. */
 const LEFT_WITHIN_MS = 14_000;
 const BROKEN = 1006;
+/** A page whose socket has died with its old network has a new one within this time. */
+const BACK_ONLINE_MS = 2500;
+
+const goOnline = (page) => page.run(() => page.fire("online"));
 
 /** A page that asks for a lock once. It has the URLs of all nodes, or that of a balancer that never notices a failure. */
 class Contender {
@@ -27,8 +31,8 @@ class Contender {
     page.note = (what, text = "") => world.trace(`${userId} ${what} ${text}`);
     const hosts = world.chance(0.5) ? [`balancer-of-${userId}`] : world.server.nodes.map(({ name }) => name);
     const network = world.isOverHttp ? {} : { WebSocket: page.WebSocket };
-    const rtm = new page.RTM({ url: hosts.map((host) => `ws://${host}/rtm`), userId, ...network });
-    Object.assign(this, { userId, rtm, lock: { channel: "c", lockName } });
+    const rtm = new page.RTM({ url: hosts.map((host) => `ws://${host}/rtm`), shuffleUrls: world.chance(0.5), userId, ...network });
+    Object.assign(this, { userId, page, rtm, lock: { channel: "c", lockName } });
     rtm.lock.acquireLock({ ...this.lock, create: true, ttl, retry: true })
       .then((grant) => (this.grant = grant), (error) => world.broken("aFailedNodeCostsNoPlace", `${userId}: ${error}`));
   }
@@ -69,18 +73,36 @@ export class FailoverSimulation extends Simulation {
       for (const connection of this.#connections(node)) this.server.awaitReturn(connection, RETURN_MS);
       this[fault](node, ms);
       if (this.chance(0.5)) this.#disconnectWaiters(queues);
+      for (const { page } of queues.flat()) if (this.chance(0.3)) this.after(this.between(0, BRIEF_MS_MAX), () => goOnline(page));
       await this.advance(LEFT_WITHIN_MS);
       const hasStayed = ms === LONG_MS && this.#connections(node).length;
       await this.advance(Math.max(0, ms - LEFT_WITHIN_MS - 1));
       this.#checkGrants(queues);
       if (hasStayed) this.broken("aFailedNodeIsLeft", `${node.name} still had sessions`);
       await this.advance(this.between(SETTLE_MS, 2 * SETTLE_MS));
+      await this.#changeNetwork(this.pick(queues.flat()));
     }
     for (let i = 0; i < PAGES_PER_LOCK; i++) {
       this.#checkGrants(queues);
       for (const { rtm, lock } of queues.map((queue) => queue.shift())) rtm.lock.releaseLock(lock);
       await this.advance(SETTLE_MS);
     }
+  }
+
+  /** The page's socket either dies silently, or survives and stalls for a moment. */
+  async #changeNetwork({ userId, page }) {
+    const connectionOf = () => this.#connections().find(({ session }) => session.userId === userId);
+    const before = connectionOf();
+    const isDead = this.chance(0.5);
+    this.trace(`${userId} changes its network, and its socket ${isDead ? "dies" : "survives"}`);
+    if (isDead) before.isHung = true;
+    else before.stall?.(this.between(0, 1000));
+    goOnline(page);
+    await this.advance(BACK_ONLINE_MS);
+    const hasMoved = connectionOf() !== before;
+    if (isDead && !hasMoved) this.broken("aDeadSocketIsLeft", `${userId} still uses its old socket`);
+    if (!isDead && hasMoved) this.broken("aSlowSocketStaysInUse", `${userId} has moved`);
+    await this.advance(SETTLE_MS);
   }
 
   /** Their next attempt may reach the node that has just failed. */

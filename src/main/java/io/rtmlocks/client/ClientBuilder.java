@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -35,6 +36,7 @@ public final class ClientBuilder {
 
     private final List<URI> urls = new ArrayList<>();
     private final String userId;
+    private boolean shufflesUrls;
     private String channelType = "MESSAGE";
     private @Nullable String token;
     private @Nullable Supplier<String> tokenSupplier;
@@ -60,6 +62,12 @@ public final class ClientBuilder {
      */
     public ClientBuilder url(String url) {
         urls.add(nodeUrl(Objects.requireNonNull(url, "url")));
+        return this;
+    }
+
+    /** Makes each client try the URLs in a random order from the start, so that many clients spread evenly over the nodes. */
+    public ClientBuilder shuffleUrls() {
+        shufflesUrls = true;
         return this;
     }
 
@@ -156,8 +164,12 @@ public final class ClientBuilder {
     }
 
     LocksClient open(EventLoop loop, Transport transport, RandomGenerator random) {
+        List<URI> order = new ArrayList<>(urls);
+        for (int i = order.size() - 1; shufflesUrls && i > 0; i--) {
+            Collections.swap(order, i, random.nextInt(i + 1));
+        }
         Settings settings = new Settings(
-                List.copyOf(urls),
+                List.copyOf(order),
                 userId,
                 token,
                 tokenSupplier,

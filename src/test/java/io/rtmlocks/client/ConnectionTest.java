@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +54,21 @@ class ConnectionTest {
                         LinkState.DISCONNECTED,
                         LinkState.CONNECTING,
                         LinkState.CONNECTED);
+    }
+
+    @Test
+    void shuffledUrls_clientsOfOneBuilderSpreadOverTheNodes() {
+        ClientBuilder builder = settings().url("ws://c").shuffleUrls();
+        Random random = new Random(1);
+        List<String> firstHosts = new ArrayList<>();
+        for (int i = 0; i < 90; i++) {
+            builder.open(node.loop, node, random);
+            node.loop.run();
+            firstHosts.add(node.last().url.getHost());
+        }
+
+        assertThat(List.of("a", "b", "c"))
+                .allSatisfy(host -> assertThat(Collections.frequency(firstHosts, host)).isGreaterThan(20));
     }
 
     @Test
