@@ -80,7 +80,7 @@ export function createOwners({ subscriptions, ownTokens, grants }, userId) {
     watchOwners(channel, show, onError) {
       const ref = readWatch(channel, false);
       const [tell, tellError] = [guarded(show), guarded(onError ?? console.error)];
-      /** The channel's locks at the latest call of `show`. A snapshot replaces this map, and an event changes it. @type {Locks | undefined} */
+      /** The locks at the latest call of `show`. A snapshot replaces this map, and an event changes it. @type {Locks | undefined} */
       let shownLocks;
       /** The users of each lock at that call. A lock keeps its array until its users change. @type {Map<string, string[]>} */
       let shownUsers = new Map();

@@ -136,7 +136,10 @@ const WRITE_OPTIONS = ["lockName", "fencingToken", "mode", "ticket", "majorRevis
 
 /** The fields that each operation needs (one of each pair), and its options. `close` is no request: it ends the connection. */
 const OPERATIONS = {
-  login: { needs: ["resumeToken"], options: ["token", "sessionKey", "reloadMs", "attempt", "announcesLeave", "withHeld", "fewerPings", "urgent"] },
+  login: {
+    needs: ["resumeToken"],
+    options: ["token", "sessionKey", "reloadMs", "attempt", "announcesLeave", "withHeld", "fewerPings", "urgent"],
+  },
   logout: {},
   close: { needs: ["code"] },
   renewToken: { options: ["token"] },

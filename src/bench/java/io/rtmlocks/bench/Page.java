@@ -217,7 +217,8 @@ final class Page {
     }
 
     private JsonObject loginRequest() {
-        JsonObject login = JsonObject.of("op", "login", "userId", user, "withHeld", true, "announcesLeave", true).put("fewerPings", true);
+        JsonObject login = JsonObject.of("op", "login", "userId", user, "withHeld", true, "announcesLeave", true)
+                .put("fewerPings", true);
         return resumeToken == null
                 ? login
                 : login.put("resumeToken", resumeToken)

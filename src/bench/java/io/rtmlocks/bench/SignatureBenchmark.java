@@ -31,7 +31,8 @@ public final class SignatureBenchmark {
     private static void report(String name, String algorithm, KeyPair keys) throws GeneralSecurityException {
         millisPerToken(algorithm, keys, WARM_UP_SECONDS);
         double millis = millisPerToken(algorithm, keys, MEASURED_SECONDS);
-        System.out.printf(Locale.ROOT, "%s on Java %d: %.2f ms%n", name, Runtime.version().feature(), millis);
+        System.out.printf(
+                Locale.ROOT, "%s on Java %d: %.2f ms%n", name, Runtime.version().feature(), millis);
     }
 
     private static double millisPerToken(String algorithm, KeyPair keys, int seconds) throws GeneralSecurityException {

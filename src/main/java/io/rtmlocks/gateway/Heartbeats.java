@@ -84,8 +84,8 @@ final class Heartbeats {
      * @param pongCounts whether a pong would keep the session online if the heartbeat got no answer
      */
     boolean needsPing(ClientSession session, boolean pongCounts) {
-        boolean exchangesHeartbeats =
-                session.delivery().isLatestHeartbeatAcknowledged() && !session.shards().isAwaiting();
+        boolean exchangesHeartbeats = session.delivery().isLatestHeartbeatAcknowledged()
+                && !session.shards().isAwaiting();
         if (!session.options().fewerPings() || !exchangesHeartbeats) {
             return true;
         }
@@ -93,8 +93,11 @@ final class Heartbeats {
     }
 
     private boolean mayOwnOrWait(ClientSession session) {
-        boolean areGrantsKnown = shardSender.isConfirmedOnline(session) && !session.shards().isPartlyReported();
-        return !areGrantsKnown || session.grants().hasAny() || session.requests().size() > 0;
+        boolean areGrantsKnown =
+                shardSender.isConfirmedOnline(session) && !session.shards().isPartlyReported();
+        return !areGrantsKnown
+                || session.grants().hasAny()
+                || session.requests().size() > 0;
     }
 
     /**

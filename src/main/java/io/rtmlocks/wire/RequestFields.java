@@ -85,7 +85,8 @@ public final class RequestFields {
     static final Field WITH_HELD = flag("withHeld", false)
             .means("If true, [heartbeats](protocol/sessions.md#heartbeats) list the session's grants.");
     static final Field FEWER_PINGS = flag("fewerPings", false)
-            .means("If true, the node [omits WebSocket pings](protocol/sessions.md#pings) while you answer heartbeats.");
+            .means(
+                    "If true, the node [omits WebSocket pings](protocol/sessions.md#pings) while you answer heartbeats.");
     static final Field URGENT = flag("urgent", false)
             .means("Set it when you resume a session that owns locks or waits for some: a busy node resumes those"
                     + " first.");

@@ -11,10 +11,9 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
-import java.util.Random;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -68,7 +67,8 @@ class ConnectionTest {
         }
 
         assertThat(List.of("a", "b", "c"))
-                .allSatisfy(host -> assertThat(Collections.frequency(firstHosts, host)).isGreaterThan(20));
+                .allSatisfy(host ->
+                        assertThat(Collections.frequency(firstHosts, host)).isGreaterThan(20));
     }
 
     @Test
