@@ -6,14 +6,13 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 
 /** Measures how long this JVM needs to verify the signature of a login token, which a node does at every login. */
 public final class SignatureBenchmark {
 
     private static final int TOKEN_BYTES = 500;
-    private static final int WARM_UP_SECONDS = 3;
-    private static final int MEASURED_SECONDS = 2;
+    private static final int WARM_UP_TOKENS = 3_000;
+    private static final int MEASURED_TOKENS = 500;
 
     private SignatureBenchmark() {}
 
@@ -29,13 +28,14 @@ public final class SignatureBenchmark {
     }
 
     private static void report(String name, String algorithm, KeyPair keys) throws GeneralSecurityException {
-        millisPerToken(algorithm, keys, WARM_UP_SECONDS);
-        double millis = millisPerToken(algorithm, keys, MEASURED_SECONDS);
+        double coldMillis = millisPerToken(algorithm, keys, MEASURED_TOKENS);
+        millisPerToken(algorithm, keys, WARM_UP_TOKENS);
+        double warmMillis = millisPerToken(algorithm, keys, MEASURED_TOKENS);
         System.out.printf(
-                Locale.ROOT, "%s on Java %d: %.2f ms%n", name, Runtime.version().feature(), millis);
+                Locale.ROOT, "%s: %.2f ms in a new JVM, %.2f ms in a warm one%n", name, coldMillis, warmMillis);
     }
 
-    private static double millisPerToken(String algorithm, KeyPair keys, int seconds) throws GeneralSecurityException {
+    private static double millisPerToken(String algorithm, KeyPair keys, int tokens) throws GeneralSecurityException {
         byte[] content = new byte[TOKEN_BYTES];
         Signature signer = Signature.getInstance(algorithm);
         signer.initSign(keys.getPrivate());
@@ -43,15 +43,13 @@ public final class SignatureBenchmark {
         byte[] signature = signer.sign();
 
         long startNanos = System.nanoTime();
-        int tokens = 0;
-        while (System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(seconds)) {
+        for (int i = 0; i < tokens; i++) {
             Signature verifier = Signature.getInstance(algorithm);
             verifier.initVerify(keys.getPublic());
             verifier.update(content);
             if (!verifier.verify(signature)) {
                 throw new IllegalStateException(algorithm + " refused a valid signature");
             }
-            tokens++;
         }
         return (System.nanoTime() - startNanos) / 1e6 / tokens;
     }
