@@ -30,7 +30,7 @@ test("tasks_joinTheHoldOfTheirPage_oneAtATime_andDelayItsRelease", inMemory(asyn
   assert.deepEqual(ops(), ["releaseLock", "acquireLock", "releaseLock"]);
 }));
 
-test("guests_ofAHoldThatIsLost_waitUntilThePageHasItAgain", inMemory(async ({ service, advance, alice }) => {
+test("borrowers_ofAHoldThatIsLost_waitUntilThePageHasItAgain", inMemory(async ({ service, advance, alice }) => {
   alice.lock.keepLock(DOC, () => {});
   await advance(1);
   const first = assert.rejects(alice.lock.withLock(DOC, () => sleep(100)), { message: /REVOKED/ });

@@ -4,7 +4,7 @@
  * so it gets the client's clock and errors through the port instead of importing copies of them.
  *
  * The client and the handle may also be from different releases. Remove nothing from the port, and give each addition a fallback in
- * handle/port.js.
+ * handle/port.js. Of a claim, handles read only `takeOver` and `policy.isStanding`, so those two keep their names as well.
  */
 
 /**

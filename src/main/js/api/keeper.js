@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A *keeper* runs the lasting request for a lock that `keepLock` or a handle makes (a *page claim*, see claim-policies.js). Creating a
- * keeper logs the client in, even after a logout. Events reach the listener in order, each in its own microtask, so the listener can safely
- * run app code that calls the client.
+ * A *keeper* runs the lasting request for a lock that `keepLock` or a handle makes (a *standing claim*, see claim-policies.js). Creating
+ * a keeper logs the client in, even after a logout. Events reach the listener in order, each in its own microtask, so the listener can
+ * safely run app code that calls the client.
  */
 import { readTakeOver } from "../base/arguments.js";
 import { BUSY, refusal } from "../base/errors.js";
 import { PAGE } from "../locks/claim-policies.js";
-import { isHolding } from "../locks/lock-turns.js";
+import { isDone, isHolding, isShared } from "../locks/claim.js";
 /** @import { ClaimListener, ClaimOptions } from "../base/internal.js" */
 /** @import { Grant, RtmError, TakeOver } from "../rtm-locks.js" */
 
@@ -36,7 +36,7 @@ export function createKeeper(session, options, listener) {
     if (!hasEnded) listener.onGrant(grant);
   };
 
-  const claim = claims.create({ create: true, ...options }, { policy: PAGE }, {
+  const claim = claims.create({ create: true, ...options }, PAGE, {
     onAsk: later(listener.onAsk),
     onGrant: later(onGrant),
     onLoss: later(listener.onLoss),
@@ -55,8 +55,8 @@ export function createKeeper(session, options, listener) {
 
     /** @param {TakeOver | null} [how] */
     takeOver(how) {
-      if (claim.phase === "DONE" || isHolding(claim)) return;
-      if (claim.isShared) return onRefusal(refusal("changeWait", BUSY, "a shared request cannot take over", "OTHER_MODE"));
+      if (isDone(claim) || isHolding(claim)) return;
+      if (isShared(claim)) return onRefusal(refusal("changeWait", BUSY, "a shared request cannot take over", "OTHER_MODE"));
       claims.takeOver(claim, readTakeOver(how));
     },
 
@@ -66,7 +66,7 @@ export function createKeeper(session, options, listener) {
     end(staysReserved) {
       connection.refusalListeners.delete(onLoginRefused);
       claims.withdraw(claim, staysReserved);
-      return claims.released(claim.refs);
+      return claims.released(claim.request.refs);
     },
   };
 }

@@ -9,15 +9,16 @@ import { startTimer } from "../base/clock.js";
 import { BUSY, LockLostError, inUse, refusal, requireFunction, waitsForItself } from "../base/errors.js";
 import { deferred, ignore, reasonOf } from "../base/promises.js";
 import { CALL, TASK } from "../locks/claim-policies.js";
-import { blockerOf, isHolding } from "../locks/lock-turns.js";
+import { isHolding } from "../locks/claim.js";
+import { blockerOf } from "../locks/lock-turns.js";
 /** @import { ClaimOptions, Fields, Ref, Timer } from "../base/internal.js" */
-/** @import { Claim, ClaimRequest } from "../locks/lock-turns.js" */
+/** @import { ClaimPolicy } from "../locks/claim-policies.js" */
+/** @import { Claim } from "../locks/claim.js" */
 /** @import { AcquireOptions, Grant, Reply } from "../rtm-locks.js" */
 
 /**
  * @typedef {(grant: Grant) => unknown} Work
- * @typedef {Pick<ClaimRequest, "mayJoin" | "steals">
- *   & { isAwaitedBy?: (holder: Claim) => boolean, onClaim?: (claim: Claim) => void }} TaskOptions
+ * @typedef {{ policy: ClaimPolicy, isAwaitedBy?: (holder: Claim) => boolean, onClaim?: (claim: Claim) => void }} TaskOptions
  */
 
 /** A nested `withLock` is refused as a deadlock once it has waited this long for the outer `withLock`, whose function is awaiting it. */
@@ -61,10 +62,10 @@ export function createLockApi(session) {
   /**
    * Requests a lock, and waits until it is granted. Returns the grant and the claim, which is the client's record of the request.
    * @param {ClaimOptions} options
-   * @param {TaskOptions & Pick<ClaimRequest, "policy">} how
+   * @param {TaskOptions} how
    * @returns {Promise<{ claim: Claim, grant: Grant }>}
    */
-  const acquire = async (options, { isAwaitedBy, onClaim, ...how }) => {
+  const acquire = async (options, { policy, isAwaitedBy, onClaim }) => {
     const { signal, timeoutMs = Infinity } = options;
     if (signal?.aborted) throw reasonOf(signal);
     /** @type {import("../base/promises.js").Deferred<Grant>} */
@@ -84,7 +85,7 @@ export function createLockApi(session) {
       if (isAwaitedBy) timers.push(startTimer(ifBlocked((holder) => isAwaitedBy(holder) && giveUp(waitsForItself(options))), NESTED_MS));
       if (!isWarned) timers.push(startTimer(ifBlocked(() => warnOnce(options)), SUSPICIOUS_MS));
     };
-    const claim = claims.create(options, how, { onQueued, onAsk: stopTimers, onGrant: resolve, onEnd: reject });
+    const claim = claims.create(options, policy, { onQueued, onAsk: stopTimers, onGrant: resolve, onEnd: reject });
     const onAbort = () => signal && giveUp(reasonOf(signal));
     signal?.addEventListener("abort", onAbort);
     claims.begin(claim);
@@ -112,22 +113,22 @@ export function createLockApi(session) {
    * without waiting for `work` to finish.
    * @param {ClaimOptions} options
    * @param {Work} work
-   * @param {TaskOptions} [how]
+   * @param {TaskOptions} how
    */
   const runTask = async (options, work, how) => {
     const mayWrite = options.mode !== "shared" && !writers.isInCallback();
-    const { claim, grant } = await acquire(options, { policy: TASK, ...how });
+    const { claim, grant } = await acquire(options, how);
     const { signal } = grant;
     /** @type {import("../base/promises.js").Deferred<void>} */
     const turn = deferred();
     const endTurn = () => {
       signal.removeEventListener("abort", endTurn);
-      if (mayWrite) for (const lock of claim.refs) writers.noteWrite(lock);
+      if (mayWrite) for (const lock of claim.request.refs) writers.noteWrite(lock);
       turn.resolve();
     };
     if (mayWrite) signal.addEventListener("abort", endTurn);
     try {
-      const turnBegins = mayWrite && claim.isGuest && writers.turnOfTask(grant, turn.promise);
+      const turnBegins = mayWrite && claim.isBorrowing && writers.turnOfTask(grant, turn.promise);
       if (turnBegins) await turnBegins;
       signal.throwIfAborted();
       const result = await runAs(claim, () => work(grant));
@@ -140,7 +141,7 @@ export function createLockApi(session) {
     } finally {
       endTurn();
       claims.withdraw(claim);
-      await claims.released(claim.refs);
+      await claims.released(claim.request.refs);
     }
   };
 
@@ -151,7 +152,7 @@ export function createLockApi(session) {
     const call = async () => {
       requireFunction(work);
       const all = readClaim({ ...lock, ...(options !== work && options) }, { retry: lock?.retry ?? true });
-      return runTask(all, work, { mayJoin: !all.lockNames, isAwaitedBy });
+      return runTask(all, work, { policy: TASK, isAwaitedBy });
     };
     /** @type {NestedPromise<unknown> | undefined} */
     const nested = outer && new NestedPromise((resolve, reject) => call().then(resolve, reject));

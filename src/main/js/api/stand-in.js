@@ -9,11 +9,13 @@
  */
 import { startTimer } from "../base/clock.js";
 import { deferred, ignore } from "../base/promises.js";
-import { blockerOf, isQueued } from "../locks/lock-turns.js";
+import { WEB_LOCK } from "../locks/claim-policies.js";
+import { isQueued, isShared } from "../locks/claim.js";
+import { blockerOf } from "../locks/lock-turns.js";
 import { createSession } from "../session/session.js";
 import { createLockApi } from "./lock-api.js";
 /** @import { ClaimOptions, Settings, Timer } from "../base/internal.js" */
-/** @import { Claim } from "../locks/lock-turns.js" */
+/** @import { Claim } from "../locks/claim.js" */
 /** @import { Grant } from "../rtm-locks.js" */
 /** @import { Session } from "../session/session.js" */
 
@@ -28,7 +30,7 @@ const IDLE_MS = 10_000;
 /** @param {Claim} claim */
 const waitsForOwnReaders = (claim) => {
   const before = claim.locks[0]?.claims.slice(0, claim.locks[0].claims.indexOf(claim)) ?? [];
-  return !claim.isShared && isQueued(claim) && before.length > 0 && before.every(({ isShared }) => isShared);
+  return !isShared(claim) && isQueued(claim) && before.length > 0 && before.every(isShared);
 };
 
 /** @param {Session} own @param {Settings} settings */
@@ -80,7 +82,7 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
     const onPlace = (place) => {
       arrival.resolve();
       if (!isQueued(claim)) return dismissal.abort();
-      claims.followStandIn(claim, { isPostponed: true });
+      claims.defer(claim);
       onWaiting?.(place);
     };
 
@@ -92,7 +94,7 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
       if (signal.aborted || !isQueued(claim) || blockerOf(claim)) return end();
       grants.set(fencingToken, end);
       for (const each of [signal, ended]) each.addEventListener("abort", end);
-      claims.followStandIn(claim, { isPostponed: false, takeOver: MOVE });
+      claims.proceed(claim, MOVE);
     });
 
     places++;
@@ -100,9 +102,10 @@ export function createStandIn({ claims, listeners, token, isOnline }, settings) 
     arrivals.add(arrival.promise);
     arrival.promise.then(() => arrivals.delete(arrival.promise));
     second ??= open();
-    await second.runTask({ ...claim.refs[0], create: true, retry: true, ttl, signal, onWaiting: onPlace }, offer).catch(ignore);
+    const options = { ...claim.request.refs[0], create: true, retry: true, ttl, signal, onWaiting: onPlace };
+    await second.runTask(options, offer, { policy: WEB_LOCK }).catch(ignore);
     arrival.resolve();
-    if (isQueued(claim)) claims.followStandIn(claim, { isPostponed: false, takeOver: undefined });
+    if (isQueued(claim)) claims.proceed(claim);
     if (--places === 0 && second) timer = startTimer(close, IDLE_MS);
   };
 

@@ -10,7 +10,8 @@ import { readClaim, readRequest } from "../base/arguments.js";
 import { BUSY, FORBIDDEN, LockLostError, NO_SUCH_LOCK, codeOf, domError, requireFunction } from "../base/errors.js";
 import { keyOf } from "../base/lock-ref.js";
 import { abort, ignore } from "../base/promises.js";
-import { isAsking, isHolding, isQueued } from "../locks/lock-turns.js";
+import { STEAL, WEB_LOCK } from "../locks/claim-policies.js";
+import { isActive, isQueued } from "../locks/claim.js";
 /** @import { ClaimOptions } from "../base/internal.js" */
 /** @import { ChannelRef, Grant, LockListReply, LockMode, WebLock, WebLockFields, WebLockInfo, WebLocks } from "../rtm-locks.js" */
 /** @import { Work } from "./lock-api.js" */
@@ -54,8 +55,8 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
 
   /** @param {ClaimOptions} lock @param {Work} work @param {() => boolean} hasBegun */
   const takeOver = (lock, work, hasBegun) => {
-    if (claims.machine.claimsOf(lock).some((claim) => isAsking(claim) || isHolding(claim))) return stealLock(lock, work);
-    return runTask({ ...lock, takeOver: {} }, work, { steals: true }).catch((error) => {
+    if (claims.machine.claimsOf(lock).some(isActive)) return stealLock(lock, work);
+    return runTask({ ...lock, takeOver: {} }, work, { policy: STEAL }).catch((error) => {
       if (hasBegun() || codeOf(error) !== FORBIDDEN) throw error;
       return stealLock(lock, work);
     });
@@ -82,7 +83,7 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
         return work(grant);
       };
       try {
-        return await runTask({ ...lock, retry: false, signal: stealing.signal }, runStolen, { steals: true });
+        return await runTask({ ...lock, retry: false, signal: stealing.signal }, runStolen, { policy: STEAL });
       } catch (error) {
         if (![BUSY, NO_SUCH_LOCK].includes(codeOf(error))) throw error;
         await removal.promise.catch(ignore);
@@ -94,14 +95,14 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
   const acquireAndRun = async (lock, options, callback) => {
     let hasBegun = false;
     let dismissStandIn = ignore;
-    const onClaim = (/** @type {import("../locks/lock-turns.js").Claim} */ claim) => void (dismissStandIn = standIn.keepPlace(claim, lock));
+    const onClaim = (/** @type {import("../locks/claim.js").Claim} */ claim) => void (dismissStandIn = standIn.keepPlace(claim, lock));
     const work = (/** @type {Grant} */ grant) => {
       hasBegun = true;
       dismissStandIn();
       return runUntilLost(grant, callback, lock.mode);
     };
     try {
-      return await (options.steal ? takeOver(lock, work, () => hasBegun) : runTask(lock, work, { onClaim }));
+      return await (options.steal ? takeOver(lock, work, () => hasBegun) : runTask(lock, work, { policy: WEB_LOCK, onClaim }));
     } catch (error) {
       // `navigator.locks` reports a lost lock as an `AbortError`.
       if (error instanceof LockLostError) throw new LockLostError(error.detail, { name: "AbortError", result: error.result });
@@ -114,7 +115,7 @@ export function createWebLocks({ claims, requests, start }, { runTask }, standIn
 
   /** @param {ChannelRef} channel @returns {WebLockInfo[]} */
   const waitingHere = (channel) =>
-    claims.machine.claimsIn(channel).filter((claim) => isQueued(claim) && !claim.isPostponed)
+    claims.machine.claimsIn(channel).filter((claim) => isQueued(claim) && !claim.state.isDeferred).map(({ request }) => request)
       .flatMap(({ refs, isShared }) => refs.map(({ lockName: name }) => ({ name, mode: isShared ? SHARED : EXCLUSIVE, clientId: userId })));
 
   return (channel) => ({

@@ -24,7 +24,7 @@ import { keysOf } from "../base/lock-ref.js";
 
 /**
  * The operations that change a lock, each with those that undo its success if they take effect afterwards. A removal, a revocation or a
- * commit must not happen twice, because somebody else may have the lock by then. If an acquire undoes a commit, releases.js releases its
+ * commit must not happen twice, because somebody else may have the lock by then. If an acquire undoes a commit, crossings.js rejects its
  * grant.
  * @type {Record<string, string[]>}
  */

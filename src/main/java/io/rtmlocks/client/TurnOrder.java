@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
  * <p>A task that has already overtaken the list may need another of its locks, which would deadlock again. If a closed list stays blocked,
  * it therefore reopens until the current owners of its locks are done. The delay before it reopens doubles each time.
  *
- * <p>{@code locks/lock-turns.js} has the same rule. Confined to the event loop.
+ * <p>{@code locks/list-overtaking.js} has the same rule. Confined to the event loop.
  */
 final class TurnOrder {
     /** The place of one call in the order. */

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Decides when other claims of this client may overtake a list, which is a claim for several locks.
+ *
+ * A list joins the queues of all its locks in one step, so no two claims wait for each other. But a
+ * `withLock` call that holds lock A and then asks for B would deadlock with a list that waits for A
+ * and B. The service avoids that by letting the owner overtake the list. A client cannot tell which
+ * code makes a claim, so it lets any claim overtake, but not for so long that the list starves.
+ *
+ * | a list that is | what happens                                         | is then               |
+ * | -------------- | ---------------------------------------------------- | --------------------- |
+ * | (new)          | it has to wait for an earlier claim                  | open to overtaking    |
+ * | open           | only claims that have overtaken it are in its way    | closed                |
+ * | closed         | a delay is over, which doubles each time             | open                  |
+ * | asking         | the service reports a deadlock, and claims follow it | queued last           |
+ *
+ * A list reopens because a claim that has overtaken it may need another of its locks to finish.
+ * `TurnOrder.java` has the same rule.
+ * @format
+ */
+import { isAsking, isQueued, takesTurns } from "./claim.js";
+/** @import { AskingClaim, Claim } from "./claim.js" */
+/** @import { Step } from "./lock-machine.js" */
+/** @import { Lock } from "./lock-table.js" */
+
+/**
+ * A list's state. No other file reads or changes it.
+ * @typedef {object} Overtaking
+ * @property {Claim[]} [awaited] the claims that were in its way when it last reopened
+ * @property {boolean} [opensLater] the timer for that is running
+ * @property {boolean} [wasVictim] it has cancelled its wait to resolve a deadlock
+ */
+
+/** @param {Claim} claim */
+export const isList = (claim) => claim.locks.length > 1;
+
+/** @param {Claim} claim */
+export const isQueuedList = (claim) => isList(claim) && isQueued(claim);
+
+/** The claims that have one of the list's locks, or are asking for it. @param {Claim} list */
+const claimsInTheWayOf = (list) => list.locks.flatMap(({ active }) => [...active]);
+
+/** Whether this is a queued list that later claims may overtake right now. @param {Claim} claim */
+export function isOpenList(claim) {
+  if (!isQueuedList(claim)) return false;
+  const { awaited = [] } = claim.overtaking;
+  return claimsInTheWayOf(claim).some(
+    (other) => other.arrival < claim.arrival || awaited.includes(other),
+  );
+}
+
+/** Opens a list until the claims that are in its way now have finished. @param {Claim} list */
+export function reopen(list) {
+  list.overtaking.opensLater = false;
+  list.overtaking.awaited = claimsInTheWayOf(list);
+}
+
+/**
+ * Returns the step that starts the timer of a closed list, unless that timer is running.
+ * @param {Claim | undefined} first the first queued claim of a lock that cannot be overtaken
+ * @returns {Step | undefined}
+ */
+export function scheduleReopening(first) {
+  if (!first || !isQueuedList(first)) return undefined;
+  const isBlocked = claimsInTheWayOf(first).length > 0;
+  if (!isBlocked || first.overtaking.opensLater) return undefined;
+  first.overtaking.opensLater = true;
+  return { type: "OPEN_LATER", claim: first };
+}
+
+/** @param {Claim} claim @returns {claim is AskingClaim} */
+function isDeadlockedList(claim) {
+  const isDeadlocked = isAsking(claim) && claim.state.wait === "DEADLOCKED";
+  return isDeadlocked && isList(claim) && takesTurns(claim);
+}
+
+/**
+ * Returns the step that cancels the wait of a list which the service has found in a deadlock. The
+ * cause may be a `withLock` call of this client that holds one lock, and is queued behind the list
+ * for another. The service would let that call go first, but cannot see the client's own queue. A
+ * list does not cancel for the sake of earlier victims, or two lists would keep swapping places.
+ * @param {Lock} lock
+ * @returns {Step | undefined}
+ */
+export function cancelDeadlockVictim({ active, claims }) {
+  const victim = [...active].find(isDeadlockedList);
+  if (!victim) return undefined;
+  const wouldHelp = claims.some((claim) => isQueued(claim) && !claim.overtaking.wasVictim);
+  if (!wouldHelp) return undefined;
+  victim.state.wait = "CANCELLING";
+  victim.overtaking.wasVictim = true;
+  return { type: "CANCEL", claim: victim };
+}
+
+/**
+ * Moves a claim without `retry` ahead of the queued lists. They let it pass at the moment, but may
+ * close before its acquire is sent. It would then have to wait, which such a claim must not do.
+ * @param {Claim} claim
+ */
+export function moveAheadOfLists(claim) {
+  for (const lock of claim.locks) {
+    const place = lock.claims.findIndex((other) => other === claim || isQueuedList(other));
+    lock.claims = lock.claims.filter((other) => other !== claim);
+    lock.claims.splice(place, 0, claim);
+  }
+}
