@@ -13,7 +13,7 @@ import { createKeeper } from "./api/keeper.js";
 import { createLockApi } from "./api/lock-api.js";
 import { createOwners } from "./api/owners.js";
 import { optionsOf, withEventAliases, withLockAliases, withPositionalForm, withSubscribeAlias } from "./api/positional.js";
-import { createStandIn } from "./api/stand-in.js";
+import { createPlaceholders } from "./api/web-lock-placeholders.js";
 import { createWebLocks } from "./api/web-locks.js";
 import { readClient, readDuration, readLogin, readPageClaim, readRequest } from "./base/arguments.js";
 import { now } from "./base/clock.js";
@@ -34,7 +34,7 @@ export default class RTM {
     const session = createSession(options, withEventAliases(events.emit));
     const { connection, subscriptions, login, logout, renewToken } = session;
     const lockApi = createLockApi(session);
-    const locksOf = createWebLocks(session, lockApi, createStandIn(session, options), options.userId);
+    const locksOf = createWebLocks(session, lockApi, createPlaceholders(session, options), options.userId);
     /** @type {import("./api/handle-port.js").HandlePort} */
     const port = {
       ...session,

@@ -43,7 +43,7 @@ test("sharedRequests_ofOneClient_runTogether_andTheLastOneReleases", inWorld(asy
 
 test("exclusiveRequest_behindSharedOnes_waitsForAll_andSharedOnesBehindItWait", inWorld(async (world) => {
   const { locks, first, second } = await twoReaders(world);
-  // The stand-in of the writer opens another connection, which is never answered.
+  // The placeholder of the writer opens another connection, which is never answered.
   const own = world.last;
   const writer = begin(locks, {});
   const reader = begin(locks);

@@ -254,7 +254,7 @@ test("writer_thatGivesUpWaitingForAReaderOfItsPage_letsOtherReadersIn", inMemory
   assert.deepEqual(log, ["writer leaves", "reader begins", "reader ends"]);
 }));
 
-test("writer_whoseStandInIsRefused_stillGetsTheLock", inMemory(async ({ service, advance, alice }) => {
+test("writer_whosePlaceholderIsRefused_stillGetsTheLock", inMemory(async ({ service, advance, alice }) => {
   const log = [];
   alice.lock.withLock(READ, () => sleep(1000));
   await advance(1);

@@ -1,12 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The calls for locks and for the storage of channels. Each takes one object, with the lock in `lockName` or several of a channel in
- * `lockNames`, and resolves to the service's reply. After `acquireLock`, the app has to release the lock itself, whereas `withLock`
- * releases it automatically.
+ * The calls for locks and for the storage of channels. Each takes one object, with the lock in
+ * `lockName` or several of a channel in `lockNames`, and resolves to the service's reply. After
+ * `acquireLock`, the app has to release the lock itself, whereas `withLock` releases it
+ * automatically.
+ * @format
  */
 import { readClaim, readCommit, readReleases, readRequest, readWrite } from "../base/arguments.js";
 import { startTimer } from "../base/clock.js";
-import { BUSY, LockLostError, inUse, refusal, requireFunction, waitsForItself } from "../base/errors.js";
+import {
+  BUSY,
+  LockLostError,
+  inUse,
+  refusal,
+  requireFunction,
+  waitsForItself,
+} from "../base/errors.js";
 import { deferred, ignore, reasonOf } from "../base/promises.js";
 import { CALL, TASK } from "../locks/claim-policies.js";
 import { isHolding } from "../locks/claim.js";
@@ -16,19 +25,29 @@ import { blockerOf } from "../locks/lock-turns.js";
 /** @import { Claim } from "../locks/claim.js" */
 /** @import { AcquireOptions, Grant, Reply } from "../rtm-locks.js" */
 
+/** @typedef {(grant: Grant) => unknown} Work */
+
 /**
- * @typedef {(grant: Grant) => unknown} Work
- * @typedef {{ policy: ClaimPolicy, isAwaitedBy?: (holder: Claim) => boolean, onClaim?: (claim: Claim) => void }} TaskOptions
+ * @typedef {object} HowToAcquire
+ * @property {ClaimPolicy} policy
+ * @property {(holder: Claim) => boolean} [isAwaitedBy] whether the holder's function awaits it
+ * @property {(claim: Claim) => void} [onClaim] called once the claim has begun
  */
 
-/** A nested `withLock` is refused as a deadlock once it has waited this long for the outer `withLock`, whose function is awaiting it. */
+/**
+ * A nested `withLock` is refused as a deadlock once it has waited this long for the outer
+ * `withLock`, whose function is awaiting it.
+ */
 const NESTED_MS = 2000;
-/** If a call has waited this long for another call of the same client, the console warns of a possible deadlock. */
+/**
+ * If a call has waited this long for another call of the same client, the console warns of a
+ * possible deadlock.
+ */
 const SUSPICIOUS_MS = 10_000;
 
 /**
- * The promise of a `withLock` call that was made inside another one. It detects whether it is being awaited: `await`, `return` and
- * `Promise.all` all pass both callbacks to `then`.
+ * The promise of a `withLock` call that was made inside another one. It detects whether it is being
+ * awaited: `await`, `return` and `Promise.all` all pass both callbacks to `then`.
  * @template T
  * @extends {Promise<T>}
  */
@@ -46,46 +65,61 @@ class NestedPromise extends Promise {
 export function createLockApi(session) {
   const { claims, requests, writers } = session;
   /**
-   * The claim of the `withLock` or Web Locks call whose callback is running right now, which is used to detect nested calls. It is set only
-   * until the callback's first `await`, because a browser cannot trace later code back to the callback.
+   * The claim of the `withLock` or Web Locks call whose callback is running right now, which is
+   * used to detect nested calls. It is set only until the callback's first `await`, because a
+   * browser cannot trace later code back to the callback.
    * @type {Claim | undefined}
    */
   let running;
   let isWarned = false;
 
   /** @param {ClaimOptions} options */
-  const warnOnce = (options) => {
-    if (!isWarned) console.warn(`rtm-locks: a call has waited for ${SUSPICIOUS_MS} ms. ${waitsForItself(options).reason}`);
+  function warnOnce(options) {
+    if (isWarned) return;
+    const { reason } = waitsForItself(options);
+    console.warn(`rtm-locks: a call has waited for ${SUSPICIOUS_MS} ms. ${reason}`);
     isWarned = true;
-  };
+  }
 
   /**
-   * Requests a lock, and waits until it is granted. Returns the grant and the claim, which is the client's record of the request.
+   * Requests a lock, and waits until it is granted. Returns the grant and the claim, which is the
+   * client's record of the request.
    * @param {ClaimOptions} options
-   * @param {TaskOptions} how
+   * @param {HowToAcquire} how
    * @returns {Promise<{ claim: Claim, grant: Grant }>}
    */
-  const acquire = async (options, { policy, isAwaitedBy, onClaim }) => {
+  async function acquire(options, { policy, isAwaitedBy, onClaim }) {
     const { signal, timeoutMs = Infinity } = options;
     if (signal?.aborted) throw reasonOf(signal);
     /** @type {import("../base/promises.js").Deferred<Grant>} */
     const { promise, resolve, reject } = deferred();
-    /** @type {Timer[]} */
+    /** They run while the claim waits inside this client. @type {Timer[]} */
     const timers = [];
     const stopTimers = () => timers.splice(0).forEach((timer) => clearTimeout(timer));
-    const giveUp = (/** @type {unknown} */ error) => {
+
+    /** @param {unknown} error */
+    const giveUp = (error) => {
       reject(error);
       if (!isHolding(claim)) claims.withdraw(claim);
     };
+
     const onQueued = () => {
       const blocker = blockerOf(claim);
-      const ifBlocked = (/** @type {(holder: Claim) => void} */ act) => () => blocker && isHolding(blocker) && act(blocker);
       timers.push(startTimer(() => giveUp(inUse()), claims.timeLeftMs(claim)));
-      if (!blocker || timeoutMs < Infinity) return;
-      if (isAwaitedBy) timers.push(startTimer(ifBlocked((holder) => isAwaitedBy(holder) && giveUp(waitsForItself(options))), NESTED_MS));
-      if (!isWarned) timers.push(startTimer(ifBlocked(() => warnOnce(options)), SUSPICIOUS_MS));
+      const mayWaitForever = blocker && timeoutMs === Infinity;
+      if (!mayWaitForever) return;
+      const refuseIfDeadlocked = () => {
+        if (isHolding(blocker) && isAwaitedBy?.(blocker)) giveUp(waitsForItself(options));
+      };
+      const warnIfStillBlocked = () => {
+        if (isHolding(blocker)) warnOnce(options);
+      };
+      if (isAwaitedBy) timers.push(startTimer(refuseIfDeadlocked, NESTED_MS));
+      if (!isWarned) timers.push(startTimer(warnIfStillBlocked, SUSPICIOUS_MS));
     };
-    const claim = claims.create(options, policy, { onQueued, onAsk: stopTimers, onGrant: resolve, onEnd: reject });
+
+    const listener = { onQueued, onAsk: stopTimers, onGrant: resolve, onEnd: reject };
+    const claim = claims.create(options, policy, listener);
     const onAbort = () => signal && giveUp(reasonOf(signal));
     signal?.addEventListener("abort", onAbort);
     claims.begin(claim);
@@ -96,77 +130,94 @@ export function createLockApi(session) {
       stopTimers();
       signal?.removeEventListener("abort", onAbort);
     }
-  };
+  }
 
   /** @param {Claim} claim @param {() => unknown} work */
-  const runAs = (claim, work) => {
+  function runAs(claim, work) {
     running = claim;
     try {
       return work();
     } finally {
       running = undefined;
     }
-  };
+  }
 
   /**
-   * Acquires the lock, runs `work`, and releases the lock even if `work` throws. If the lock is lost meanwhile, other calls can get it
-   * without waiting for `work` to finish.
+   * Acquires the lock, runs `work`, and releases the lock even if `work` throws. If the lock is
+   * lost meanwhile, other calls can get it without waiting for `work` to finish.
    * @param {ClaimOptions} options
    * @param {Work} work
-   * @param {TaskOptions} how
+   * @param {HowToAcquire} how
    */
-  const runTask = async (options, work, how) => {
+  async function runTask(options, work, how) {
     const mayWrite = options.mode !== "shared" && !writers.isInCallback();
     const { claim, grant } = await acquire(options, how);
+    const { refs } = claim.request;
     const { signal } = grant;
     /** @type {import("../base/promises.js").Deferred<void>} */
     const turn = deferred();
     const endTurn = () => {
       signal.removeEventListener("abort", endTurn);
-      if (mayWrite) for (const lock of claim.request.refs) writers.noteWrite(lock);
+      if (mayWrite) for (const lock of refs) writers.noteWrite(lock);
       turn.resolve();
     };
     if (mayWrite) signal.addEventListener("abort", endTurn);
     try {
-      const turnBegins = mayWrite && claim.isBorrowing && writers.turnOfTask(grant, turn.promise);
+      const mayWriteBesideHandle = mayWrite && claim.isBorrowing;
+      const turnBegins = mayWriteBesideHandle && writers.turnOfTask(grant, turn.promise);
       if (turnBegins) await turnBegins;
       signal.throwIfAborted();
       const result = await runAs(claim, () => work(grant));
-      // If `work` has started a hand-over to another user, wait for the reply. Only then is it known whether the grant has ended.
+      // If `work` has started a hand-over to another user, wait for the reply. Only then is it
+      // known whether the grant has ended.
       await requests.matching("releaseLock", grant)[0]?.promise.catch(ignore);
-      // Read `aborted` before `reason`: the getter of `aborted` ends the grant if it has expired, which sets `reason`.
-      const end = signal.aborted && (signal.reason?.detail ?? { cause: "UNCERTAIN" });
-      if (end && end.cause !== "RELEASED") throw new LockLostError(end, { result });
+      // Read `aborted` before `reason`: the getter of `aborted` ends the grant if it has expired,
+      // which sets `reason`.
+      if (!signal.aborted) return result;
+      const ending = signal.reason?.detail ?? { cause: "UNCERTAIN" };
+      if (ending.cause !== "RELEASED") throw new LockLostError(ending, { result });
       return result;
     } finally {
       endTurn();
       claims.withdraw(claim);
-      await claims.released(claim.request.refs);
+      await claims.released(refs);
     }
-  };
+  }
 
-  /** @param {ClaimOptions} lock @param {AcquireOptions | Work} options @param {Work} [work] @returns {Promise<unknown>} */
+  /**
+   * @param {ClaimOptions} lock
+   * @param {AcquireOptions | Work} options
+   * @param {Work} [work]
+   * @returns {Promise<unknown>}
+   */
   const withLock = (lock, options, work = /** @type {Work} */ (options)) => {
     const outer = running;
-    const isAwaitedBy = outer && ((/** @type {Claim} */ holder) => holder === outer && !!nested?.isAwaited);
-    const call = async () => {
+    /** @param {HowToAcquire["isAwaitedBy"]} [isAwaitedBy] */
+    const call = async (isAwaitedBy) => {
       requireFunction(work);
-      const all = readClaim({ ...lock, ...(options !== work && options) }, { retry: lock?.retry ?? true });
+      const given = { ...lock, ...(options !== work && options) };
+      const all = readClaim(given, { retry: lock?.retry ?? true });
       return runTask(all, work, { policy: TASK, isAwaitedBy });
     };
-    /** @type {NestedPromise<unknown> | undefined} */
-    const nested = outer && new NestedPromise((resolve, reject) => call().then(resolve, reject));
-    return nested ?? call();
+    if (!outer) return call();
+
+    /** @param {Claim} holder */
+    const isAwaitedBy = (holder) => holder === outer && nested.isAwaited;
+    /** @type {NestedPromise<unknown>} */
+    const nested = new NestedPromise((resolve, reject) => call(isAwaitedBy).then(resolve, reject));
+    return nested;
   };
 
-  const acquireLock = async (/** @type {ClaimOptions} */ given) => {
+  /** @param {ClaimOptions} given */
+  const acquireLock = async (given) => {
     const { claim, grant } = await acquire(readClaim(given), { policy: CALL });
     if (!session.grants.hasEnded(grant)) return grant;
     claims.giveBack(claim, grant);
     throw grant.signal.reason;
   };
 
-  const cancelAcquire = async (/** @type {Ref} */ given) => {
+  /** @param {Ref} given */
+  const cancelAcquire = async (given) => {
     const lock = readRequest("cancelAcquire", given);
     const wasQueued = claims.cancel(lock, refusal("acquireLock", BUSY, "cancelled", "CANCELLED"));
     const reply = await session.start("cancelAcquire", lock).promise;
@@ -174,18 +225,26 @@ export function createLockApi(session) {
   };
 
   /**
-   * Sends a waiter's message to the lock's owner. If the acquire is still queued behind another call of this client, the message is stored,
-   * and sent together with the acquire.
+   * Sends a waiter's message to the lock's owner. If the acquire is still queued behind another
+   * call of this client, the message is stored, and sent together with the acquire.
+   * @param {Ref & { message: string }} given
    */
-  const askForLock = async (/** @type {Ref & { message: string }} */ given) => {
+  const askForLock = async (given) => {
     const ask = readRequest("askForLock", given);
     const isOnlyHere = claims.leaveMessage(ask) && !requests.matching("acquireLock", ask).length;
     return isOnlyHere ? {} : session.start("askForLock", ask).promise;
   };
 
-  /** Creates calls that simply send the request of the same name. @returns {Record<string, (fields: Fields) => Promise<Reply>>} */
-  const requestsFor = (/** @type {string[]} */ ops, read = readRequest) =>
-    Object.fromEntries(ops.map((op) => [op, async (/** @type {Fields} */ given) => session.start(op, read(op, given)).promise]));
+  /**
+   * Creates calls that simply send the request of the same name.
+   * @param {string[]} ops
+   * @returns {Record<string, (fields: Fields) => Promise<Reply>>}
+   */
+  function requestsFor(ops, read = readRequest) {
+    /** @param {string} op @returns {(given: Fields) => Promise<Reply>} */
+    const callOf = (op) => async (given) => session.start(op, read(op, given)).promise;
+    return Object.fromEntries(ops.map((op) => [op, callOf(op)]));
+  }
 
   const lock = {
     ...requestsFor(["setLock", "revokeLock", "getLock", "removeLock"]),
@@ -196,7 +255,10 @@ export function createLockApi(session) {
     askForLock,
   };
   const storage = {
-    ...requestsFor(["setChannelMetadata", "updateChannelMetadata", "removeChannelMetadata"], readWrite),
+    ...requestsFor(
+      ["setChannelMetadata", "updateChannelMetadata", "removeChannelMetadata"],
+      readWrite,
+    ),
     ...requestsFor(["getChannelMetadata"]),
   };
   return { lock, storage, withLock, runTask };

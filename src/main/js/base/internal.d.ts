@@ -24,10 +24,10 @@ export interface Settings extends RTMOptions {
   requestTimeoutMs: number;
   suspendAfterMs: number;
   /**
-   * Set for a *stand-in*: an extra session that only holds a place in a lock's queue for the client's main session (api/stand-in.js).
+   * Set for an extra session that only holds a place in a lock's queue for the client's main session (api/web-lock-placeholders.js).
    * Unlike the main session, it is not stored for the tab's next page to resume.
    */
-  isStandIn?: boolean;
+  isPlaceholder?: boolean;
 }
 
 /** The part of the `WebSocket` interface that the client uses. */

@@ -101,7 +101,7 @@ export const TASK = {
 
 /**
  * Like `navigator.locks`, this waits for every other holder in the page. It has a take-over if a
- * second session has waited for it, and now holds the lock (api/stand-in.js).
+ * second session has waited for it, and now holds the lock (api/web-lock-placeholders.js).
  * @type {ClaimPolicy}
  */
 export const WEB_LOCK = {

@@ -108,7 +108,7 @@ export function createSession(options, emit) {
   const connection = createConnection(options, { ...loginHooks, token, isUrgent, stakes, isLoginPartial, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
-  const name = options.isStandIn ? undefined : `rtm-locks:${[...urls].sort()}:${userId}`;
+  const name = options.isPlaceholder ? undefined : `rtm-locks:${[...urls].sort()}:${userId}`;
   const storedSession = createStoredSession({ name, ownTokens, hasLocks, mayWait, onReplaced, onOtherPage: writers.noteOtherPage });
   const requests = createRequests({
     timeoutMs: requestTimeoutMs,

@@ -46,7 +46,7 @@ export class App {
     const document = this.draw.maybe(0.3, { visibilityState: "visible" });
     const page = (this.page = new SimulatedPage(world, name, world.Sdk, storage, { document }));
     page.note = (what, text = "") => this.#note(what, text);
-    // `onFrame` is not called for the session of a stand-in, whose grants the app never sees.
+    // `onFrame` is not called for the session of a placeholder, whose grants the app never sees.
     // During a failover, the page's own session has two connections.
     const connections = new WeakSet();
     page.hears = (frame, over) => (world.isOverHttp ? !over : connections.has(over)) && this.witness.hears(frame);
