@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The invariants of save-machine.js hold in every order of events, and the search finds the faults that are planted in it. @format */
 import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 import { createOwnTextExplorer } from "./simulation/own-text-explorer.js";
 import { createExplorer } from "./simulation/save-explorer.js";
-import { sdkModules, sourceOf } from "./support/sdk-modules.js";
+import { SDK, sdkModules, sourceOf } from "./support/sdk-modules.js";
 import { testSize } from "./support/test-size.js";
 
 const DEPTH = testSize(6, 8, 10);
@@ -69,7 +71,12 @@ const FAULTS = {
   conflictLeavesNoDoubt: [APPS.normalizingBackend, /^[13]/, "doubtsAfter(state, dispute)", "state.doubts"],
   timeoutDoesNotAbort: [APPS.autosave, /^1: a save competes/, /context.emit\(\{ type: "abort".*/, ""],
   invalidValueIsSentAgain: [APPS.autosave, /^1: an invalid/, "!isInvalid(error)", "true"],
-  undoIgnoresTheRunningSave: [APPS.autosave, /^1: an edit is lost/, "base.stored) && !openDoubts(state).length", "base.stored)"],
+  undoIgnoresTheRunningSave: [
+    APPS.autosave,
+    /^1: an edit is lost/,
+    "!openDoubts(state).length;\n  if (!isUnchanged)",
+    "true; if (!isUnchanged)",
+  ],
   anyChangeIsOverwritten: [APPS.autosave, /^4: somebody/, "(isBase && !mayBeReverted)", "true"],
   cancelForgetsALateSave: [APPS.cancelButton, /^1: an old text.* cancel /, "return mayStillArrive &&", "return false &&"],
   loadedValueIsSavedAgain: [APPS.saveButton, /^5: the loaded value/, "&& !base.isOwn", ""],
@@ -80,7 +87,7 @@ const FAULTS = {
     "if (base.isOffered) return state; const isPreview =",
   ],
   loadReplacesTextUnannounced: [OWN_TEXT_APPS.touch, /^1: an edit is lost/, "? conflict(state, context) : state", "? state : state"],
-  ownSaveIsAConflict: [OWN_TEXT_APPS.savesItself, /^3/, "sentByApp: (state) => (state.edit?.json", "sentByApp: (state) => (false"],
+  ownSaveIsAConflict: [OWN_TEXT_APPS.savesItself, /^3/, "sentByApp: (state) =>", "sentByApp: (state) => state, unused: (state) =>"],
   lateSaveIsNotRepaired: [
     OWN_TEXT_APPS.noVersions,
     /^1: an old text/,
@@ -89,8 +96,12 @@ const FAULTS = {
   ],
 };
 
+const HANDLE_FILES = readdirSync(join(SDK, "handle"), { recursive: true }).filter((name) => name.endsWith(".js"));
+
 for (const [name, [app, message, right, wrong]] of Object.entries(FAULTS)) {
   test(`plantedFault_isFound: ${name}`, () => {
+    const matches = HANDLE_FILES.flatMap((file) => sourceOf(`handle/${file}`).split(right).slice(1));
+    assert.equal(matches.length, 1, `the source must contain ${right} exactly once`);
     const loadModule = sdkModules([], (file) => sourceOf(file).replace(right, wrong))();
     assert.throws(() => explore(loadModule, app, 10), { message });
   });

@@ -1,19 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Finds the properties that the app's `save` adds to its copy of the value, such as the IDs of new rows, and passes them on. A property
- * that was null counts as added. Other changes stay in the copy, because `save` may convert fields for its backend.
+ * Finds the properties that the app's `save` adds to its copy of the value, such as the IDs of new
+ * rows, and passes them on. A property that was null counts as added. Other changes stay in the
+ * copy, because `save` may convert fields for its backend.
  * @format
  */
 import { contentOf, copyOf } from "./content.js";
 /** @import { Content, Visitor } from "./content.js" */
 
-/** @typedef {Map<object, Record<string, unknown>>} Additions the added properties, by the app's object to which they belong */
+/**
+ * @typedef {Map<object, Record<string, unknown>>} Additions the added properties, by the app's
+ *   object to which they belong
+ */
 
-const isMissing = (/** @type {object} */ part, /** @type {string} */ key) => (Reflect.get(part, key) ?? undefined) === undefined;
+const isMissing = (/** @type {object} */ part, /** @type {string} */ key) =>
+  (Reflect.get(part, key) ?? undefined) === undefined;
 
-/** Adds the properties that an object lacks, unless it is frozen. @param {object} part @param {Record<string, unknown>} [added] */
+/**
+ * Adds the properties that an object lacks, unless it is frozen.
+ * @param {object} part
+ * @param {Record<string, unknown>} [added]
+ */
 export function addTo(part, added = {}) {
-  for (const key of Object.keys(added).filter((each) => isMissing(part, each))) Reflect.set(part, key, copyOf(added[key]));
+  for (const key of Object.keys(added).filter((each) => isMissing(part, each)))
+    Reflect.set(part, key, copyOf(added[key]));
 }
 
 /**
@@ -24,7 +34,10 @@ export function addTo(part, added = {}) {
 export function lendCopy(sent, originalOf) {
   /** @type {{ copy: object, original: object, known: object }[]} */
   const parts = [];
-  const value = sent.copy((copy, part) => Array.isArray(copy) || parts.push({ copy, original: originalOf(part), known: { ...copy } }));
+  const value = sent.copy(
+    (copy, part) =>
+      Array.isArray(copy) || parts.push({ copy, original: originalOf(part), known: { ...copy } }),
+  );
 
   return {
     value,
@@ -33,7 +46,9 @@ export function lendCopy(sent, originalOf) {
     takeAdditions() {
       const additions = new Map();
       for (const { copy, original, known } of parts) {
-        const added = Object.entries(copy).filter(([key]) => isMissing(known, key) && !isMissing(copy, key));
+        const added = Object.entries(copy).filter(
+          ([key]) => isMissing(known, key) && !isMissing(copy, key),
+        );
         if (!added.length) continue;
         additions.set(original, copyOf(Object.fromEntries(added)));
         Object.assign(known, copy);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Takes a snapshot of a value when it enters a handle, because the app may change its object in place, or reuse it for another document.
+ * Takes a snapshot of a value when it enters a handle, because the app may change its object in
+ * place, or reuse it for another document.
  * @format
  */
 import { tryTo } from "../base/storage.js";
@@ -8,14 +9,21 @@ import { tryTo } from "../base/storage.js";
 /**
  * @typedef {object} Content
  * @property {unknown} [value] the app's own object, which is only handed back for display
- * @property {string} [json] what comparisons and drafts use; missing if the app keeps the text itself
+ * @property {string} [json] what comparisons and drafts use; missing if the app keeps the text
+ *   itself
  * @property {(visit?: Visitor) => unknown} copy returns the value as it was, with its types
- * @property {boolean} [hasTypes] whether it has objects that JSON cannot bring back, such as a `Date`
- * @property {boolean} [isOpaque] whether it has parts that JSON does not show, such as a `Set` or a `File`
- * @property {unknown[]} [hidden] those parts and all files, with the elements of each `Map` and `Set` in its place
+ * @property {boolean} [hasTypes] whether it has objects that JSON cannot bring back, such as a
+ *   `Date`
+ * @property {boolean} [isOpaque] whether it has parts that JSON does not show, such as a `Set` or a
+ *   `File`
+ * @property {unknown[]} [hidden] those parts and all files, with the elements of each `Map` and
+ *   `Set` in its place
  */
 
-/** @typedef {(copy: object, source: object) => void} Visitor gets each plain object or array of a copy, and the one it was made from */
+/**
+ * @typedef {(copy: object, source: object) => void} Visitor gets each plain object or array of a
+ *   copy, and the one it was made from
+ */
 
 /** @param {unknown} value @returns {value is object} */
 export const isObject = (value) => !!value && typeof value === "object";
@@ -28,7 +36,8 @@ export function isPlainRecord(value) {
 }
 
 /** @param {object} value @returns {Record<string, unknown>} */
-const shallowCopy = (value) => Object(Array.isArray(value) ? Object.assign(new Array(value.length), value) : { ...value });
+const shallowCopy = (value) =>
+  Object(Array.isArray(value) ? Object.assign(new Array(value.length), value) : { ...value });
 
 /** @param {object} value @param {object[]} instances @returns {(visit?: Visitor) => object} */
 function snapshotOfFields(value, instances) {
@@ -43,7 +52,11 @@ function snapshotOfFields(value, instances) {
   };
 }
 
-/** @param {unknown} value @param {object[]} instances collects the objects that are not plain @returns {Content["copy"]} */
+/**
+ * @param {unknown} value
+ * @param {object[]} instances collects the objects that are not plain
+ * @returns {Content["copy"]}
+ */
 function snapshot(value, instances) {
   if (!isObject(value)) return () => value;
   const prototype = Object.getPrototypeOf(value);
@@ -57,7 +70,8 @@ function snapshot(value, instances) {
   const fields = "toJSON" in value ? undefined : snapshotOfFields(value, instances);
   if (fields && isPlain) return fields;
 
-  // An instance of a class may have private fields, which no copy can have. So it stands for itself until it changes.
+  // An instance of a class may have private fields, which no copy can have. So it stands for itself
+  // until it changes.
   const json = JSON.stringify(value);
   const rebuild = () => (fields ? Object.setPrototypeOf(fields(), prototype) : JSON.parse(json));
   return () => (tryTo(() => JSON.stringify(value)) === json ? value : rebuild());
@@ -72,7 +86,10 @@ const isCollection = (value) => ["Map", "Set"].includes(value.constructor?.name)
 /** @param {object} instance */
 const isOpaque = (instance) => !("toJSON" in instance) && !Object.keys(instance).length;
 
-/** Any object but a `Blob` can change in place, so it never counts as the same. @param {unknown} part */
+/**
+ * Any object but a `Blob` can change in place, so it never counts as the same.
+ * @param {unknown} part
+ */
 const identityOf = (part) => (Object(part) !== part || part instanceof Blob ? part : {});
 
 /** @param {unknown} [value] @returns {Content} */
@@ -80,10 +97,20 @@ export function contentOf(value) {
   /** @type {object[]} */
   const instances = [];
   const [json, copy] = [JSON.stringify(value), snapshot(value, instances)];
-  // Upload libraries add properties such as `path` to a file. JSON shows them, but they do not identify it.
+  // Upload libraries add properties such as `path` to a file. JSON shows them, but they do not
+  // identify it.
   const unseen = instances.filter((each) => isOpaque(each) || each instanceof Blob);
-  const hidden = unseen.flatMap((each) => (isCollection(each) ? [each.size, ...[...each].flat()] : [each])).map(identityOf);
-  return { value, json, copy, hasTypes: instances.length > 0, isOpaque: unseen.some(isOpaque), hidden };
+  const hidden = unseen
+    .flatMap((each) => (isCollection(each) ? [each.size, ...[...each].flat()] : [each]))
+    .map(identityOf);
+  return {
+    value,
+    json,
+    copy,
+    hasTypes: instances.length > 0,
+    isOpaque: unseen.some(isOpaque),
+    hidden,
+  };
 }
 
 /**
@@ -93,7 +120,11 @@ export function contentOf(value) {
 export const hasSameHidden = ({ hidden: a = [] }, { hidden: b = [] }) =>
   a.length === b.length && a.every((part, i) => Object.is(part, b[i]));
 
-/** Whether the user has changed nothing between two values, not even the order of keys. @param {Content} a @param {Content} b */
+/**
+ * Whether the user has changed nothing between two values, not even the order of keys.
+ * @param {Content} a
+ * @param {Content} b
+ */
 export function isSameEdit(a, b) {
   const isComparable = !!a.json && !a.isOpaque && !b.isOpaque;
   return a === b || (isComparable && a.json === b.json && hasSameHidden(a, b));
@@ -103,7 +134,8 @@ export function isSameEdit(a, b) {
 export const contentOfJson = (json) => contentOf(json && JSON.parse(json));
 
 /**
- * Whether a value is an empty form or document: it has only zeros, white space, tags without attributes, and the `type` of empty nodes.
+ * Whether a value is an empty form or document: it has only zeros, white space, tags without
+ * attributes, and the `type` of empty nodes.
  * @param {unknown} value parsed JSON
  * @returns {boolean}
  */

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Merges the record from a save's response into the user's value. A field takes the response's value if the backend has changed it and the
- * user has not, neither for this save nor since. The rule applies at any depth, and within the rows of a list.
+ * Merges the record from a save's response into the user's value. A field takes the response's
+ * value if the backend has changed it and the user has not, neither for this save nor since. The
+ * rule applies at any depth, and within the rows of a list.
  * @format
  */
 import { isSameValue } from "./comparison.js";
@@ -21,7 +22,8 @@ import { hasId, isRows, pairRows } from "./rows.js";
  */
 
 /** @param {unknown} a @param {unknown} b */
-const isSame = (a, b) => a === b || (isSameValue(a ?? null, b ?? null) && hasSameHidden(contentOf(a), contentOf(b)));
+const isSame = (a, b) =>
+  a === b || (isSameValue(a ?? null, b ?? null) && hasSameHidden(contentOf(a), contentOf(b)));
 
 /** @param {Sides} sides */
 function isOnlyChangedByBackend({ shown, sent, mine, before, now }) {
@@ -34,27 +36,49 @@ function isOnlyChangedByBackend({ shown, sent, mine, before, now }) {
 function mergeFields({ shown, sent, mine, before, now }) {
   const fields = Object.keys({ ...Object(mine), ...Object(now) }).map((key) => {
     const at = (/** @type {unknown} */ record) => Object(record)[key];
-    return [key, merge({ shown: at(shown), sent: at(sent), mine: at(mine), before: at(before), now: at(now) })];
+    return [
+      key,
+      merge({ shown: at(shown), sent: at(sent), mine: at(mine), before: at(before), now: at(now) }),
+    ];
   });
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
 
-/** The user's rows, in her order. If she has not touched the list, the backend may also add, remove and sort. @param {Sides} sides */
+/**
+ * The user's rows, in her order. If she has not touched the list, the backend may also add, remove
+ * and sort.
+ * @param {Sides} sides
+ */
 function mergeRows(sides) {
   const rowsOf = (/** @type {unknown} */ list) => (isRows(list) ? list : []);
   const idsOf = (/** @type {Row[]} */ list) => new Set(list.filter(hasId).map(({ id }) => id));
-  const [shown, sent, mine, before, now] = [sides.shown, sides.sent, sides.mine, sides.before, sides.now].map(rowsOf);
+  const [shown, sent, mine, before, now] = [
+    sides.shown,
+    sides.sent,
+    sides.mine,
+    sides.before,
+    sides.now,
+  ].map(rowsOf);
   const [sentIds, storedIds] = [sent, [...before, ...now]].map(idsOf);
   // Any other ID, such as 0 or "tmp-1", is a placeholder that the backend has replaced.
   const hasStoredId = (/** @type {Row} */ { id }) => storedIds.has(id);
-  const withoutDeleted = (/** @type {Row[]} */ list) => list.filter((row) => !hasStoredId(row) || sentIds.has(row.id));
-  const [shownOf, beforeOf, nowOf] = [withoutDeleted(shown), withoutDeleted(before), now].map((list) => pairRows(sent, list, hasStoredId));
+  const withoutDeleted = (/** @type {Row[]} */ list) =>
+    list.filter((row) => !hasStoredId(row) || sentIds.has(row.id));
+  const [shownOf, beforeOf, nowOf] = [withoutDeleted(shown), withoutDeleted(before), now].map(
+    (list) => pairRows(sent, list, hasStoredId),
+  );
   const sentOf = pairRows(mine, sent, hasStoredId);
   const rows = mine.map((row) => {
     const key = sentOf.get(row);
     const stored = key && nowOf.get(key);
     if (!stored) return { merged: row };
-    const merged = mergeFields({ shown: shownOf.get(key), sent: key, mine: row, before: beforeOf.get(key), now: stored });
+    const merged = mergeFields({
+      shown: shownOf.get(key),
+      sent: key,
+      mine: row,
+      before: beforeOf.get(key),
+      now: stored,
+    });
     const isIdReplaced = hasId(stored) && row.id === key.id;
     return { stored, merged: isIdReplaced ? { ...merged, id: stored.id } : merged };
   });
@@ -74,7 +98,8 @@ function merge(sides) {
 }
 
 /**
- * Whether a response can be the stored form of what was sent. Merging `{ ok: true }` would add a field to the record.
+ * Whether a response can be the stored form of what was sent. Merging `{ ok: true }` would add a
+ * field to the record.
  * @param {Content} sent
  * @param {unknown} returned
  */
@@ -93,6 +118,14 @@ export function isWholeRecord(sent, returned) {
  */
 export function mergeResponse(mine, { base, sent, returned }) {
   const before = JSON.parse(base.returned ?? base.stored ?? base.content.json ?? "null");
-  const merged = contentOf(merge({ shown: base.content.copy(), sent: sent.copy(), mine: mine.copy(), before, now: returned.copy() }));
+  const merged = contentOf(
+    merge({
+      shown: base.content.copy(),
+      sent: sent.copy(),
+      mine: mine.copy(),
+      before,
+      now: returned.copy(),
+    }),
+  );
   return merged.json === mine.json ? mine : merged;
 }

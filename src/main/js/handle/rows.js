@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the same row in two versions of a list, in which rows may have been added, removed, changed or sorted. @format */
+/**
+ * Finds the same row in two versions of a list, in which rows may have been added, removed, changed
+ * or sorted.
+ * @format
+ */
 import { isPlainRecord } from "./content.js";
 
 /** @typedef {Record<string, unknown>} Row @typedef {{ row: Row, index: number }} Place */
@@ -8,11 +12,14 @@ import { isPlainRecord } from "./content.js";
 export const isRows = (value) => Array.isArray(value) && [...value].every(isPlainRecord);
 
 export const hasId = (/** @type {Row} */ { id }) => id !== undefined && id !== null;
-const trimmed = (/** @type {unknown} */ value) => (typeof value === "string" ? value.trim() : value);
-const cellsOf = (/** @type {Row} */ row) => Object.keys(row).filter((key) => typeof row[key] !== "object");
+const trimmed = (/** @type {unknown} */ value) =>
+  typeof value === "string" ? value.trim() : value;
+const cellsOf = (/** @type {Row} */ row) =>
+  Object.keys(row).filter((key) => typeof row[key] !== "object");
 
 /** @param {Row} a @param {Row} b */
-const countEqualCells = (a, b) => cellsOf(a).filter((key) => trimmed(a[key]) === trimmed(b[key])).length;
+const countEqualCells = (a, b) =>
+  cellsOf(a).filter((key) => trimmed(a[key]) === trimmed(b[key])).length;
 
 /** Leaves out an ID that several rows share, such as a placeholder. @param {Row[]} rows */
 function byUniqueId(rows) {
@@ -43,7 +50,8 @@ function mostSimilar({ row, index }, candidates, hasFinalId) {
 }
 
 /**
- * Pairs rows by their `id`, then those that are unchanged in place, then those that are most similar to each other.
+ * Pairs rows by their `id`, then those that are unchanged in place, then those that are most
+ * similar to each other.
  * @param {Row[]} rows
  * @param {Row[]} others
  * @param {(row: Row) => boolean} hasFinalId two such rows are only the same if their IDs are

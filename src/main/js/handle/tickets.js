@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend. With `withTicket`, a handle reuses its
- * latest ticket while enough of its time is left. A handle with `save` renews it in the background while the user edits. The service
- * cannot be asked while the page is being left, or in the last seconds of a grant, so such a handle then uses its latest ticket, whatever
- * its age.
+ * Gets a handle's tickets, the signed proofs of lock ownership that the app sends to its backend.
+ * With `withTicket`, a handle reuses its latest ticket while enough of its time is left. A handle
+ * with `save` renews it in the background while the user edits. The service cannot be asked while
+ * the page is being left, or in the last seconds of a grant, so such a handle then uses its latest
+ * ticket, whatever its age.
  *
- * An app that passes no `save` may make its last save by itself while the handle closes. If it asks for a ticket, the handle delays the
- * release by a short grace period, so that the app can still use the ticket.
+ * An app that passes no `save` may make its last save by itself while the handle closes. If it asks
+ * for a ticket, the handle delays the release by a short grace period, so that the app can still
+ * use the ticket.
  * @format
  */
 import { ignore } from "../base/promises.js";
@@ -24,12 +26,22 @@ export const freshTicket = (ticket) => ticket(FRESH);
 const GRACE_MS = 1000;
 /** A ticket is reused during this part of its lifetime. The rest is for its way to the backend. */
 const REUSED_PART = 0.7;
-/** Even with a long ttl, only a recent ticket shows that the service can still be reached, and that the lock has not been revoked. */
+/**
+ * Even with a long ttl, only a recent ticket shows that the service can still be reached, and that
+ * the lock has not been revoked.
+ */
 const REUSED_MS_MAX = 6000;
-/** An edit renews the ticket this long before its reuse ends. It is also the shortest time between two renewals. */
+/**
+ * An edit renews the ticket this long before its reuse ends. It is also the shortest time between
+ * two renewals.
+ */
 const RENEWAL_MS = 2000;
 
-/** `iat` is rounded down, so up to a second of the stated lifetime is over when the ticket is issued. @param {string} ticket */
+/**
+ * `iat` is rounded down, so up to a second of the stated lifetime is over when the ticket is
+ * issued.
+ * @param {string} ticket
+ */
 function lifetimeMsOf(ticket) {
   const { iat = 0, exp = 0 } = claimsOfTicket(ticket);
   return 1000 * (exp - iat - 1);
@@ -47,16 +59,25 @@ export function createTickets({ now, grants }, { saves, onChange }) {
   const of = (grant) => {
     const first = grants.get(grant)?.firstTicket;
     let [latest, reusedUntil, renewsAt, isLeaving] = ["", -Infinity, -Infinity, false];
-    /** Resolves when the request in the background has ended. @type {Promise<unknown> | undefined} */
+    /**
+     * Resolves when the request in the background has ended.
+     * @type {Promise<unknown> | undefined}
+     */
     let renewal;
-    /** The `resolve` functions of the `ticket()` calls that are waiting for the service. @type {Set<(ticket: string) => void>} */
+    /**
+     * The `resolve` functions of the `ticket()` calls that are waiting for the service.
+     * @type {Set<(ticket: string) => void>}
+     */
     const waiting = new Set();
 
     /** @param {AskedTicket} asked */
     const receive = async ({ askedAt, promise }) => {
       renewsAt = askedAt + RENEWAL_MS;
       const ticket = await promise;
-      [latest, reusedUntil] = [ticket, askedAt + Math.min(REUSED_MS_MAX, REUSED_PART * lifetimeMsOf(ticket))];
+      [latest, reusedUntil] = [
+        ticket,
+        askedAt + Math.min(REUSED_MS_MAX, REUSED_PART * lifetimeMsOf(ticket)),
+      ];
       renewsAt = Math.max(renewsAt, reusedUntil - RENEWAL_MS);
       return ticket;
     };
@@ -71,13 +92,19 @@ export function createTickets({ now, grants }, { saves, onChange }) {
     };
 
     const hasSpare = () => !!latest && saves();
-    const isReusable = () => (isLeaving && hasSpare()) || (now() < reusedUntil && !grant.signal.aborted);
-    const isEnding = () => !grant.signal.aborted && (grants.endOf(grant)?.at ?? Infinity) - now() < NO_TICKET_MS;
+    const isReusable = () =>
+      (isLeaving && hasSpare()) || (now() < reusedUntil && !grant.signal.aborted);
+    const isEnding = () =>
+      !grant.signal.aborted && (grants.endOf(grant)?.at ?? Infinity) - now() < NO_TICKET_MS;
 
     const reuseOrAsk = async (/** @type {boolean} */ mayReuse) => {
       if (!mayReuse) reusedUntil = -Infinity;
       else if (renewal && !isReusable()) await renewal;
-      return isReusable() ? latest : receive(ask()).catch((error) => (hasSpare() && isEnding() ? latest : Promise.reject(error)));
+      return isReusable()
+        ? latest
+        : receive(ask()).catch((error) =>
+            hasSpare() && isEnding() ? latest : Promise.reject(error),
+          );
     };
 
     if (first) receiveInBackground(first);
@@ -106,7 +133,8 @@ export function createTickets({ now, grants }, { saves, onChange }) {
        */
       renew(isNeeded = areUsed() || !!first) {
         const canAsk = grant.mode !== "shared" && !grant.signal.reason;
-        if (saves() && isNeeded && canAsk && !renewal && now() > renewsAt) receiveInBackground(ask());
+        if (saves() && isNeeded && canAsk && !renewal && now() > renewsAt)
+          receiveInBackground(ask());
       },
 
       onLeaving() {
@@ -116,7 +144,12 @@ export function createTickets({ now, grants }, { saves, onChange }) {
     };
   };
 
-  return { of, areUsed, isInGrace: () => asking > 0 || now() < graceEndsAt, graceEndsAt: () => graceEndsAt };
+  return {
+    of,
+    areUsed,
+    isInGrace: () => asking > 0 || now() < graceEndsAt,
+    graceEndsAt: () => graceEndsAt,
+  };
 }
 
 /** @typedef {ReturnType<ReturnType<typeof createTickets>["of"]>} GrantTickets */
