@@ -32,19 +32,33 @@ const FORMATTED = readdirSync(SDK, { recursive: true })
   .map((name) => `${SDK}/${name}`)
   .filter((file) => file.endsWith(".js") && /[*].* @format\b/.test(readFileSync(file, "utf8")));
 
+/** The files of a part, with the path from them to the root of the SDK. A sub-folder belongs to the layer of its folder. */
+function placesOf(part) {
+  if (!part.endsWith("/")) return [{ files: part, toRoot: "[.]/" }];
+  return [
+    { files: `${part}*.js`, toRoot: "[.][.]/" },
+    { files: `${part}*/*.js`, toRoot: "[.][.]/[.][.]/" },
+  ];
+}
+
 /** Forbids the imports of everything that is not in the layer of `part` or below it, so a part that is missing above cannot be used. */
 function restrictImports(part, level) {
-  const isFolder = part.endsWith("/");
-  const allowed = LAYERS.slice(0, level + 1).flat().join("|").replaceAll(".", "[.]");
-  const regex = `^${isFolder ? "[.][.]" : "[.]"}/(?!${allowed})`;
+  const allowed = LAYERS.slice(0, level + 1)
+    .flat()
+    .join("|")
+    .replaceAll(".", "[.]");
   const message = `${part} may import only from its own layer and those below it. See LAYERS in eslint.config.js.`;
-  return {
-    files: [`${SDK}/${part}${isFolder ? "*.js" : ""}`],
-    rules: {
-      "no-restricted-imports": ["error", { patterns: [{ regex, message }] }],
-      "no-restricted-syntax": ["error", { selector: `ImportExpression[source.value=/${regex.replaceAll("/", "\\u002f")}/]`, message }],
-    },
-  };
+  return placesOf(part).map(({ files, toRoot }) => {
+    const regex = `^${toRoot}(?!${allowed})`;
+    const selector = `ImportExpression[source.value=/${regex.replaceAll("/", "\\u002f")}/]`;
+    return {
+      files: [`${SDK}/${files}`],
+      rules: {
+        "no-restricted-imports": ["error", { patterns: [{ regex, message }] }],
+        "no-restricted-syntax": ["error", { selector, message }],
+      },
+    };
+  });
 }
 
 export default [
@@ -63,5 +77,5 @@ export default [
   { files: ["src/test/resources/site/**"], languageOptions: { globals: { NODE_URLS: "readonly" } } },
   { files: ["src/test/**", "src/build/**", "src/examples/{node,next-js,*/server}/**"], languageOptions: { globals: globals.node } },
   { files: FORMATTED, rules: { "no-nested-ternary": "error" } },
-  ...LAYERS.flatMap((parts, level) => parts.map((part) => restrictImports(part, level))),
+  ...LAYERS.flatMap((parts, level) => parts.flatMap((part) => restrictImports(part, level))),
 ];

@@ -3,6 +3,7 @@
  * The SDK client that all elements of a page share. It is configured by the first element that has `token-url` or `user-id`. It logs out
  * soon after the last element is removed, because with Turbo another user can sign in without a page load.
  */
+import { backoffMs } from "../base/backoff.js";
 import { TOKEN_REFUSED } from "../base/errors.js";
 import { defaultUrl, toWebSocketUrl } from "../base/urls.js";
 import RTM from "../rtm-locks.js";
@@ -128,7 +129,7 @@ async function start(element, ended) {
       use(rtm);
       return watchForSignIn(rtm, fetchLogin);
     }
-    await new Promise((resolve) => setTimeout(resolve, Math.min(TOKEN_RETRY_MS_MAX, TOKEN_RETRY_MS * 2 ** failures)));
+    await new Promise((resolve) => setTimeout(resolve, backoffMs(TOKEN_RETRY_MS, failures, TOKEN_RETRY_MS_MAX)));
   }
 }
 

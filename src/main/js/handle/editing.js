@@ -10,7 +10,7 @@
  * | ASKING | the lock is granted | LOADING | `takeGrant` |
  * | ASKING | the request is refused permanently, or the lock is busy with `wait: false` | IDLE | `leaveClaim` |
  * | LOADING | the data is current, at once or after a load, and no other handle has a last save to make | HOLDING | `hold` |
- * | LOADING | the load fails; a temporary failure is first retried for `RETRYING_MS_MAX` | IDLE | `leaveClaim` |
+ * | LOADING | the load fails; a temporary failure is first retried (retry-policy.js) | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | `isCurrent` says no, and there is no `load` | IDLE | `leaveClaim` |
  * | LOADING, HOLDING | the grant is lost or handed over | ASKING | `loseGrant` |
  * | LOADING, HOLDING | the same with `wait: false` or at a deadline, or a `manual` handle hands it over | IDLE | `leaveClaim` |
@@ -22,8 +22,8 @@
  * again when other code in the page has written, or when a save conflicts.
  *
  * A *departure* is the wait for the last save before the handle gives up the lock. It is separate from the state, because it can begin in
- * ASKING or LOADING too: edits made there still need the grant to be saved. The handle gives up after `RETRYING_MS_MAX`, or after
- * the tries that save-machine.js allows.
+ * ASKING or LOADING too: edits made there still need the grant to be saved. retry-policy.js says when the handle
+ * gives up.
  *
  * | reason | what begins it | once saved | if the save fails | what cancels it |
  * | --- | --- | --- | --- | --- |
@@ -51,8 +51,8 @@ import { createDraftList } from "./draft-list.js";
 import { createLatestSettings } from "./options.js";
 import { OPENING, createPreviews } from "./previews.js";
 import { createProblems } from "./problems.js";
-import { isTemporary } from "./results.js";
-import { NOT_SAVED, shownContent } from "./save-machine.js";
+import { deadlineFrom, hasTriesLeft, retriesLoad } from "./retry-policy.js";
+import { NOT_SAVED, shownContent } from "./save-state.js";
 import { createSaver } from "./saver.js";
 import { NO_WAITERS, joinSharedClaim } from "./shared-claims.js";
 import { createTickets } from "./tickets.js";
@@ -80,9 +80,6 @@ import { reportSaved, reportUnsaved } from "./unsaved.js";
  * @property {Deferred<boolean>} done resolves to whether everything was saved
  * @property {boolean} [hasConflict] whether edits were given up in a conflict since the departure began
  */
-
-/** How long a handle keeps others waiting while it retries its first load or its last save. */
-const RETRYING_MS_MAX = 30_000;
 
 let editings = 0;
 
@@ -151,7 +148,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const isReleasing = () => departure?.reason === "RELEASE" || departure?.reason === "CLOSE";
   const isNearLatestEnd = () => state.name === "HOLDING" && state.timetable.isLastSaveDue();
 
-  /** @returns {Pick<import("./save-machine.js").Situation, "lock" | "leaving">} */
+  /** @returns {Pick<import("./save-state.js").Situation, "lock" | "leaving">} */
   function standing() {
     const stages = /** @type {const} */ ({ IDLE: "away", ASKING: isWaiting() ? "away" : "asking", LOADING: "loading", HOLDING: "holding" });
     return { lock: stages[state.name], leaving: (departure && "now") ?? (isNearLatestEnd() ? "soon" : undefined) };
@@ -206,7 +203,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const takeGrant = ({ claim }, given) => {
     grantTickets = tickets.of(given);
     const grant = { ...given, changedHands: !saver.follows(given), ticket: grantTickets.get };
-    state = { name: "LOADING", claim, grant, until: now() + RETRYING_MS_MAX };
+    state = { name: "LOADING", claim, grant, until: deadlineFrom(now()) };
     problems.onGrant(grant);
     dispatch({ type: "dismissed" });
     dispatch({ type: "restarted" });
@@ -405,7 +402,8 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
   /** @param {Grant} under @param {RtmError} error */
   function onLoadFailed(under, error) {
-    const isRetried = state.name === "LOADING" ? isTemporary(error) && now() < state.until : !!options().load || isTemporary(error);
+    const deadline = state.name === "LOADING" ? state.until : undefined;
+    const isRetried = retriesLoad(error, deadline, now(), !!options().load);
     // Do not stop the handle if the grant's signal has aborted, which may have caused the failure. Either the grant is lost, which `onLoss`
     // handles, or the service confirms the grant and the load is retried.
     if (state.grant === under && !isRetried && !under.signal.aborted) stop(error);
@@ -461,7 +459,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
       return Promise.resolve(isSaved);
     }
     if (!departure) dispatch({ type: "restarted" });
-    if (!departure || !isReleasing()) departure = { done: deferred(), ...departure, reason, until: now() + RETRYING_MS_MAX };
+    if (!departure || !isReleasing()) departure = { done: deferred(), ...departure, reason, until: deadlineFrom(now()) };
     const { done } = departure;
     advance();
     return done.promise;
@@ -472,7 +470,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const { name, grant } = state;
     // Wait for a pending reload of the data too: it may show that the app has saved the edits by itself, so that nothing is lost.
     const maySettle = owesSave() || (isSurelyUnsaved() && !!grant && saver.needsLoad(grant));
-    const canSave = maySettle && saver.state().retry.triesLeft > 0 && !isWaiting() && (name === "HOLDING" || isReleasing());
+    const canSave = maySettle && hasTriesLeft(saver.state().retry) && !isWaiting() && (name === "HOLDING" || isReleasing());
     const needsTicket = reason === "CLOSE" && name === "HOLDING" && !options().save && tickets.isInGrace();
     const needsText = hasConflict && saver.isReplacing();
     return now() < until && (isSaving() || canSave || needsTicket || needsText);

@@ -2,6 +2,7 @@
 /** The `load`, `preview` and `save` of a document that the app's backend keeps. handle.d.ts describes the requests. */
 import { rememberDigits, restoreDigits } from "./long-numbers.js";
 import { LAST_SAVE, VERSION_HEADER, bodyOf, isConflict, runningCalls } from "./results.js";
+import { resendsAtOnce } from "./retry-policy.js";
 import { freshTicket } from "./tickets.js";
 /** @import { DocumentOptions, DocumentUrl } from "../handle.js" */
 /** @import { Grant, LockRef, Versioned } from "../rtm-locks.js" */
@@ -26,9 +27,8 @@ async function exchange(url, request, call) {
   for (const source of sources) source?.addEventListener("abort", follow);
   const signal = isSave || call ? controller.signal : request.signal;
   try {
-    // Other code of the page may have used up the quota for `keepalive`. The browser reports that like a network failure.
     const response = await fetch(url, { ...request, signal }).catch((error) => {
-      if (!request.keepalive || signal?.aborted) throw error;
+      if (!resendsAtOnce({ ...request, signal })) throw error;
       if (call) call.wasResent = true;
       return fetch(url, { ...request, signal, keepalive: false });
     });

@@ -7,10 +7,10 @@
  */
 import { isSameValue } from "./comparison.js";
 import { contentOf, hasSameHidden, isBlank, isPlainRecord } from "./content.js";
-import { hasId, isRows, pairRows } from "./rows.js";
+import { hasId, isRows, pairRows } from "./guesses/rows.js";
 /** @import { Content } from "./content.js" */
-/** @import { Row } from "./rows.js" */
-/** @import { Base } from "./save-machine.js" */
+/** @import { Row } from "./guesses/rows.js" */
+/** @import { Base } from "./save-state.js" */
 
 /**
  * @typedef {object} Sides one field at five points

@@ -2,12 +2,9 @@
 /** Calls the app's `preview` while a handle waits for the lock, and again whenever its position in the queue changes. */
 import { startTimer } from "../base/clock.js";
 import { contentOf } from "./content.js";
-import { fieldOf, isTemporary, requireSuccess } from "./results.js";
+import { fieldOf, requireSuccess } from "./results.js";
+import { previewPauseMs } from "./retry-policy.js";
 /** @import { HandleOptions } from "../rtm-locks.js" */
-
-/** The pause after a temporary failure, doubled after each further one. */
-const RETRY_MS = 2000;
-const RETRY_MS_MAX = 30_000;
 
 /** The position of a handle that has nothing to show yet. A failure there is ignored, because a load or another preview follows. */
 export const OPENING = -1;
@@ -29,7 +26,7 @@ export function createPreviews(lock, show, { options, problems, onChange }) {
   let failure;
 
   /** @param {number} position */
-  const start = async (position, pauseMs = RETRY_MS) => {
+  const start = async (position, failures = 0) => {
     const started = (latest = { position });
     const isWanted = () => latest === started;
     try {
@@ -39,7 +36,8 @@ export function createPreviews(lock, show, { options, problems, onChange }) {
     } catch (error) {
       if (!isWanted() || position === OPENING) return;
       problems.setError((failure = /** @type {Error} */ (error)));
-      if (isTemporary(error)) retryTimer = startTimer(() => start(position, Math.min(RETRY_MS_MAX, 2 * pauseMs)), pauseMs);
+      const pauseMs = previewPauseMs(error, failures);
+      if (pauseMs !== undefined) retryTimer = startTimer(() => start(position, failures + 1), pauseMs);
     }
     onChange();
   };

@@ -16,8 +16,9 @@ import { warnOnce } from "../base/warnings.js";
 import { addTo, lendCopy, withAdditions } from "./additions.js";
 import { isSameJson } from "./comparison.js";
 import { contentOf, isSameEdit } from "./content.js";
-import { activeControl } from "./controls.js";
-import { createLateInput } from "./late-input.js";
+import { activeControl } from "./guesses/controls.js";
+import { createLateInput } from "./guesses/late-input.js";
+import { backupOf } from "./guesses/previous-page.js";
 import { isWholeRecord } from "./merge.js";
 import {
   LAST_SAVE,
@@ -29,23 +30,13 @@ import {
   storedBy,
   versionOf,
 } from "./results.js";
-import {
-  CHANGED,
-  INITIAL,
-  NOT_ACCEPTED,
-  backupOf,
-  dueRequest,
-  follows,
-  maySave,
-  momentsOf,
-  needsLoad,
-  shownContent,
-  step,
-} from "./save-machine.js";
+import { INITIAL, dueRequest, maySave, momentsOf, needsLoad, step } from "./save-machine.js";
+import { CHANGED, NOT_ACCEPTED, follows, shownContent } from "./save-state.js";
 /** @import { Grant, HandleOptions, LockRef, RtmError, Versioned } from "../rtm-locks.js" */
 /** @import { Content } from "./content.js" */
 /** @import { Call } from "./results.js" */
-/** @import { Effect, Event, Situation } from "./save-machine.js" */
+/** @import { Event } from "./save-machine.js" */
+/** @import { Effect, Situation } from "./save-state.js" */
 
 /**
  * @param {import("../api/handle-port.js").HandlePort} port
@@ -165,7 +156,7 @@ export function createSaver({ now, refusal, writers }, drafts, { lock, options, 
   const sourceOf = (/** @type {Call} */ { url }) =>
     url ?? (writers.watchersOf(lock).size > 1 ? undefined : `${globalThis.location?.href}`);
 
-  /** @param {Partial<import("./save-machine.js").Backup>} [backup] */
+  /** @param {Partial<import("./guesses/previous-page.js").Backup>} [backup] */
   const backUp = ({ json, ...rest } = {}) =>
     drafts.backUp(json ? [json] : [], { ...rest, source: rest.sent && source });
 

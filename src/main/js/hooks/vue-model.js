@@ -12,7 +12,7 @@ import { warnOnce } from "../base/warnings.js";
 import { isSameContent } from "../handle/comparison.js";
 import { contentOf, copyOf, isPlainRecord, isSameEdit } from "../handle/content.js";
 import { MODEL } from "../handle/options.js";
-import { hasId, isRows, pairRows } from "../handle/rows.js";
+import { hasId, isRows, pairRows } from "../handle/guesses/rows.js";
 import { LOCK } from "./lock-stores.js";
 import { watchWrites } from "./vue-writes.js";
 /** @import { Json } from "../base/internal.js" */

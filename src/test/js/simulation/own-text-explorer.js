@@ -20,7 +20,8 @@ const errorOf = (cause) => ({ cause });
  * @param {boolean} [app.rechecks] whether the machine may repeat its `load` after Cancel
  */
 export function createOwnTextExplorer(loadModule, { touches, checks, savesItself, hasNoVersions, cancels, rechecks }) {
-  const { INITIAL, dueRequest, momentsOf, needsLoad, shownContent, step } = loadModule("handle/save-machine.js");
+  const { INITIAL, dueRequest, momentsOf, needsLoad, step } = loadModule("handle/save-machine.js");
+  const { shownContent } = loadModule("handle/save-state.js");
   const { contentOf } = loadModule("handle/content.js");
   const can = { load: true, check: !!checks, save: !savesItself, autosave: true, recheck: rechecks };
 

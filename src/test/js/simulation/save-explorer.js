@@ -27,7 +27,9 @@ const NORMALIZERS = {
  * @param {boolean} [app.merges] whether it has the option `mergeResponse`, and a `save` that adds an ID to its value
  */
 export function createExplorer(loadModule, { backend, autosave, redirects, keepsCopy, cancels, previews, merges }) {
-  const { INITIAL, backupOf, dueRequest, momentsOf, needsLoad, shownContent, step } = loadModule("handle/save-machine.js");
+  const { INITIAL, dueRequest, momentsOf, needsLoad, step } = loadModule("handle/save-machine.js");
+  const { shownContent } = loadModule("handle/save-state.js");
+  const { backupOf } = loadModule("handle/guesses/previous-page.js");
   const { contentOf } = loadModule("handle/content.js");
   const can = { load: true, check: false, save: true, autosave, merge: merges, recheck: true };
 

@@ -9,13 +9,13 @@
  * changes look like another record.
  * @format
  */
-import { startTimer } from "../base/clock.js";
-import { tryTo } from "../base/storage.js";
-import { warnOnce } from "../base/warnings.js";
-import { contentOf, hasSameHidden, isBlank, isObject } from "./content.js";
+import { startTimer } from "../../base/clock.js";
+import { tryTo } from "../../base/storage.js";
+import { warnOnce } from "../../base/warnings.js";
+import { contentOf, hasSameHidden, isBlank, isObject } from "../content.js";
 import { listenForInput } from "./controls.js";
-/** @import { Json } from "../base/internal.js" */
-/** @import { Content } from "./content.js" */
+/** @import { Json } from "../../base/internal.js" */
+/** @import { Content } from "../content.js" */
 /** @import { Control } from "./controls.js" */
 
 /** @typedef {{ path: string[], before: unknown, now: unknown, isExplained: boolean }} Change */
@@ -122,7 +122,7 @@ function completed(control, edited) {
 export function createLateInput(record) {
   /** @type {{ control: Control, edited: Content } | undefined} */
   let watched;
-  /** @type {import("../base/internal.js").Timer} */
+  /** @type {import("../../base/internal.js").Timer} */
   let timer;
   listenForInput();
 

@@ -4,9 +4,9 @@
  * change of a field.
  * @format
  */
-import { isSameValue } from "./comparison.js";
-import { contentOf, isObject } from "./content.js";
-/** @import { Json } from "../base/internal.js" */
+import { isSameValue } from "../comparison.js";
+import { contentOf, isObject } from "../content.js";
+/** @import { Json } from "../../base/internal.js" */
 
 /**
  * @typedef {object} Control

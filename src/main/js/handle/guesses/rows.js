@@ -4,7 +4,7 @@
  * or sorted.
  * @format
  */
-import { isPlainRecord } from "./content.js";
+import { isPlainRecord } from "../content.js";
 
 /** @typedef {Record<string, unknown>} Row @typedef {{ row: Row, index: number }} Place */
 

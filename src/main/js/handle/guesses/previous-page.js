@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * Carries an edit whose save has no answer yet over a reload. Each page keeps a *backup* with its
+ * doubts, and the tab's next page compares that with what it loads.
+ * @format
+ */
+import { isSameContent } from "../comparison.js";
+import { contentOfJson } from "../content.js";
+import { isAlone } from "../save-state.js";
+import { openDoubts } from "./doubts.js";
+import { compare } from "./unanswered-saves.js";
+/** @import { Base, Loaded, State, Transition } from "../save-state.js" */
+/** @import { Doubt } from "./doubts.js" */
+
+/**
+ * @typedef {Pick<Base, "stored" | "origin" | "version"> & { doubts: Doubt[], token?: number }} Sent
+ * @typedef {{ json: string, base?: string, sent?: Sent }} Backup
+ */
+
+/** The backup is written at each keystroke, so it has only the latest doubts. */
+const BACKUP_DOUBTS_MAX = 4;
+
+/**
+ * What the next page of the tab needs. A doubt that equals the edit has no `json`.
+ * @param {State} state
+ * @returns {Backup | undefined}
+ */
+export function backupOf(state) {
+  if (!state.edit?.json) return undefined;
+  const { json, hasTypes } = state.edit;
+  const { content, stored, origin, version, read } = state.base;
+  const doubts = openDoubts(state)
+    .slice(-BACKUP_DOUBTS_MAX)
+    .map((doubt) => ({
+      json: doubt.json === json ? undefined : doubt.json,
+      outcome: doubt.outcome,
+    }));
+  const sent = {
+    doubts,
+    stored: stored === content.json ? undefined : stored,
+    origin,
+    version,
+    token: read?.token,
+  };
+  const canBeResumed = doubts.length > 0 && !hasTypes;
+  return { json, base: content.json, sent: canBeResumed ? sent : undefined };
+}
+
+/**
+ * Takes over an edit that the tab's previous page was saving, unless somebody else may have changed
+ * the document since. Its draft stays until it is stored, because an app that shows the text in its
+ * `load` does not show the edit.
+ * @type {Transition<Loaded>}
+ */
+function inherit(state, { can }, { stored, access, backup }) {
+  const mayInherit = !state.edit && can.save && !!stored.content.json;
+  if (!backup?.sent || !mayInherit) return state;
+
+  const { doubts, token, ...rest } = backup.sent;
+  const known = {
+    base: { ...rest, content: contentOfJson(backup.base), read: { token } },
+    edit: contentOfJson(backup.json),
+    doubts: doubts.map((doubt) => ({ ...doubt, json: doubt.json ?? backup.json })),
+  };
+  const wasAlone = isAlone(known.base, access);
+  const { mine, isStored } = compare(known, stored, wasAlone);
+  const isSafe = isStored || wasAlone || stored.version !== undefined;
+  if (!mine || !isSafe) return state;
+
+  const replacements = state.replacements + (isSameContent(mine, state.base.content) ? 0 : 1);
+  return { ...state, ...known, replacements, settling: can.autosave ? backup.json : undefined };
+}
+
+/**
+ * Lets the transition `loaded` treat the previous page's edit like one of this page.
+ * @param {Transition<Loaded>} loaded
+ * @returns {Transition<Loaded>}
+ */
+export const inheritingEdit = (loaded) => (state, context, event) =>
+  loaded(inherit(state, context, event), context, event);

@@ -1,0 +1,156 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The vocabulary of save-machine.js: its state, what it is told, and its effects. @format */
+/** @import { Content } from "./content.js" */
+/** @import { Doubt, Recheck } from "./guesses/doubts.js" */
+/** @import { Backup } from "./guesses/previous-page.js" */
+/** @import { SaveResponse } from "./results.js" */
+/** @import { Retry } from "./retry-policy.js" */
+
+/**
+ * @typedef {object} State
+ * @property {Base} base
+ * @property {Content} [edit] the user's value while it is unsaved
+ * @property {{ at: number, latest: number }} due when the edit is saved, and how far more typing
+ *   can postpone that
+ * @property {Request} [request] the load or save that is running
+ * @property {Caller[]} callers the calls of `save()` that have no result yet
+ * @property {Retry} retry the pause after a failure
+ * @property {number} limitMs the time limit of a request
+ * @property {{ error: Error, isKept?: boolean }} [problem] one that is kept outlasts loads and
+ *   grants, as long as there is an edit
+ * @property {number} replacements how often the value has been replaced by something that the user
+ *   did not type
+ * @property {Doubt[]} doubts the values that were sent since the base, and were not confirmed
+ * @property {Recheck} recheck the next load that looks for the save of a discarded edit
+ * @property {string} [settling] the draft of the tab's previous page that is being saved before
+ *   editing begins
+ */
+
+/**
+ * What the edit is based on.
+ * @typedef {object} Base
+ * @property {Content} content the stored value as the user knows it
+ * @property {unknown} [version]
+ * @property {Partial<Access>} [read] under which it was known to be current
+ * @property {boolean} [isOwn] whether it comes from the handle's own save
+ * @property {{ token?: number, response?: SaveResponse }} [disputed] demands a load, usually to
+ *   explain this answer to a save
+ * @property {string} [stored] its JSON as last read, which differs if the backend has normalized
+ *   her save
+ * @property {string} [returned] the JSON of the record in the response to her save, if the handle
+ *   merges it
+ * @property {string} [origin] the JSON of a form that keeps its own copy, and so lacks what the
+ *   backend has set since, such as a timestamp
+ * @property {boolean} [isUnnumbered] whether it is a save that returned no version
+ * @property {boolean} [isOffered] whether it was read without the lock
+ * @property {boolean} [isGlimpse] whether it is only shown until the first load. No edit can be
+ *   based on it, unless it is echoed.
+ * @property {boolean} [isEchoed] whether the app has passed it back to `edit`, and so has it in its
+ *   form
+ * @property {number} [shownAt] when a load or a preview gave it to the app
+ */
+
+/**
+ * @typedef {object} Request
+ * @property {number} since
+ * @property {number} [token] the fencing token under which it runs
+ * @property {Content} [sent] the value of a save; a load has none
+ * @property {boolean} [isAbandoned] whether its edit has become a draft meanwhile
+ * @property {boolean} [isOvertaken] whether an earlier save without a version has ended meanwhile
+ *
+ * @typedef {{ caller: unknown, until: number, isSent: boolean }} Caller
+ * @typedef {{ content: Content, version?: unknown }} Stored what a load has found
+ */
+
+/**
+ * A grant, with the counters of writers.js.
+ * @typedef {{ token: number, previousToken?: number, otherPages: number, stamp: number }} Access
+ */
+
+/**
+ * What the handle and its options say at the moment of an event.
+ * @typedef {object} Situation
+ * @property {number} now
+ * @property {"away" | "asking" | "loading" | "holding"} lock a handle is away if it is idle or in
+ *   the queue
+ * @property {Access} [access] missing unless the handle has a grant that it can trust
+ * @property {"soon" | "now"} [leaving] whether the grant is near its end, or the handle only waits
+ *   for its last save
+ * @property {Abilities} can
+ * @property {(cause: "CONFLICT" | "NOT_SAVED" | "TIMEOUT", reason: string) => Error} errorOf
+ *
+ * @typedef {object} Abilities
+ * @property {boolean} load
+ * @property {boolean} save
+ * @property {boolean} autosave
+ * @property {boolean} check whether the app has `isCurrent`
+ * @property {boolean} [merge] whether it has `mergeResponse`
+ * @property {boolean} [repeat] whether a second attempt can run beside the latest save
+ * @property {boolean} [recheck] whether `load` has no side effects
+ */
+
+/**
+ * @typedef {{ type: "load" | "saved" }
+ *   | { type: "save", sent: Content, version: unknown }
+ *   | { type: "abort", isEarly: boolean }
+ *   | { type: "answer", caller: unknown, isSaved: boolean }
+ *   | { type: "keepDraft", backup?: Backup }
+ *   | { type: "removeDraft", json?: string }
+ *   | { type: "conflict" | "loadFailed", error: Error }} Effect
+ * @typedef {Situation & { emit: (...effects: Effect[]) => void }} Context
+ */
+
+/**
+ * @template [Fields=unknown] those of its event
+ * @typedef {(state: State, context: Context, event: Fields) => State} Transition
+ */
+
+/**
+ * The fields of the events that several files look at.
+ * @typedef {object} Edited
+ * @property {Content} content
+ * @property {number} [saveAfterMs]
+ * @property {boolean} [replaces] whether the editor must show the value anew
+ * @property {boolean} [hasOwnValue] whether the app has the option `value`
+ * @property {boolean} [isTyped] whether it was reported in an `input` event
+ *
+ * @typedef {object} Answered
+ * @property {Content} sent
+ * @property {unknown} [version]
+ * @property {Content} [returned] the record in the response, if the handle merges it
+ * @property {"conflict" | "redirected"} [dispute] why the value may not be stored
+ * @property {SaveResponse} [response]
+ *
+ * @typedef {{ stored: Stored, access: Access, backup?: Backup }} Loaded
+ */
+
+/** The values of `State.due`. */
+export const NEVER = { at: Infinity, latest: Infinity };
+export const AT_ONCE = { at: 0, latest: 0 };
+
+export const CHANGED =
+  "the latest edits were not saved, because somebody else may have changed the data";
+export const NOT_ACCEPTED = "the backend did not accept the latest edits";
+export const NOT_SAVED = "the latest edits could not be saved";
+
+/** @param {State} state */
+export const shownContent = ({ edit, base }) => edit ?? base.content;
+
+/**
+ * Whether no other owner has had the lock since the base was read.
+ * @param {Base} base
+ * @param {Access} access
+ */
+export const isAlone = ({ read }, { token, previousToken }) =>
+  read?.token !== undefined && [token, previousToken].includes(read.token);
+
+/**
+ * Whether no other owner and no other page of the tab has had the lock since the base was read.
+ * @param {State} state
+ * @param {Access} access
+ */
+export const follows = ({ base }, access) =>
+  isAlone(base, access) && base.read?.otherPages === access.otherPages;
+
+/** Marks the base as one that has to be loaded again. @param {Base} base @returns {Base} */
+export const outdated = (base) => ({ ...base, read: { ...base.read, stamp: undefined } });
