@@ -64,6 +64,8 @@ export function createLatestSettings(first) {
   update(first);
 
   return {
+    lock: first.lock,
+    previewsAtOnce: first.previewsAtOnce,
     update,
     options: () => options,
     /** The latest valid options of the acquire request. */
@@ -77,3 +79,5 @@ export function createLatestSettings(first) {
     nextRender: () => /** @type {Promise<void> | undefined} */ (Reflect.get(options, NEXT_RENDER)?.()),
   };
 }
+
+/** @typedef {ReturnType<typeof createLatestSettings>} LatestSettings */

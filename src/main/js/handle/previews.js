@@ -1,20 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Calls the app's `preview` while a handle waits for the lock, and again whenever its position in the queue changes. */
+/**
+ * Calls the app's `preview` while a handle waits for the lock, and again whenever its position in
+ * the queue changes.
+ * @format
+ */
 import { startTimer } from "../base/clock.js";
 import { contentOf } from "./content.js";
 import { fieldOf, requireSuccess } from "./results.js";
 import { previewPauseMs } from "./retry-policy.js";
-/** @import { HandleOptions } from "../rtm-locks.js" */
-
-/** The position of a handle that has nothing to show yet. A failure there is ignored, because a load or another preview follows. */
-export const OPENING = -1;
+import { isInQueue } from "./shared-claims.js";
+/** @import { State } from "./editing.js" */
 
 /**
- * @param {import("../rtm-locks.js").LockRef} lock
- * @param {(content: import("./content.js").Content, isGlimpse: boolean) => void} show
- * @param {{ options: () => HandleOptions, problems: import("./problems.js").Problems, onChange: () => void }} handle
+ * The position of a handle that has nothing to show yet. A failure there is ignored, because a load
+ * or another preview follows.
  */
-export function createPreviews(lock, show, { options, problems, onChange }) {
+const OPENING = -1;
+
+/**
+ * @param {import("../locks/writers.js").Writers} writers
+ * @param {import("./drafts.js").Drafts} drafts
+ * @param {import("./options.js").LatestSettings} settings
+ * @param {import("./saver.js").Saver} saver
+ * @param {import("./problems.js").Problems} problems
+ * @param {() => void} onChange
+ */
+export function createPreviews(writers, drafts, settings, saver, problems, onChange) {
+  const { lock, options, previewsAtOnce } = settings;
   /**
    * Identifies the latest call of `preview`, so that the results of earlier calls can be ignored.
    * @type {{ position: number } | undefined}
@@ -25,26 +37,44 @@ export function createPreviews(lock, show, { options, problems, onChange }) {
   /** @type {Error | undefined} */
   let failure;
 
+  /** The position in the queue, or nothing if no preview is wanted. @param {State} state */
+  const positionOf = ({ name, claim }) => {
+    if (name === "ASKING" && isInQueue(claim)) return claim.state.position;
+    const isOpening = (name === "ASKING" || name === "LOADING") && !saver.state().base.read;
+    if (!isOpening || !previewsAtOnce) return undefined;
+    // The previous page, or a handle that is closing, may still be saving.
+    const isAtRest = !drafts.list().length && writers.watchersOf(lock).size === 1;
+    return isAtRest ? OPENING : undefined;
+  };
+
   /** @param {number} position */
   const start = async (position, failures = 0) => {
-    const started = (latest = { position });
+    const started = { position };
+    latest = started;
     const isWanted = () => latest === started;
+    const isGlimpse = position === OPENING;
     try {
       const result = await requireSuccess("preview", await options().preview?.(lock));
-      if (isWanted()) show(contentOf(fieldOf(result, "value")), position === OPENING);
-      if (isWanted() && failure && problems.error() === failure) problems.clearError();
+      if (isWanted()) {
+        const content = contentOf(fieldOf(result, "value"));
+        saver.dispatch({ type: "offered", content, isGlimpse });
+      }
+      const showsOwnFailure = !!failure && problems.error() === failure;
+      if (isWanted() && showsOwnFailure) problems.clearError();
     } catch (error) {
-      if (!isWanted() || position === OPENING) return;
-      problems.setError((failure = /** @type {Error} */ (error)));
+      if (!isWanted() || isGlimpse) return;
+      failure = /** @type {Error} */ (error);
+      problems.setError(failure);
       const pauseMs = previewPauseMs(error, failures);
-      if (pauseMs !== undefined) retryTimer = startTimer(() => start(position, failures + 1), pauseMs);
+      if (pauseMs !== undefined) retryTimer = startTimer(start, pauseMs, position, failures + 1);
     }
     onChange();
   };
 
   return {
-    /** @param {number | undefined} position in the queue, or `undefined` if no preview is wanted */
-    update(position) {
+    /** @param {State} state */
+    update(state) {
+      const position = positionOf(state);
       if (latest?.position === position) return;
       clearTimeout(retryTimer);
       latest = undefined;

@@ -141,6 +141,9 @@ function createSharedClaim(port, first, onOver) {
 
 /** @typedef {ReturnType<typeof createSharedClaim>} SharedClaim */
 
+/** Whether the claim waits behind an owner, or behind another call of its client. @param {SharedClaim} [claim] */
+export const isInQueue = (claim) => !!claim && (claim.state.position > 0 || claim.state.isQueued);
+
 /** The shared claims of each client, by lock and mode. @type {WeakMap<HandlePort, Map<string, SharedClaim>>} */
 const claimsOfClients = new WeakMap();
 

@@ -152,4 +152,5 @@ export function createTickets({ now, grants }, { saves, onChange }) {
   };
 }
 
-/** @typedef {ReturnType<ReturnType<typeof createTickets>["of"]>} GrantTickets */
+/** @typedef {ReturnType<typeof createTickets>} Tickets */
+/** @typedef {ReturnType<Tickets["of"]>} GrantTickets */

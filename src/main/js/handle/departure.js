@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * A *departure* is the wait for the last save before a handle gives up the lock. It is separate
+ * from the states of editing.js, because it can begin in ASKING or LOADING too: edits made there
+ * still need the grant to be saved. retry-policy.js says when the handle gives up on the save.
+ *
+ * | reason       | what begins it                     | once saved     | if the save fails |
+ * |--------------|------------------------------------|----------------|-------------------|
+ * | RELEASE      | `release`                          | IDLE           | IDLE              |
+ * | CLOSE        | the handle is turned off, or       | IDLE           | IDLE              |
+ * |              | switches to another lock           |                |                   |
+ * | IDLE_RELEASE | no activity for `idleMs` while     | IDLE           | keeps the lock    |
+ * |              | somebody waits                     |                |                   |
+ * | SAVE         | `give` or `logout`, which then end | keeps the lock | keeps the lock    |
+ * |              | the grant themselves               |                |                   |
+ *
+ * `acquire` and `takeOver` cancel a RELEASE or an IDLE_RELEASE. `touch` and `edit` cancel only the
+ * latter.
+ * @format
+ */
+import { startTimer } from "../base/clock.js";
+import { deferred } from "../base/promises.js";
+import { deadlineFrom, hasTriesLeft } from "./retry-policy.js";
+import { isSaving, isSurelyUnsaved, owesSave } from "./saver.js";
+import { isInQueue } from "./shared-claims.js";
+/** @import { Deferred } from "../base/promises.js" */
+/** @import { State } from "./editing.js" */
+/** @import { Saver } from "./saver.js" */
+
+/**
+ * @typedef {object} Departure
+ * @property {"RELEASE" | "CLOSE" | "IDLE_RELEASE" | "SAVE"} reason
+ * @property {number} until the moment at which the handle stops waiting for the last save
+ * @property {Deferred<boolean>} done resolves to whether everything was saved
+ * @property {boolean} [hasConflict] whether edits were given up in a conflict since it began
+ */
+
+/** Whether the lock is given up even if the last save fails. @param {Departure} [departure] */
+export const isFinal = (departure) =>
+  departure?.reason === "RELEASE" || departure?.reason === "CLOSE";
+
+/**
+ * A departure that is already in progress gets the new reason and a new time limit, unless it is
+ * final.
+ * @param {Departure | undefined} current
+ * @param {Departure["reason"]} reason
+ * @param {number} now
+ * @returns {Departure}
+ */
+export function beginDeparture(current, reason, now) {
+  if (current && isFinal(current)) return current;
+  return { done: deferred(), ...current, reason, until: deadlineFrom(now) };
+}
+
+/**
+ * Whether the edits can still be saved. A pending reload counts too: it may show that the app has
+ * saved them by itself, so that nothing is lost.
+ * @param {Departure} departure
+ * @param {State} state
+ * @param {Saver} saver
+ */
+function canStillSave(departure, { name, claim, grant }, saver) {
+  const needsLoad = () => isSurelyUnsaved(saver) && !!grant && saver.needsLoad(grant);
+  const hasWork = owesSave(saver) || needsLoad();
+  const getsGrant = !isInQueue(claim) && (name === "HOLDING" || isFinal(departure));
+  return hasWork && getsGrant && hasTriesLeft(saver.state().retry);
+}
+
+/**
+ * Whether there is something to wait for, if time remains.
+ * @param {Departure} departure
+ * @param {State} state
+ * @param {Saver} saver
+ * @param {import("./tickets.js").Tickets} tickets
+ */
+export function mustWait(departure, state, saver, tickets) {
+  if (canStillSave(departure, state, saver) || isSaving(saver)) return true;
+  const closesAsOwner = departure.reason === "CLOSE" && state.name === "HOLDING";
+  const appNeedsTicket = closesAsOwner && !saver.can().save && tickets.isInGrace();
+  const appNeedsText = !!departure.hasConflict && saver.isReplacing();
+  return appNeedsTicket || appNeedsText;
+}
+
+/**
+ * Reports the result once the lock is released. Without a connection the release is sent later, so
+ * this does not wait for it beyond the time limit.
+ * @param {Departure} departure
+ * @param {Promise<unknown> | undefined} released
+ * @param {boolean} isSaved
+ * @param {number} now
+ */
+export function settleAfterRelease({ done, until }, released, isSaved, now) {
+  const limit = startTimer(done.resolve, until - now, isSaved);
+  released?.then(() => {
+    clearTimeout(limit);
+    done.resolve(isSaved);
+  });
+}
