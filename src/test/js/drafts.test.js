@@ -415,7 +415,7 @@ for (const [name, cause, disturb] of [
   assert.deepEqual([drafts()[0] ?? value, data.stored.value.includes("one")], ["first one", false]);
 }));
 
-test("withoutAutosave_anIdleOwnerGivesWay_andKeepsTheEdits", inTab(async ({ advance, alice, bob, data }) => {
+test("withoutAutosave_anIdleOwnerReleases_andKeepsTheEdits", inTab(async ({ advance, alice, bob, data }) => {
   const { handle, type } = editor(alice, data, { autosave: false, idleMs: 5000 });
   await advance(500);
   type(" one");

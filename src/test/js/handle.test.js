@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The handle of a page: the rows of the tables in editing.js. */
+/** The handle of a page: the rows of the tables in editing.js, departure.js and public-state.js. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
@@ -246,7 +246,7 @@ test("componentThatMountsTwice_orReplacesAnother_keepsTheLock_andLoadsAfterTheLa
   assert.deepEqual([first.log, second.status, ops()], [["load", "save", "the next load"], "held", []]);
 }));
 
-test("idleOwner_givesWayOnlyToAWaiter_afterAWarning_andSavesFirst", inMemory(async ({ advance, alice, bob, ownerNow }) => {
+test("idleOwner_releasesOnlyForAWaiter_afterAWarning_andSavesFirst", inMemory(async ({ advance, alice, bob, ownerNow }) => {
   const { handle, log } = editor(alice, { idleMs: 10_000, idleWarningMs: 3000 });
   await advance(60_000);
   assert.deepEqual([handle.status, handle.state.endsAt], ["held", undefined]);

@@ -96,7 +96,7 @@ export function createCalls(writers, drafts, { lock, options, model }, handle, m
     /** @param {Event} event */
     const finish = (event) => {
       if (signal.aborted) return;
-      const isOfUse = !!state().request?.sent || isWanted(call);
+      const isOfUse = state().request?.sent || isWanted(call);
       dispatch(isOfUse ? event : { type: "cancelled" });
     };
     call.ended = Promise.race([
@@ -212,7 +212,7 @@ export function createCalls(writers, drafts, { lock, options, model }, handle, m
     };
     if (hasData && result === "conflict") return { ...answer, dispute: "conflict" };
     if (Object(call.response ?? result).redirected === true) {
-      const hasValues = !!sent.json && !!state().base.content.json;
+      const hasValues = sent.json && state().base.content.json;
       const canLoadTell = hasValues && version !== undefined && can().load;
       if (canLoadTell) return { ...answer, dispute: "redirected" };
       warnOnce(REDIRECTED);

@@ -96,7 +96,8 @@ const identityOf = (part) => (Object(part) !== part || part instanceof Blob ? pa
 export function contentOf(value) {
   /** @type {object[]} */
   const instances = [];
-  const [json, copy] = [JSON.stringify(value), snapshot(value, instances)];
+  const json = JSON.stringify(value);
+  const copy = snapshot(value, instances);
   // Upload libraries add properties such as `path` to a file. JSON shows them, but they do not
   // identify it.
   const unseen = instances.filter((each) => isOpaque(each) || each instanceof Blob);
@@ -126,8 +127,9 @@ export const hasSameHidden = ({ hidden: a = [] }, { hidden: b = [] }) =>
  * @param {Content} b
  */
 export function isSameEdit(a, b) {
+  if (a === b) return true;
   const isComparable = !!a.json && !a.isOpaque && !b.isOpaque;
-  return a === b || (isComparable && a.json === b.json && hasSameHidden(a, b));
+  return isComparable && a.json === b.json && hasSameHidden(a, b);
 }
 
 /** @param {string | undefined} json */

@@ -77,7 +77,7 @@ export function mustWait(departure, state, saver, tickets) {
   if (canStillSave(departure, state, saver) || isSaving(saver)) return true;
   const closesAsOwner = departure.reason === "CLOSE" && state.name === "HOLDING";
   const appNeedsTicket = closesAsOwner && !saver.can().save && tickets.isInGrace();
-  const appNeedsText = !!departure.hasConflict && saver.isReplacing();
+  const appNeedsText = departure.hasConflict && saver.isReplacing();
   return appNeedsTicket || appNeedsText;
 }
 

@@ -116,7 +116,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
   const publicState = createPublicState(port, settings, saver, problems, () => state, isLeaving);
   const unsavedWork = createUnsavedWork(drafts, settings, saver, problems, publicState, handle);
   const previews = createPreviews(writers, drafts, settings, saver, problems, onChange);
-  const tickets = createTickets(port, { saves: () => !!options().save, onChange: advance });
+  const tickets = createTickets(port, () => !!options().save, advance);
   const listen = createPageListeners(port, lock, saver, advance, onLeaving, onLogout);
   const unregister = writers.register(lock);
 
@@ -265,7 +265,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
 
     onLoss(lost) {
       const isHandedOver = !!lost.detail.to;
-      const isOver = !waits() || (isHandedOver && !!options().manual);
+      const isOver = !waits() || (isHandedOver && options().manual);
       const hadGrant = loseGrant();
       problems.replaceWithLoss(lost);
       dispatch({ type: "dismissed" });
@@ -433,7 +433,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     const plan = timetable.update(options(), end ?? {}, isWanted, needsTicket);
 
     if (plan.isNewEnd && end?.revokedBy) dispatch({ type: "hurried" });
-    const maySaveAtTheEnd = !!end && !!timetable.shown.endsAt && options().autosave === false;
+    const maySaveAtTheEnd = end && timetable.shown.endsAt && options().autosave === false;
     if (maySaveAtTheEnd) grantTickets?.renew(true);
     // If the same user is taking the lock over in another tab, do not wait for the notice period.
     const isOwnTakeOver = plan.isNewEnd && end?.revokedBy === grant.owner;
@@ -504,7 +504,7 @@ export function createEditing(port, drafts, firstSettings, onChange = ignore) {
     /** @param {HandleSettings} next for the same lock and mode */
     update(next) {
       const stopsBeingManual = options().manual && !next.options.manual;
-      const isStarted = stopsBeingManual || !!refusalTimer;
+      const isStarted = stopsBeingManual || refusalTimer;
       settings.update(next);
       state.claim?.update();
       if (isStarted) want();

@@ -20,9 +20,14 @@ const HEADERS_MICROTASKS_MAX = 1000;
  */
 async function exchange(url, request, call) {
   const controller = new AbortController();
-  const [sources, isSave] = [[request.signal, call?.signal], request.method === "PUT"];
-  const follow = () => sources.map((source) => source?.reason)
-    .forEach((reason) => reason && reason !== LAST_SAVE && !(isSave && reason.detail?.cause === "PAGE_HIDDEN") && controller.abort(reason));
+  const sources = [request.signal, call?.signal];
+  const isSave = request.method === "PUT";
+  const follow = () => {
+    for (const reason of sources.map((source) => source?.reason)) {
+      const outlivesPage = isSave && reason?.detail?.cause === "PAGE_HIDDEN";
+      if (reason && reason !== LAST_SAVE && !outlivesPage) controller.abort(reason);
+    }
+  };
   follow();
   for (const source of sources) source?.addEventListener("abort", follow);
   const signal = isSave || call ? controller.signal : request.signal;

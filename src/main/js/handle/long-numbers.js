@@ -94,10 +94,8 @@ function restore(places, originals) {
     copy(group, before.get(row) ?? []);
     for (const rows of [before, after]) rows.delete(row);
   }
-  const [left, changed] = [
-    originals.filter(({ row }) => before.has(row)),
-    places.filter(({ row }) => after.has(row)),
-  ];
+  const left = originals.filter(({ row }) => before.has(row));
+  const changed = places.filter(({ row }) => after.has(row));
   const cells = [...before.keys()].map((row) => new Set(cellsOf(row)));
   const allCells = new Set(cells.flatMap((some) => [...some]));
   const mayHaveMoved = [...after.keys()].some((row, i) =>
@@ -105,7 +103,8 @@ function restore(places, originals) {
   );
   if (changed.length && (changed.length !== left.length || mayHaveMoved)) {
     throw new RangeError(
-      `the document has several numbers that JavaScript reads as ${changed[0].digits}: let the backend send them as strings`,
+      `the document has several numbers that JavaScript reads as ${changed[0].digits}: ` +
+        "let the backend send them as strings",
     );
   }
   copy(changed, left);
@@ -113,9 +112,9 @@ function restore(places, originals) {
 
 /** @param {string} url @param {string} text the document as it is stored */
 export function rememberDigits(url, text) {
-  const places = LONG.test(text)
-    ? placesIn(text).filter((place) => LONG.test(place.digits) && (isId(place) || isRounded(place)))
-    : [];
+  const isLong = (/** @type {Place} */ place) =>
+    LONG.test(place.digits) && (isId(place) || isRounded(place));
+  const places = LONG.test(text) ? placesIn(text).filter(isLong) : [];
   // An ID that is gone may return with an undo or a draft.
   const present = new Set(places.map(({ digits }) => digits));
   const all = [
@@ -138,11 +137,9 @@ export function rememberDigits(url, text) {
 export function restoreDigits(url, text) {
   const known = documents.get(url);
   if (!known) return text;
-  const [places, byField, byNumber] = [
-    placesIn(text),
-    groupBy(known, ({ field }) => field),
-    groupBy(known, ({ digits }) => Number(digits)),
-  ];
+  const places = placesIn(text);
+  const byField = groupBy(known, ({ field }) => field);
+  const byNumber = groupBy(known, ({ digits }) => Number(digits));
   for (const [field, group] of groupBy(places, (place) => place.field)) {
     const here = byField.get(field) ?? [];
     // An ID may have come from another field. A short decimal in a new place is more likely to have

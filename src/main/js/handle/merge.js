@@ -22,8 +22,11 @@ import { hasId, isRows, pairRows } from "./guesses/rows.js";
  */
 
 /** @param {unknown} a @param {unknown} b */
-const isSame = (a, b) =>
-  a === b || (isSameValue(a ?? null, b ?? null) && hasSameHidden(contentOf(a), contentOf(b)));
+function isSame(a, b) {
+  if (a === b) return true;
+  const hasSameJson = isSameValue(a ?? null, b ?? null);
+  return hasSameJson && hasSameHidden(contentOf(a), contentOf(b));
+}
 
 /** @param {Sides} sides */
 function isOnlyChangedByBackend({ shown, sent, mine, before, now }) {
@@ -117,7 +120,8 @@ export function isWholeRecord(sent, returned) {
  * @returns {Content} the same object if nothing is taken
  */
 export function mergeResponse(mine, { base, sent, returned }) {
-  const before = JSON.parse(base.returned ?? base.stored ?? base.content.json ?? "null");
+  const latestStored = base.returned ?? base.stored ?? base.content.json;
+  const before = JSON.parse(latestStored ?? "null");
   const merged = contentOf(
     merge({
       shown: base.content.copy(),

@@ -59,7 +59,7 @@ export function createPreviews(writers, drafts, settings, saver, problems, onCha
         const content = contentOf(fieldOf(result, "value"));
         saver.dispatch({ type: "offered", content, isGlimpse });
       }
-      const showsOwnFailure = !!failure && problems.error() === failure;
+      const showsOwnFailure = failure && problems.error() === failure;
       if (isWanted() && showsOwnFailure) problems.clearError();
     } catch (error) {
       if (!isWanted() || isGlimpse) return;

@@ -66,7 +66,8 @@ export function createPublicState(port, settings, saver, problems, state, isLeav
   /** While the handle has the lock, what has happened to the data matters most. */
   const currentError = () => {
     const dataError = saver.state().problem?.error;
-    return state().grant ? (dataError ?? problems.error()) : (problems.error() ?? dataError);
+    const urgentError = state().grant && dataError;
+    return urgentError ?? problems.error() ?? dataError;
   };
 
   /** A missing login token takes precedence, because it makes everything else fail. */

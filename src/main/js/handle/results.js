@@ -37,7 +37,8 @@ export const runningCalls = new WeakMap();
  */
 export function isTemporary(error) {
   const { retryable, status, name } = Object(error);
-  return !!(retryable ?? (TEMPORARY_STATUS.test(`${status}`) || name === "TypeError" || name === "TimeoutError"));
+  const isNetworkFailure = name === "TypeError" || name === "TimeoutError";
+  return !!(retryable ?? (isNetworkFailure || TEMPORARY_STATUS.test(`${status}`)));
 }
 
 /** Whether the status reports a version conflict: Conflict or Precondition Failed. @param {unknown} error */
@@ -66,7 +67,8 @@ function isFailure(name, result) {
   const { ok, status, value, version } = Object(result);
   if (ok !== false || typeof status !== "number") return false;
   if (name === "save") return true;
-  return isResponse(result) ? status !== NOT_MODIFIED : ERROR_STATUS.test(`${status}`) && value === undefined && version === undefined;
+  if (isResponse(result)) return status !== NOT_MODIFIED;
+  return ERROR_STATUS.test(`${status}`) && value === undefined && version === undefined;
 }
 
 /**
@@ -102,7 +104,9 @@ export function isMisshapen(result) {
 export function looksLikeFailure(result, version) {
   if (!result || typeof result !== "object" || isResponse(result)) return result === false;
   const { error, errors, ok, success } = Object(result);
-  return !!(error || errors) || ok === false || success === false || result instanceof Error || /string|number/.test(typeof version);
+  const hasError = error || errors || result instanceof Error;
+  const deniesSuccess = ok === false || success === false;
+  return !!hasError || deniesSuccess || /string|number/.test(typeof version);
 }
 
 /** The version that a successful `save` has returned, if any. @param {unknown} result */

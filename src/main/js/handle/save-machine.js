@@ -118,19 +118,19 @@ export const maySave = ({ callers }, can) => can.save && (can.autosave || caller
 /** @param {State} state @param {Situation} situation */
 function isTimeToSave({ due, callers, settling }, { now, lock, leaving }) {
   if (settling) return true;
-  const isAwaited = !!leaving || callers.length > 0;
+  const isAwaited = leaving || callers.length > 0;
   return lock === "holding" && (isAwaited || now >= due.at);
 }
 
 /** The request that should begin now, if any. @param {State} state @param {Situation} situation */
 export function dueRequest(state, situation) {
   const { now, access, leaving, can } = situation;
-  const mustWait = !!state.request || now < state.retry.at;
+  const mustWait = state.request || now < state.retry.at;
   const isDone = leaving === "now" && !state.edit;
   if (!access || mustWait || isDone) return undefined;
 
   if (needsLoad(state, can, access) || now >= recheckAt(state, situation)) return "load";
-  const owesSave = !!state.edit && maySave(state, can);
+  const owesSave = state.edit && maySave(state, can);
   return owesSave && isTimeToSave(state, situation) ? "save" : undefined;
 }
 
@@ -168,7 +168,7 @@ function dropIfUnchanged(state, context, mayBeEcho = false) {
   const { base, edit } = state;
   if (!edit) return state;
   // Without `load`, the handle cannot know that its last save is still what is stored.
-  const isBaseStored = (context.can.load || !!base.stored) && !hasOpenDoubts(state);
+  const isBaseStored = (context.can.load || base.stored) && !hasOpenDoubts(state);
   const isUnchanged = isBaseStored && equalsBase(edit, base, context, mayBeEcho);
   if (!isUnchanged) return state;
 
@@ -183,7 +183,7 @@ function dropIfUnchanged(state, context, mayBeEcho = false) {
  */
 function acceptedProposal(state, { lock, access, can }) {
   const { base } = state;
-  const ownsCurrentValue = lock === "holding" && !!access && !needsLoad(state, can, access);
+  const ownsCurrentValue = lock === "holding" && access && !needsLoad(state, can, access);
   const isAccepted = can.save && base.isEchoed && !base.isOwn;
   return ownsCurrentValue && isAccepted ? base.content : undefined;
 }
@@ -275,9 +275,9 @@ function failureOf({ request, edit, problem }, error) {
  * @param {Context} context
  */
 function isNews({ request, edit, problem }, { lock, access }) {
-  const isUnderThisGrant = !!access && access.token === request?.token;
+  const isUnderThisGrant = access && access.token === request?.token;
   const hidesKeptProblem = lock !== "holding" && problem?.isKept;
-  const isDiscardedSave = !!request?.sent && !edit;
+  const isDiscardedSave = request?.sent && !edit;
   return isUnderThisGrant && !hidesKeptProblem && !isDiscardedSave;
 }
 
@@ -315,7 +315,7 @@ function failed(state, context, { error, isTimeout, wasResent }) {
   const next = fail(state, context, failure, wasResent);
   if (!failure.isSave) context.emit({ type: "loadFailed", error });
 
-  const isVersionedSave = !!state.request?.sent?.json && state.base.version !== undefined;
+  const isVersionedSave = state.request?.sent?.json && state.base.version !== undefined;
   const backendMayBeNewer = isTimeout || isConflict(error);
   if (isVersionedSave && backendMayBeNewer) return { ...next, base: outdated(next.base) };
   if (awaitsCorrection(failure, context)) return next;
@@ -339,7 +339,7 @@ function tick(state, context) {
   }
 
   if (!callers.length) return state;
-  const mayStillSave = !!request?.sent || (can.save && lock !== "away");
+  const mayStillSave = request?.sent || (can.save && lock !== "away");
   if (mayStillSave && now < callers[0].until) return state;
   const error = problem?.error ?? errorOf("NOT_SAVED", NOT_SAVED);
   return answer({ ...state, problem: { error, isKept: true } }, context, false);
@@ -382,14 +382,14 @@ function loaded(state, context, event) {
 
 /** Ends a load when there is no edit to compare with it. @type {Transition<Loaded & Finding>} */
 function showLoaded(state, context, load) {
-  const { mine, isOwn } = load;
+  const { mine, marks } = load;
   const { content } = load.stored;
-  const keepsOwnSpelling = !!mine && !state.edit;
+  const keepsOwnSpelling = mine && !state.edit;
   const isReplaced = !mine && content.json !== state.base.content.json;
   const next = rebase(state, context, load, keepsOwnSpelling ? mine : content);
   return {
     ...next,
-    base: { ...next.base, shownAt: isOwn ? undefined : context.now },
+    base: { ...next.base, shownAt: marks.isOwn ? undefined : context.now },
     replacements: state.replacements + (isReplaced ? 1 : 0),
   };
 }
@@ -403,19 +403,17 @@ function showLoaded(state, context, load) {
  * @returns {State}
  */
 function rebase(state, context, load, shown) {
-  const { access, origin, isOwn, isEchoed } = load;
+  const { access } = load;
   const { content, version } = load.stored;
   const hasPageWritten = (state.base.read?.stamp ?? access.stamp) !== access.stamp;
   return {
     ...endLoad(state, context, load),
     base: {
       content: isSameJson(shown.json, content.json) ? content : shown,
+      stored: content.json,
       version,
       read: access,
-      isOwn,
-      stored: content.json,
-      origin,
-      isEchoed,
+      ...load.marks,
     },
     doubts: state.doubts.filter((doubt) => !load.settled.includes(doubt)),
     retry: afterLoad(state.retry, hasVersion(state.base, version), hasPageWritten),
@@ -477,7 +475,7 @@ const TRANSITIONS = {
   /** A grant or a departure begins, so earlier failures no longer count. */
   restarted(state, { access }) {
     const { base } = state;
-    const isStillAlone = !!access && isAlone(base, access);
+    const isStillAlone = access && isAlone(base, access);
     const read = isStillAlone ? { ...base.read, token: access.token } : base.read;
     return { ...state, base: { ...base, read }, retry: NO_FAILURES };
   },
@@ -490,7 +488,7 @@ const TRANSITIONS = {
 
   /** Something newer has happened to the lock. */
   dismissed(state, { can }) {
-    const keepsProblem = state.problem?.isKept && !!state.edit && can.save;
+    const keepsProblem = state.problem?.isKept && state.edit && can.save;
     return keepsProblem ? state : { ...state, problem: undefined };
   },
 

@@ -16,7 +16,7 @@ import { CHANGED, NEVER, outdated } from "./save-state.js";
  * @returns {State}
  */
 export function answer(state, { emit }, isSaved) {
-  const hasNewerEdit = isSaved && !!state.edit;
+  const hasNewerEdit = isSaved && state.edit;
   const keepsWaiting = (/** @type {Caller} */ { isSent }) => hasNewerEdit && !isSent;
   for (const { caller } of state.callers.filter((each) => !keepsWaiting(each))) {
     emit({ type: "answer", caller, isSaved });
@@ -41,7 +41,7 @@ export const withoutEdit = (state) => ({
  * @returns {State}
  */
 export function endLoad(state, { now, lock }, { access }) {
-  const isStillSaving = lock === "holding" && !!state.edit;
+  const isStillSaving = lock === "holding" && state.edit;
   const keepsProblem = state.problem?.isKept || isStillSaving;
   return {
     ...state,
@@ -59,11 +59,11 @@ export function endLoad(state, { now, lock }, { access }) {
  * @returns {State}
  */
 export function revert(state, context) {
-  const hasValue = !!state.edit?.json;
+  const hasValue = state.edit?.json;
   // The app may have changed the base's own object in place.
   const content = hasValue ? contentOf(state.base.content.copy()) : state.base.content;
   const base = { ...state.base, content };
-  const isKnown = hasValue && !!content.json && !hasOpenDoubts(state);
+  const isKnown = hasValue && content.json && !hasOpenDoubts(state);
   const next = {
     ...withoutEdit(state),
     base: isKnown ? base : outdated(base),

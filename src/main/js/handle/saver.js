@@ -235,7 +235,7 @@ export function createSaver({ now, refusal, writers }, drafts, settings, handle)
       const { value, load } = options();
       const content = value === option.content.value ? option.content : contentOf(value);
       if (content.json !== option.content.json) option = { content, isNew: true };
-      const prefersLoad = !!handle.grant() && !!load;
+      const prefersLoad = handle.grant() && load;
       if (option.isNew && !prefersLoad) dispatch({ type: "offered", content: option.content });
       const isEditing = handle.standing().lock === "holding" && !calls.isLoading();
       if (isEditing) assumeOwnWrites(machine, stamp);

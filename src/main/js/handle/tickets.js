@@ -49,16 +49,21 @@ function lifetimeMsOf(ticket) {
 
 /**
  * @param {import("../api/handle-port.js").HandlePort} port
- * @param {{ saves: () => boolean, onChange: () => void }} handle
+ * @param {() => boolean} saves whether the app has the option `save`
+ * @param {() => void} onChange
  */
-export function createTickets({ now, grants }, { saves, onChange }) {
-  let [asking, graceEndsAt] = [0, 0];
+export function createTickets({ now, grants }, saves, onChange) {
+  let asking = 0;
+  let graceEndsAt = 0;
   const areUsed = () => asking > 0 || graceEndsAt > 0;
 
   /** @param {Grant} grant */
   const of = (grant) => {
     const first = grants.get(grant)?.firstTicket;
-    let [latest, reusedUntil, renewsAt, isLeaving] = ["", -Infinity, -Infinity, false];
+    let latest = "";
+    let reusedUntil = -Infinity;
+    let renewsAt = -Infinity;
+    let isLeaving = false;
     /**
      * Resolves when the request in the background has ended.
      * @type {Promise<unknown> | undefined}
@@ -74,10 +79,8 @@ export function createTickets({ now, grants }, { saves, onChange }) {
     const receive = async ({ askedAt, promise }) => {
       renewsAt = askedAt + RENEWAL_MS;
       const ticket = await promise;
-      [latest, reusedUntil] = [
-        ticket,
-        askedAt + Math.min(REUSED_MS_MAX, REUSED_PART * lifetimeMsOf(ticket)),
-      ];
+      reusedUntil = askedAt + Math.min(REUSED_MS_MAX, REUSED_PART * lifetimeMsOf(ticket));
+      latest = ticket;
       renewsAt = Math.max(renewsAt, reusedUntil - RENEWAL_MS);
       return ticket;
     };
@@ -92,8 +95,8 @@ export function createTickets({ now, grants }, { saves, onChange }) {
     };
 
     const hasSpare = () => !!latest && saves();
-    const isReusable = () =>
-      (isLeaving && hasSpare()) || (now() < reusedUntil && !grant.signal.aborted);
+    const isRecent = () => now() < reusedUntil && !grant.signal.aborted;
+    const isReusable = () => (isLeaving && hasSpare()) || isRecent();
     const isEnding = () =>
       !grant.signal.aborted && (grants.endOf(grant)?.at ?? Infinity) - now() < NO_TICKET_MS;
 
@@ -133,8 +136,8 @@ export function createTickets({ now, grants }, { saves, onChange }) {
        */
       renew(isNeeded = areUsed() || !!first) {
         const canAsk = grant.mode !== "shared" && !grant.signal.reason;
-        if (saves() && isNeeded && canAsk && !renewal && now() > renewsAt)
-          receiveInBackground(ask());
+        const isWanted = saves() && isNeeded && canAsk;
+        if (isWanted && !renewal && now() > renewsAt) receiveInBackground(ask());
       },
 
       onLeaving() {

@@ -93,7 +93,7 @@ export function createOwnTextExplorer(loadModule, { touches, checks, savesItself
     dispatch({ type: "edited", content: touches ? { copy() {} } : contentOf(text), saveAfterMs: 1000 });
   }
 
-  /** What saver.js does for the effect `load`. */
+  /** What calls.js does for the effect `load`. */
   function load() {
     const row = (world.row = { ...world.row, token: world.token });
     const { base } = world.state;

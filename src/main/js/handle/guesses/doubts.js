@@ -27,8 +27,8 @@ export const doubtOf = ({ json, hidden }, outcome) => ({ json, hidden, outcome }
  */
 export function withDoubt(doubts, doubt) {
   const isReplaced = (/** @type {Doubt} */ old) => {
-    if (old.outcome !== doubt.outcome) return false;
-    return old.outcome === "refused" || (old.json === doubt.json && hasSameHidden(old, doubt));
+    const isSameValue = old.json === doubt.json && hasSameHidden(old, doubt);
+    return old.outcome === doubt.outcome && (isSameValue || old.outcome === "refused");
   };
   return [...doubts.filter((old) => !isReplaced(old)), doubt];
 }

@@ -21,7 +21,8 @@ import { listenForInput } from "./controls.js";
 /** @typedef {{ path: string[], before: unknown, now: unknown, isExplained: boolean }} Change */
 
 const NOT_RECORDED =
-  "several fields changed just after edit(form), so none of them is saved. Unless it now shows another record, call edit again.";
+  "several fields changed just after edit(form), so none of them is saved. " +
+  "Unless it now shows another record, call edit again.";
 
 const hasFields = (/** @type {unknown} */ value) =>
   isObject(value) &&
@@ -44,14 +45,13 @@ const isEmpty = (value) => isBlank(value) && !contentOf(value).hasTypes;
 function changesOf(control, before, now, path = []) {
   if (Object.is(before, now)) return [];
   const isExplained = control.explains(before, now);
-  const isOneField =
-    !hasFields(before) ||
-    !hasFields(now) ||
-    (isExplained && (path.length > 0 || Array.isArray(now)));
-  if (!isOneField)
+  const isWhole = isExplained && (path.length > 0 || Array.isArray(now));
+  const isOneField = !hasFields(before) || !hasFields(now) || isWhole;
+  if (!isOneField) {
     return Object.keys({ ...before, ...now }).flatMap((key) =>
       changesOf(control, before[key], now[key], [...path, key]),
     );
+  }
   const [old, latest] = [before, now].map(contentOf);
   return old.json === latest.json && hasSameHidden(old, latest)
     ? []
@@ -73,11 +73,11 @@ function mayBeRefill({ isChoice, isCheckbox }, changes) {
   const ticksOneList =
     isCheckbox && explained.every(({ path }) => path[0] === explained[0].path[0]);
   const isAmbiguous = explained.length > 1 && !ticksOneList;
-  const mayBeCleared =
-    !isCheckbox && explained.some(({ now }) => isEmpty(now)) && (!isChoice || others.length > 0);
-  const overwrites = others.some(
-    ({ before, now }) => !isEmpty(before) && !isEmpty(now) && (isChoice || typeof now === "string"),
-  );
+  const emptiesField = !isCheckbox && explained.some(({ now }) => isEmpty(now));
+  const mayBeCleared = emptiesField && (!isChoice || others.length > 0);
+  const overwrites = others
+    .filter(({ before, now }) => !isEmpty(before) && !isEmpty(now))
+    .some(({ now }) => isChoice || typeof now === "string");
   return hasOtherId || isAmbiguous || mayBeCleared || overwrites;
 }
 

@@ -53,7 +53,7 @@ export function backupOf(state) {
  * @type {Transition<Loaded>}
  */
 function inherit(state, { can }, { stored, access, backup }) {
-  const mayInherit = !state.edit && can.save && !!stored.content.json;
+  const mayInherit = !state.edit && can.save && stored.content.json;
   if (!backup?.sent || !mayInherit) return state;
 
   const { doubts, token, ...rest } = backup.sent;

@@ -61,8 +61,10 @@ export function pairRows(rows, others, hasFinalId) {
   /** @type {Map<Row, Row>} */
   const partners = new Map();
   const unpaired = new Set(others);
-  const pair = (/** @type {Row} */ row, /** @type {Row | undefined} */ other) =>
-    other && !partners.has(row) && unpaired.delete(other) && partners.set(row, other);
+  const pair = (/** @type {Row} */ row, /** @type {Row | undefined} */ other) => {
+    if (!other || partners.has(row)) return;
+    if (unpaired.delete(other)) partners.set(row, other);
+  };
 
   const otherById = byUniqueId(others);
   for (const [id, row] of byUniqueId(rows)) if (row) pair(row, otherById.get(id));

@@ -41,8 +41,9 @@ import {
  * @typedef {object} Consequences
  * @property {Doubt[]} settled the doubts that can be forgotten
  * @property {boolean} needsNewKey whether the editor must show `mine` anew
+ * @property {Pick<Base, "origin" | "isOwn" | "isEchoed">} marks what the new base remembers
  *
- * @typedef {Comparison & Consequences & Pick<Base, "origin" | "isOwn" | "isEchoed">} Finding
+ * @typedef {Comparison & Consequences} Finding
  *
  * @typedef {object} Evidence
  * @property {Base} base
@@ -72,7 +73,7 @@ function provesSave(base, { sent, version, response }) {
   const keepsVersion = hasVersion(base, version ?? base.version);
   if (keepsVersion) return !!version && isSameExceptForSpace(base.content.copy(), sent.copy());
 
-  const isDocument = !!body && typeof body === typeof sent.value;
+  const isDocument = body && typeof body === typeof sent.value;
   const fitsSave = (/** @type {WrittenField} */ field) => {
     if (field.now === undefined || isStoredRewritten(field)) return true;
     return hasMoved && hasChanged(field);
@@ -118,9 +119,9 @@ function isSaveOf(json, { content, wasAlone, writes }) {
 function isBaseStored(evidence) {
   const { base, content } = evidence;
   if (base.isUnnumbered) return isSaveOf(base.content.json, evidence);
-  const isEditable = !base.isGlimpse || !!base.isEchoed;
+  const isEditable = !base.isGlimpse || base.isEchoed;
   const baseJson = base.stored ?? base.content.json;
-  return isEditable && !!content.json && isSameJson(baseJson, content.json);
+  return isEditable && content.json && isSameJson(baseJson, content.json);
 }
 
 /**
@@ -152,7 +153,7 @@ function landedAmong(doubts, evidence) {
     return redirected.filter((doubt) => hasSameHidden(doubt, content)).filter(explains);
   }
   const landed = doubts.filter(explains);
-  const exact = landed.filter(({ json }) => !!json && isSameJson(json, content.json));
+  const exact = landed.filter(({ json }) => json && isSameJson(json, content.json));
   // A save that got a conflict has only landed if the browser has sent it twice, so every other
   // explanation comes first.
   const withoutConflict = landed.filter(({ outcome }) => outcome !== "conflict");
@@ -264,8 +265,10 @@ export function explainLoad(state, { can }, { stored, access }) {
     ...comparison,
     needsNewKey,
     settled: othersMayArrive ? landed : doubts,
-    origin: mine && !mayBeForeign ? originAfter(base, sentJson, content.json) : undefined,
-    isOwn: landed.length > 0 || (base.isOwn && !!mine),
-    isEchoed: base.isEchoed && isSameJson(base.content.json, content.json),
+    marks: {
+      origin: mine && !mayBeForeign ? originAfter(base, sentJson, content.json) : undefined,
+      isOwn: landed.length > 0 || (base.isOwn && !!mine),
+      isEchoed: base.isEchoed && isSameJson(base.content.json, content.json),
+    },
   };
 }

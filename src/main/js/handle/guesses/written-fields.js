@@ -83,10 +83,11 @@ export function isStoredRewritten(field) {
  */
 export function originAfter(base, sentJson, storedJson) {
   const beforeJson = base.origin ?? base.content.json;
+  sentJson ??= beforeJson;
   const before = JSON.parse(beforeJson ?? "null");
-  const sent = sentJson === undefined ? before : JSON.parse(sentJson);
+  const sent = JSON.parse(sentJson ?? "null");
   if (!isRecord(before) || !isRecord(sent)) return undefined;
-  const written = writtenKeys(base, sentJson ?? beforeJson, storedJson);
+  const written = writtenKeys(base, sentJson, storedJson);
   const fields = Object.keys(sent).map((key) => [key, (written.has(key) ? sent : before)[key]]);
   const origin = JSON.stringify(Object.fromEntries(fields));
   return isSameJson(origin, storedJson) ? undefined : origin;

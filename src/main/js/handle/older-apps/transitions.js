@@ -36,7 +36,7 @@ export function needsCheck(state, can, access) {
  * @param {Abilities} can
  */
 export function isInOwnEditor({ edit }, can) {
-  const isTouched = !!edit && !edit.json;
+  const isTouched = edit && !edit.json;
   return isTouched && can.load && can.check;
 }
 
@@ -68,7 +68,7 @@ export const OLDER_APPS = {
    * compared with its result is a conflict.
    */
   questioned(state, context) {
-    const isComparable = !!state.edit?.json && context.can.load;
+    const isComparable = state.edit?.json && context.can.load;
     return state.edit && !isComparable ? conflict(state, context) : state;
   },
 
