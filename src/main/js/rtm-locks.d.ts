@@ -838,14 +838,15 @@ export interface RTMOptions {
    * The URL of a node, such as `wss://example.com/rtm`. An `https:` URL or one relative to the page also works. The default is `/rtm` on
    * the page's own host, under the same path prefix as the SDK if the SDK was loaded from that host.
    *
-   * For a cluster, you can pass the URLs of several nodes. The client starts with the first. When a connection closes or stops responding,
-   * it picks one of the others at random, and when a connection cannot be established, it tries the next in the list. The session continues
-   * on the new node, with its locks and its places in queues. A reloaded page finds its session if it passes the same URLs, in any order.
+   * For a cluster, you can pass the URLs of several nodes. Without `shuffleUrls`, the client starts with the first. When a connection
+   * closes or stops responding, it picks one of the others at random, and when a connection cannot be established, it tries the next in the
+   * list. The session continues on the new node, with its locks and its places in queues. A reloaded page finds its session if it passes
+   * the same URLs, in any order.
    * @example new RTM({ url: ["wss://a.example.com/rtm", "wss://b.example.com/rtm"], shuffleUrls: true, userId: "alice" });
    */
   url?: string | string[];
   /**
-   * Puts the URLs of `url` in random order, so that pages spread evenly over the nodes. Without it, all pages go to the first node that
+   * Puts the URLs of `url` in random order, so that pages spread over the nodes. Without it, all pages go to the first node that
    * works, and have to move when that node fails. The default is false.
    */
   shuffleUrls?: boolean;

@@ -6,7 +6,7 @@
  */
 import { readTakeOver } from "../base/arguments.js";
 import { BUSY, refusal } from "../base/errors.js";
-import { PAGE } from "../locks/claim-policies.js";
+import { STANDING } from "../locks/claim-policies.js";
 import { isDone, isHolding, isShared } from "../locks/claim.js";
 /** @import { ClaimListener, ClaimOptions } from "../base/internal.js" */
 /** @import { Grant, RtmError, TakeOver } from "../rtm-locks.js" */
@@ -36,7 +36,7 @@ export function createKeeper(session, options, listener) {
     if (!hasEnded) listener.onGrant(grant);
   };
 
-  const claim = claims.create({ create: true, ...options }, PAGE, {
+  const claim = claims.create({ create: true, ...options }, STANDING, {
     onAsk: later(listener.onAsk),
     onGrant: later(onGrant),
     onLoss: later(listener.onLoss),

@@ -43,7 +43,7 @@ export const termsOf = (options) => `${timeLimitsOf(options)} ${options.note ?? 
 /**
  * A key that is equal for shared claims that would send the same acquire. Only claims for the same
  * lock are compared, so the key leaves out the lock's name. A claim with `onWaiting` or `onWanted`
- * gets no key, because it needs its own request.
+ * gets no key, because it needs its own request. Every option counts, unless it is left out here.
  * @param {ClaimOptions} options
  */
 export function coalescingKeyOf(options) {

@@ -9,7 +9,7 @@
  * | `TASK`     | `withLock`             | the SDK, when the function ends | ends                 |
  * | `WEB_LOCK` | Web Locks              | the SDK, when the function ends | ends                 |
  * | `STEAL`    | Web Locks with `steal` | the SDK, when the function ends | ends                 |
- * | `PAGE`     | `keepLock` and handles | the SDK, when the app ends it   | asks again           |
+ * | `STANDING` | `keepLock` and handles | the SDK, when the app ends it   | asks again           |
  * @format
  */
 import { NO_SUCH_LOCK, WAITS_ALREADY, causeOf, inUse } from "../base/errors.js";
@@ -114,7 +114,7 @@ export const WEB_LOCK = {
 export const STEAL = { ...WEB_LOCK, steals: true };
 
 /** @type {ClaimPolicy} */
-export const PAGE = {
+export const STANDING = {
   isManaged: true,
   isStanding: true,
   // If the session already has the grant, asking again must not restart its time limits. They

@@ -23,7 +23,7 @@ import { coalescingKeyOf } from "./claim-options.js";
  */
 
 /**
- * The claim waits for its turn among the other claims of this client.
+ * The claim waits for its first or a further turn among the other claims of this client.
  * @typedef {object} Queued
  * @property {"QUEUED"} phase
  * @property {boolean} [isDeferred] it keeps its place, but its caller does not let it start yet
@@ -49,7 +49,8 @@ import { coalescingKeyOf } from "./claim-options.js";
  */
 
 /**
- * The claim has a place in the client's queue, but does not want its turn for a moment.
+ * The claim has a place in the client's queue, but does not want its turn for a moment. A standing
+ * claim also begins in this phase.
  * @typedef {{ phase: "PAUSED" }} Paused
  */
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Decides whose turn it is among the claims of one client. The service sees a client as a single
- * owner, so the client itself has to keep its claims apart.
+ * owner, so the client itself has to keep its claims apart. Their order in a lock's queue is set by
+ * `add` and `queueLast` in lock-machine.js, and by list-overtaking.js.
  *
  * A claim normally starts when all earlier and all active claims have left or share the lock with
  * it, and no request for the lock is in flight. These are the exceptions:

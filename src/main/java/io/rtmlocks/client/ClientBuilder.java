@@ -65,7 +65,7 @@ public final class ClientBuilder {
         return this;
     }
 
-    /** Makes each client try the URLs in a random order from the start, so that many clients spread evenly over the nodes. */
+    /** Makes each client try the URLs in a random order from the start, so that many clients spread over the nodes. */
     public ClientBuilder shuffleUrls() {
         shufflesUrls = true;
         return this;
