@@ -58,9 +58,10 @@ function patch(part, before, after) {
  * Further ones in the same microtask share one edit, which the handle asks for before it saves or closes.
  * @param {Pick<Store<LockState>, "get">} store
  * @param {WeakMap<object, object>} originals gets the model's object for each part of an edit
- * @param {() => boolean} merges whether the handle has the option `mergeResponse`
+ * @param {{ merges: () => boolean, flushes: () => boolean }} handle whether it has the option `mergeResponse`, and whether it asks for
+ *   pending writes. A page may have the handle.js of 1.3.0 in its cache, which does not, and so must get each write at once.
  */
-function createModel(store, originals, merges) {
+function createModel(store, originals, handle) {
   const first = store.get();
   /** The store's value that the copy stands for, and what that value contained. */
   let known = { value: first.value, fields: copyOf(first.value) };
@@ -82,7 +83,7 @@ function createModel(store, originals, merges) {
   function isCurrent() {
     const { value, contentKey } = store.get();
     if (contentKey !== first.contentKey) return false;
-    if (value !== known.value && merges()) follow(value);
+    if (value !== known.value && handle.merges()) follow(value);
     if (value === known.value) return true;
     if (!isSameContent(contentOf(known.fields), contentOf(value))) return false;
     known = { ...known, value };
@@ -115,7 +116,7 @@ function createModel(store, originals, merges) {
   }
 
   const writes = watchWrites(copy, () => {
-    if (phase === "REPORTED") phase = "PENDING";
+    if (phase === "REPORTED") phase = handle.flushes() ? "PENDING" : "IDLE";
     if (phase !== "IDLE") return;
     queueMicrotask(endMicrotask);
     report();
@@ -149,9 +150,16 @@ export const LOCK_WITH_MODEL = {
     let model;
     /** @type {WeakMap<object, object>} */
     const originals = new WeakMap();
-    const flush = () => void model?.flush();
+    let hasHandleFlushed = false;
+    const handle = { merges: () => !!options?.mergeResponse, flushes: () => hasHandleFlushed };
     /** @type {import("../handle/options.js").Model} */
-    const forHandle = { flush, originalOf: (part) => (originals.has(part) ? reactive(originals.get(part)) : undefined) };
+    const forHandle = {
+      flush() {
+        hasHandleFlushed = true;
+        model?.flush();
+      },
+      originalOf: (part) => (originals.has(part) ? reactive(originals.get(part)) : undefined),
+    };
     const withModel = (/** @type {Loose<HandleOptions>} */ given) => ({ ...given, [MODEL]: forHandle });
     const store = LOCK.create(rtm, options && withModel(options));
     const checkForChange = createChangeCheck(store);
@@ -171,7 +179,7 @@ export const LOCK_WITH_MODEL = {
       get model() {
         if (!model?.isCurrent()) {
           model?.stop();
-          model = createModel(store, originals, () => !!options?.mergeResponse);
+          model = createModel(store, originals, handle);
         }
         return model.copy.value;
       },
@@ -197,7 +205,7 @@ export const LOCK_WITH_MODEL = {
           listener();
         });
         return () => {
-          flush();
+          model?.flush();
           unsubscribe();
         };
       },

@@ -35,10 +35,15 @@ final class FrameworkPage {
     static Page open(DemoPages pages, UnaryOperator<String> app) {
         BrowserContext window = pages.newWindow(new NewContextOptions().setBypassCSP(true));
         window.route("**/app/*", route -> fulfill(route, app));
-        window.route("**/npm/*", route -> fulfill(route, ExampleApp::library));
         Page page = pages.openPage(window, "/sdk/package.json");
-        page.setContent(CONTENT);
+        fill(page);
         return page;
+    }
+
+    /** Replaces the content of a page that came from a node, in a window that ignores the Content Security Policy. */
+    static void fill(Page page) {
+        page.context().route("**/npm/*", route -> fulfill(route, ExampleApp::library));
+        page.setContent(CONTENT);
     }
 
     private static void fulfill(Route route, UnaryOperator<String> modules) {

@@ -3,6 +3,7 @@ package io.rtmlocks.browser;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Browser.NewContextOptions;
 import com.microsoft.playwright.BrowserContext;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
@@ -38,6 +39,21 @@ class MixedSdkSuite {
               await sdk.holdLock(bob, { channel: "c", lockName: "other", create: true });
               sdk.setClient(alice);
               document.body.innerHTML = '<rtm-lock channel="c" name="form"><form><input name="title"></form></rtm-lock>';
+            }""";
+
+    private static final String REVERSE_ROWS_IN_VUE = """
+            async () => {
+              const modules = await Promise.all(["rtm-locks", "rtm-locks/vue", "vue"].map((name) => import(name)));
+              const { RTM, useLock, effectScope } = Object.assign({}, ...modules);
+              const saved = [];
+              const load = () => ({ value: { rows: [1, 2, 3] } });
+              const save = (grant, { value }) => void saved.push(value.rows.join());
+              const options = { channel: "c", lockName: "l", autosave: false, load, save };
+              const lock = effectScope().run(() => useLock(new RTM({ userId: "alice" }), options));
+              while (!lock.value.editable) await new Promise((resolve) => setTimeout(resolve, 10));
+              lock.value.model.rows.reverse();
+              await lock.value.save();
+              return saved;
             }""";
 
     private static final int PREVIOUS_PORT = FreePorts.one();
@@ -78,6 +94,20 @@ class MixedSdkSuite {
             page.waitForFunction("() => second.state.editable && second.state.value === 'second'");
             page.waitForFunction("() => document.querySelector('rtm-lock').state === 'editing'");
             assertThat(errors).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"handle", "vue"})
+    void modelOfVue_savesAllItsWrites_withThisFileOfThePreviousRelease(String file) {
+        try (RunningNode node = RunningNode.with();
+                BrowserContext window = Browsers.chromium().newContext(new NewContextOptions().setBypassCSP(true))) {
+            window.route("**/sdk/" + file + ".js", MixedSdkSuite::serveFromPreviousRelease);
+            Page page = window.newPage();
+            page.navigate("http://127.0.0.1:" + node.port() + "/sdk/package.json");
+            FrameworkPage.fill(page);
+
+            assertThat(page.evaluate(REVERSE_ROWS_IN_VUE)).isEqualTo(List.of("3,2,1"));
         }
     }
 
