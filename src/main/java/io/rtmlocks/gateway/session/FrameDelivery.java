@@ -287,6 +287,8 @@ public final class FrameDelivery {
         if (standing.isConfirmedOnline) {
             confirmedHeartbeat = acknowledged;
         }
+        // A list that overtook the reply to a hand-over would tell the client that it has lost that lock.
+        boolean isInOrder = !socket.hasQueuedFrames();
         String frame = FrameWriter.event(out -> {
             out.text("event", "heartbeat")
                     .number("n", sentHeartbeat)
@@ -294,7 +296,7 @@ public final class FrameDelivery {
                     .flag("quorum", standing.isConfirmedOnline)
                     .optionalNumber("returnMs", returnMs)
                     .optionalNumber("spreadMs", standing.spreadMs);
-            if (standing.held != null) {
+            if (standing.held != null && isInOrder) {
                 out.list("held", standing.held);
             }
         });

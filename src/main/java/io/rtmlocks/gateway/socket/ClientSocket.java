@@ -316,6 +316,11 @@ public final class ClientSocket implements FrameTransport.Receiver {
         }
     }
 
+    /** Whether frames wait in the queue, so that a heartbeat could overtake them. */
+    public boolean hasQueuedFrames() {
+        return !queue.isEmpty();
+    }
+
     /** Sends a heartbeat, which does not wait in the queue. */
     public void sendHeartbeat(String text, long number) {
         if (shouldSend(1, text.length())) {

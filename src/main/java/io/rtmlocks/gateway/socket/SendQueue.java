@@ -103,6 +103,10 @@ final class SendQueue {
         entriesBeforeHeartbeat = entries.size();
     }
 
+    boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
     void writeHeartbeat(String text, long number) {
         if (entriesBeforeHeartbeat > 0) {
             flush(() -> !socket.isSlowConsumer() && !replyWindow.isFull());

@@ -68,7 +68,7 @@ class SlowReaderSimulationTest {
             if (!answersHeartbeats) {
                 client.ignoreHeartbeats();
             }
-            client.login(user);
+            client.callSuccessfully("login", "userId", user, "withHeld", true);
             for (String channel : channels) {
                 client.callSuccessfully(
                         "subscribe", "channel", channel, "withStorage", true, "compact", random.nextBoolean());
@@ -186,6 +186,27 @@ class SlowReaderSimulationTest {
                 .as("no heartbeat before the event confirms an answer that was sent after it")
                 .noneMatch(frame -> frame.getInteger("acked", 0) > 1);
         assertThat(frames).filteredOn(frame -> frame.containsKey("id")).hasSize(10);
+    }
+
+    /** A heartbeat without the grant would make the owner think that it has lost the lock. */
+    @Test
+    void replyToAHandOverBehindLongReplies_precedesEveryListOfGrants() {
+        cluster = SimulatedCluster.of(3);
+        TestClient clerk = cluster.login(0, "clerk");
+        Reader owner = ownerBehindItsLists(clerk);
+        clerk.sendLock("acquireLock", "pen", "retry", true);
+        cluster.runFor(100);
+        List<JsonObject> frames = new ArrayList<>();
+        owner.client.forwardFrames(frames::add);
+
+        owner.client.sendLock("releaseLock", "pen", "to", "clerk");
+        cluster.runFor(BUSY_MILLIS);
+
+        assertThat(frames.stream().takeWhile(frame -> !frame.containsKey("lockName")))
+                .anyMatch(frame -> frame.containsKey("acked"))
+                .noneMatch(frame -> frame.containsKey("held"));
+        assertThat(frames).filteredOn(frame -> frame.containsKey("locks")).hasSize(10);
+        assertThat(frames.get(frames.size() - 1).getJsonArray("held")).isEmpty();
     }
 
     @Test
