@@ -9,7 +9,9 @@ import io.rtmlocks.client.LocksException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -31,7 +33,8 @@ import net.javacrumbs.shedlock.support.LockException;
  * unlocked, so that one keeps its lock too, for {@code lockAtMostFor}.
  *
  * <p>After a task has finished, its lock stays taken until {@code lockAtLeastFor} has passed. If the client is closed in that time, the
- * service keeps the lock, but for at most one day, or for its {@code lock.keepMaxSeconds} if that is shorter. A warning is logged if
+ * service keeps the lock, but for at most one day, or for its {@code lock.keepMaxSeconds} if that is shorter. That time counts from the
+ * latest renewal, of which the provider sends about two a second at most, for all its locks together. A warning is logged if
  * {@code lockAtLeastFor} is longer than that. If the service's limit is also below the lock's ttl, the closed client holds the lock itself
  * for as long as the process lives. If the process dies while the service cannot cover the rest, the lock ends after its ttl.
  *
@@ -53,6 +56,9 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
     /** A minimum hold time that is too short is renewed this many times in its length, but at most once a second. */
     private static final int RENEWALS_PER_HOLD = 10;
 
+    /** Renewals count towards the client's rate limit for acquires, so each lock that needs them makes all of them this much rarer. */
+    private static final int RENEWAL_MILLIS_PER_LOCK = 500;
+
     /** The tasks that run in a thread, the innermost one last. */
     private static final ThreadLocal<Deque<Task>> TASKS = new ThreadLocal<>();
 
@@ -64,6 +70,9 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
      * {@link CompletableFuture}, which would keep the application's class loader alive forever.
      */
     private final ScheduledThreadPoolExecutor timers;
+
+    /** The locks that wait for their next renewal. */
+    private final Set<HeldLock> renewing = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean hasWarnedOfShortHold = new AtomicBoolean();
 
@@ -204,7 +213,7 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
             super(configuration);
             this.task = task;
             var unused = end.thenCompose(releases -> {
-                renewal.cancel(false);
+                cancelRenewal();
                 return releases ? task.grant.releaseAsync() : CompletableFuture.completedFuture(null);
             });
             endAfter(configuration.getLockAtMostFor());
@@ -236,15 +245,23 @@ public final class RtmLockProvider implements ExtensibleLockProvider {
         }
 
         private void scheduleRenewal() {
-            long delayMillis =
+            renewing.add(this);
+            long ownDelayMillis =
                     Math.max(TimeUnit.SECONDS.toMillis(1), task.grant.keptFor().toMillis() / RENEWALS_PER_HOLD);
+            long delayMillis = Math.max(ownDelayMillis, (long) RENEWAL_MILLIS_PER_LOCK * renewing.size());
             renewal = timers.schedule(this::renewWhileTooShort, delayMillis, TimeUnit.MILLISECONDS);
             if (end.isDone()) {
-                renewal.cancel(false);
+                cancelRenewal();
             }
         }
 
+        private void cancelRenewal() {
+            renewal.cancel(false);
+            renewing.remove(this);
+        }
+
         private void renewWhileTooShort() {
+            renewing.remove(this);
             if (!end.isDone() && isHoldTooShort() && !task.grant.validFor().isZero()) {
                 var unused = renewHold().whenComplete((isRenewed, failure) -> scheduleRenewal());
             }

@@ -213,6 +213,31 @@ class ScheduledTaskTest {
     }
 
     @Test
+    void renewalsOfManyTasks_leaveRoomInTheRateLimitForAcquires() {
+        List<Long> renewalDelaysMillis = new ArrayList<>();
+        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                if (unit.toHours(delay) < 1) {
+                    renewalDelaysMillis.add(unit.toMillis(delay));
+                }
+                return super.schedule(() -> {}, 0, unit);
+            }
+        };
+        RtmLockProvider provider = new RtmLockProvider(first, "tasks", timers);
+        Instant start = ClockProvider.now();
+
+        for (int i = 0; i < 8; i++) {
+            // The service's minimum hold time ends two hours early, as with a low lock.keepMaxSeconds.
+            Instant later = start.plus(Duration.ofHours(2));
+            provider.lock(new LockConfiguration(later, "t" + i, Duration.ofHours(3), Duration.ofSeconds(10)))
+                    .orElseThrow();
+        }
+
+        assertThat(renewalDelaysMillis).containsExactly(1000L, 1000L, 1500L, 2000L, 2500L, 3000L, 3500L, 4000L);
+    }
+
+    @Test
     void lockAtLeastForAboveADay_isReportedOnce() {
         List<String> warnings = new ArrayList<>();
         Logger logger = Logger.getLogger(RtmLockProvider.class.getName());
