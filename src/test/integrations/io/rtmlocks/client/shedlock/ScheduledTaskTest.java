@@ -230,8 +230,8 @@ class ScheduledTaskTest {
         for (int i = 0; i < 8; i++) {
             // The service's minimum hold time ends two hours early, as with a low lock.keepMaxSeconds.
             Instant later = start.plus(Duration.ofHours(2));
-            provider.lock(new LockConfiguration(later, "t" + i, Duration.ofHours(3), Duration.ofSeconds(10)))
-                    .orElseThrow();
+            LockConfiguration task = new LockConfiguration(later, "t" + i, Duration.ofHours(3), Duration.ofSeconds(10));
+            assertThat(provider.lock(task)).isPresent();
         }
 
         assertThat(renewalDelaysMillis).containsExactly(1000L, 1000L, 1500L, 2000L, 2500L, 3000L, 3500L, 4000L);
