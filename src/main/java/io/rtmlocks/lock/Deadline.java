@@ -49,12 +49,6 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
     /** The pending deadlines of a table, the earliest first. */
     static final class Queue {
 
-        /** Less than the second by which a gateway remembers a session for longer than its shards do. */
-        private static final long CLEANUP_DELAY_MILLIS_MAX = 750;
-
-        /** Keeps {@link #nextTickMillis} quick, which runs after every batch of commands. */
-        private static final int WAITING_CLEANUPS_MAX = 32;
-
         final TableClock clock = new TableClock();
         private final TreeSet<Deadline> pending = new TreeSet<>();
 
@@ -145,27 +139,6 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
         /** @return when the earliest deadline is due, {@code Long.MAX_VALUE} when there is none */
         long nextDueMillis() {
             return pending.isEmpty() ? Long.MAX_VALUE : pending.first().dueMillis();
-        }
-
-        /**
-         * When the earliest deadline has to be handled. The deadlines of sessions only free memory, so they wait a moment for each other.
-         * Otherwise each page that leaves would cost two more log entries.
-         *
-         * @return {@code Long.MAX_VALUE} when there is no deadline
-         */
-        long nextTickMillis() {
-            if (pending.isEmpty()) {
-                return Long.MAX_VALUE;
-            }
-            long latestMillis = nextDueMillis() + CLEANUP_DELAY_MILLIS_MAX;
-            int cleanups = 0;
-            for (Deadline each : pending) {
-                boolean mayWait = each.action.subject instanceof Session && ++cleanups < WAITING_CLEANUPS_MAX;
-                if (!mayWait || each.dueMillis() >= latestMillis) {
-                    return Math.min(latestMillis, each.dueMillis());
-                }
-            }
-            return latestMillis;
         }
 
         int size() {

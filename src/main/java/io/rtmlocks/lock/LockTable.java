@@ -225,7 +225,7 @@ public final class LockTable {
         long dropMillis = Math.max(
                 journal.isOverBudget(ledger.quota()) ? lastMonotonicMillis : callRecords.nextDropMillis(),
                 lastMonotonicMillis + DROP_PERIOD_MILLIS);
-        long dueMillis = deadlines.nextTickMillis();
+        long dueMillis = deadlines.nextDueMillis();
         if (dueMillis == Long.MAX_VALUE) {
             return dropMillis;
         }

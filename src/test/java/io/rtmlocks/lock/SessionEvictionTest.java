@@ -9,7 +9,6 @@ import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.wire.binary.SnapshotWriter;
 import org.junit.jupiter.api.Test;
@@ -47,51 +46,6 @@ class SessionEvictionTest {
         }
         assertThat(table.snapshot().sessions()).isEmpty();
         assertThat(ScriptPlayer.contendedLocks(table, channel)).isEmpty();
-    }
-
-    private void logOutSessions(int count, int everyMillis) {
-        apply(new Command.VersionRaised(FormatVersion.CURRENT));
-        for (int i = 0; i < count; i++) {
-            apply(new Command.SessionOnline("s" + i, 1, "u" + i, "g"));
-            apply(new Command.SessionLogout("s" + i, 1));
-            nowMillis += everyMillis;
-        }
-    }
-
-    /** Applies the ticks that a leader would append. */
-    private void tickUntil(long endMillis) {
-        while (table.nextTickMillis() <= endMillis) {
-            nowMillis = Math.max(nowMillis, table.nextTickMillis());
-            apply(new Command.Tick());
-        }
-        nowMillis = endMillis;
-    }
-
-    @Test
-    void manyPagesLeave_theirEvictionsShareTicks_andAreLessThanASecondLate() {
-        logOutSessions(SESSIONS, 50);
-        long indexBefore = index;
-
-        tickUntil(nowMillis + TableLimits.STANDARD.sessionRetentionMillis() + 900);
-
-        assertThat(table.snapshot().sessions()).isEmpty();
-        assertThat(index - indexBefore).isLessThan(SESSIONS / 4);
-    }
-
-    @Test
-    void lockExpiresJustAfterAnEvictionIsDue_expiryIsNotDelayed() {
-        ChannelKey channel = new ChannelKey(ChannelType.MESSAGE, "c");
-        logOutSessions(3, 50);
-        apply(new Command.SessionOnline("owner", 1, "u", "g"));
-        apply(new Command.ClientRequest(new Caller("owner", 1, 1), Requests.acquire(channel, "l", true, 0)));
-        long expiryMillis = TableLimits.STANDARD.sessionRetentionMillis() + 200;
-        tickUntil(expiryMillis - 1_000L * Times.TTL_SECONDS);
-        apply(new Command.SessionOffline("owner", 1));
-
-        tickUntil(expiryMillis - 1);
-
-        assertThat(table.nextDeadlineMillis()).as("an eviction is waiting").isLessThan(nowMillis);
-        assertThat(table.nextTickMillis()).isEqualTo(expiryMillis);
     }
 
     /** Sessions that were busy leave no more than their names for the rest of the retention time. */
