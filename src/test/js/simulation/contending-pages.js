@@ -5,7 +5,7 @@
  * @format
  */
 import { TabStorage } from "../support/page.js";
-import { mulberry32 } from "../support/random.js";
+import { SeededRun } from "../support/random.js";
 import { Options, USERS } from "./simulated-options.js";
 import { unreliableSocketClass } from "./unreliable-socket.js";
 
@@ -287,7 +287,7 @@ class ContendingPage {
   }
 }
 
-export class ContendingPages {
+export class ContendingPages extends SeededRun {
   actionsLeft = ACTIONS_PER_RUN;
   localStorage = new TabStorage();
   /** How many microtasks have run since the latest timer fired. A trace that includes this shows every added or removed `await`. */
@@ -295,7 +295,7 @@ export class ContendingPages {
 
   /** @param {number} seed @param {{ LockService: Function, newModules: Function }} sdk */
   constructor(seed, { LockService, newModules }) {
-    this.random = mulberry32(seed);
+    super(seed);
     this.newModules = newModules;
     this.service = new LockService({ fakeTimers: true });
     this.options = new Options(this);
@@ -310,18 +310,6 @@ export class ContendingPages {
     // Each run leaves some actions out, so that the others meet more often.
     const weights = Object.entries(WEIGHTS).filter(([name]) => name === "followUp" || this.chance(0.6));
     this.actions = weights.flatMap(([name, weight]) => Array(weight).fill(name));
-  }
-
-  between(from, to) {
-    return from + this.random() * (to - from);
-  }
-
-  chance(probability) {
-    return this.random() < probability;
-  }
-
-  pick(list) {
-    return list[Math.floor(this.random() * list.length)];
   }
 
   after(ms, run) {

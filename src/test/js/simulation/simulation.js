@@ -2,7 +2,7 @@
 import { TabStorage } from "../support/page.js";
 import { LooseValues } from "../support/loose-values.js";
 import { ModelServer } from "./model-server.js";
-import { mulberry32 } from "../support/random.js";
+import { SeededRun } from "../support/random.js";
 import { App } from "./simulated-app.js";
 import { Backend } from "./simulated-backend.js";
 import { USERS } from "./simulated-options.js";
@@ -46,7 +46,7 @@ class Scheduled {
 }
 
 /** One run: a few applications, the model of the service, all that may go wrong, and one seed for all of it. */
-export class Simulation {
+export class Simulation extends SeededRun {
   now = 0;
   isCalm = false;
   /** What all tabs of the browser share. */
@@ -66,10 +66,10 @@ export class Simulation {
    * @param {Function} Sdk @param {(line: string) => void} [tell]
    */
   constructor(seed, Sdk, tell) {
+    super(seed);
     this.Sdk = Sdk;
     this.tell = tell;
     this.isOverHttp = seed < 0;
-    this.random = mulberry32(seed);
     this.loose = new LooseValues(seed);
     this.paceMs = this.pick([3000, 8000, 20_000]);
     this.troubleMs = this.pick([4000, 15_000, 40_000]);
@@ -81,18 +81,6 @@ export class Simulation {
   }
 
   // Chance
-
-  between(from, to) {
-    return from + this.random() * (to - from);
-  }
-
-  chance(probability) {
-    return this.random() < probability;
-  }
-
-  pick(list) {
-    return list[Math.floor(this.random() * list.length)];
-  }
 
   /** Each run leaves some things out: so the rest meets more often. */
   #some(weights) {

@@ -23,6 +23,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.logging.Logger;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
@@ -167,6 +168,21 @@ class ScheduledTaskTest {
         node.advance(time);
     }
 
+    /** Timers that run no task, and report those with a delay below the limit. */
+    private static ScheduledThreadPoolExecutor timersThatReport(
+            Duration limit, BiConsumer<Runnable, Duration> listener) {
+        return new ScheduledThreadPoolExecutor(1) {
+            @Override
+            public ScheduledFuture<?> schedule(Runnable task, long amount, TimeUnit unit) {
+                Duration delay = Duration.of(amount, unit.toChronoUnit());
+                if (delay.compareTo(limit) < 0) {
+                    listener.accept(task, delay);
+                }
+                return super.schedule(() -> {}, 0, unit);
+            }
+        };
+    }
+
     private static LockConfiguration weekly() {
         return new LockConfiguration(ClockProvider.now(), "t", Duration.ofDays(6), Duration.ofDays(6));
     }
@@ -190,15 +206,7 @@ class ScheduledTaskTest {
     @Test
     void lockAtLeastForAboveADay_isRenewedWhileTheClientIsOpen() {
         Deque<Runnable> renewals = new ArrayDeque<>();
-        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1) {
-            @Override
-            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-                if (unit.toHours(delay) < 3) {
-                    renewals.add(task);
-                }
-                return super.schedule(() -> {}, 0, unit);
-            }
-        };
+        ScheduledThreadPoolExecutor timers = timersThatReport(Duration.ofHours(3), (task, delay) -> renewals.add(task));
         new RtmLockProvider(first, "tasks", timers).lock(weekly()).orElseThrow().unlock();
 
         for (int renewal = 0; renewal < 2; renewal++) {
@@ -215,15 +223,8 @@ class ScheduledTaskTest {
     @Test
     void renewalsOfManyTasks_leaveRoomInTheRateLimitForAcquires() {
         List<Long> renewalDelaysMillis = new ArrayList<>();
-        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(1) {
-            @Override
-            public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-                if (unit.toHours(delay) < 1) {
-                    renewalDelaysMillis.add(unit.toMillis(delay));
-                }
-                return super.schedule(() -> {}, 0, unit);
-            }
-        };
+        ScheduledThreadPoolExecutor timers =
+                timersThatReport(Duration.ofHours(1), (task, delay) -> renewalDelaysMillis.add(delay.toMillis()));
         RtmLockProvider provider = new RtmLockProvider(first, "tasks", timers);
         Instant start = ClockProvider.now();
 
