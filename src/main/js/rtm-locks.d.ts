@@ -1505,7 +1505,7 @@ export interface LockHandle<Value = any> {
    * afterwards. It picks up no other field, and none if the object seems to hold another record by then. So if a control also changes
    * other fields, call `edit` again after that.
    */
-  edit(value: Value): void;
+  edit<Use extends "wrapper" = any>(value: Value): void;
   /** Like `edit`, for a value that does not come from the editor, such as a draft. It also changes `contentKey`. */
   replace(value: Value): void;
   /**
@@ -1542,10 +1542,18 @@ export interface FunctionalEdit<Value = any> {
    * Calls the function at once with the newest `value`, and makes its result the edit. Use this to change a part of a record, because a
    * `value` that you have read earlier, for example before an `await`, lacks what has changed since. The argument is undefined until the
    * handle has a value.
-   *
-   * A plain value is accepted too. Its type is `Readonly` only because `any` would swallow the function in this union.
    */
-  edit(change: ((current: Value) => Value) | Readonly<Value>): void;
+  edit<Use extends "wrapper" = any>(change: EditArgument<Value>[Use]): void;
+}
+
+/**
+ * The argument of `edit`. A call gets the default of `Use`, and may pass a function. The parameter of a wrapper that is typed as
+ * `typeof lock` gets the constraint of `Use`, and stays a plain value. For that, both signatures of `edit` must declare `Use` alike.
+ */
+export interface EditArgument<Value> {
+  wrapper: Value;
+  /** `Readonly` keeps a `Value` of `any` from swallowing the function. */
+  [call: string]: ((current: Value) => Value) | Readonly<Value>;
 }
 
 /** Who owns a lock. It is a new object after each change of this lock, and only then. */

@@ -95,6 +95,14 @@ export function functionalEdits<Value>(rtm: RTM, wrap: <Wrapped>(handle: LockHan
   return [{ ...text, edit: (value: string) => text.edit(value.trim()) } satisfies typeof text, untyped, generic];
 }
 
+export function wrappersAndProps(text: ReturnType<typeof lockHandle<string>>, record: ReturnType<typeof useLock<{ tags: string[] }>>) {
+  const trimming: typeof text = { ...text, edit: (value) => text.edit(value[0] + value.slice(1).trim()) };
+  const sorting: typeof record = { ...record, edit: ({ tags }) => record.edit({ tags: tags.sort() }) };
+  const untyped: [ReturnType<typeof lockHandle>, ReturnType<typeof useLock>] = [text, record];
+  const setState: (action: string | ((current: string) => string)) => void = text.edit;
+  return [trimming, sorting, untyped, setState];
+}
+
 export const generic = <Value,>(rtm: RTM, lock: LockRef, value: Value): LockHandle<Value> =>
   lockHandle<Value>(rtm, { ...lock, load: async () => ({ value, version: 1 }) });
 
