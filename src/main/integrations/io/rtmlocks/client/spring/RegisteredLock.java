@@ -115,6 +115,11 @@ public class RegisteredLock extends RtmLock {
 
     @Override
     public void unlock() {
-        current().unlock();
+        try {
+            current().unlock();
+        } catch (IllegalMonitorStateException notHeld) {
+            // A hold that was lost before the registry forgot this object is recorded only in its own state, which throws accordingly.
+            state.unlock();
+        }
     }
 }

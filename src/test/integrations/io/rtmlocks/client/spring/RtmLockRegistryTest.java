@@ -217,6 +217,19 @@ class RtmLockRegistryTest {
     }
 
     @Test
+    void lostLock_isToldByUnlock_afterTheRegistryHasReplacedIt() {
+        Lock lock = registry.obtain("l");
+        lock.lock();
+        revoke();
+        assertThat(lock.tryLock()).isFalse();
+        registry.expireUnusedOlderThan(0);
+        assertThat(registry.obtain("l")).isNotSameAs(lock);
+
+        assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
+        assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    }
+
+    @Test
     void registeredLock_passesOnEveryCallThatHasState() {
         assertThat(RegisteredLock.class.getMethods())
                 .filteredOn(method -> method.getDeclaringClass() == RtmLock.class)
