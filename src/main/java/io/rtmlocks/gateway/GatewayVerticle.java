@@ -238,8 +238,10 @@ public final class GatewayVerticle extends VerticleBase {
         sweeps.scheduleMeasured(SWEEP_MILLIS, this::sweep);
         if (bus.isFirstGateway()) {
             sweeps.schedulePeriodic(Accounts.SWEEP_MILLIS, () -> {
+                long nowMillis = shared.clocks.monotonicMillis();
                 shared.limits.accounts().sweep();
-                shared.limits.connections().forgetIdleAddresses(shared.clocks.monotonicMillis());
+                shared.limits.connections().forgetIdleAddresses(nowMillis);
+                shared.sessions.forgetOldEndings(nowMillis, config.session().rememberedMs());
             });
         }
         return bus.open();

@@ -130,7 +130,7 @@ final class Presence {
         shardSender.announceLogout(session, eviction);
         Runnable onShardsReplied = () -> {
             session.cancelLogout();
-            sessions.end(session);
+            sessions.end(session, timers.monotonicMillis());
             session.delivery().release();
             reply.run();
             session.disconnect(Closure.OTHER);
@@ -337,7 +337,7 @@ final class Presence {
             sessions.moveAway(session, "");
         } else {
             shardSender.announceLogout(session);
-            sessions.end(session);
+            sessions.end(session, timers.monotonicMillis());
         }
     }
 
@@ -355,6 +355,6 @@ final class Presence {
         session.cancelLogout();
         session.setPendingLogin(null);
         shardSender.announceOffline(session, TTL_ALONE);
-        sessions.end(session);
+        sessions.end(session, timers.monotonicMillis());
     }
 }

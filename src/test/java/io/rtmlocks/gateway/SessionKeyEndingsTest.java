@@ -77,12 +77,16 @@ class SessionKeyEndingsTest {
     private void runAndLeaveTheLockToBob(@Nullable Integer attempt, String ending) {
         TestClient first = startRun(0, attempt);
         first.callLock("acquireLock", "l", "create", true);
-        switch (ending) {
-            case "logout" -> first.callSuccessfully("logout");
-            case "close" -> first.close(1000);
-            default -> first.disconnect();
-        }
+        end(first, ending);
         cluster.login(2, "bob").callLock("acquireLock", "l", "create", true, "retry", true);
+    }
+
+    private static void end(TestClient run, String ending) {
+        switch (ending) {
+            case "logout" -> run.callSuccessfully("logout");
+            case "close" -> run.close(1000);
+            default -> run.disconnect();
+        }
     }
 
     @ParameterizedTest
@@ -99,6 +103,22 @@ class SessionKeyEndingsTest {
         assertThat(second.loginReply.getBoolean("resumed")).isFalse();
         second.callRefused(-14007, second.lockRequest("acquireLock", "l", "create", true));
         second.callLock("acquireLock", "other", "create", true);
+    }
+
+    /** The node forgets the earlier run after ten minutes, or after fifteen if the script has crashed. */
+    @ParameterizedTest
+    @CsvSource({"1, logout, 605", "2, logout, 605", ", close, 605", "1, crash, 940"})
+    void keyOfARunThatTheNodeHasForgotten_beginsANewSession(@Nullable Integer attempt, String ending, int seconds) {
+        TestClient first = startRun(0, attempt == null ? null : 1);
+        first.callLock("acquireLock", "l", "create", true);
+        end(first, ending);
+        cluster.runFor(1000L * seconds);
+        cluster.login(2, "bob").callLock("acquireLock", "l", "create", true);
+
+        TestClient second = startRun(0, attempt);
+
+        assertThat(second.loginReply.getBoolean("resumed")).isFalse();
+        second.callRefused(-14007, second.lockRequest("acquireLock", "l", "create", true));
     }
 
     /** A node does not search the shards for a first attempt, so it learns only from the first request that the key has been used. */

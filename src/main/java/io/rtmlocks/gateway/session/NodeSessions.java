@@ -4,6 +4,7 @@ package io.rtmlocks.gateway.session;
 import io.rtmlocks.gateway.session.Credential.SessionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,15 +32,18 @@ public final class NodeSessions {
      */
     private final Map<String, String> nextGatewaysBySession = new LinkedHashMap<>();
 
-    /** The sessions that have ended at this node, each with the last login attempt that used its key, or 0. */
-    private final Map<String, Integer> lastAttemptsByEndedSession = new LinkedHashMap<>();
+    /** The sessions that have ended at this node, the oldest first. */
+    private final Map<String, Ending> endingsBySession = new LinkedHashMap<>();
+
+    /** @param lastAttempt the last login attempt that used the session's key, or 0 */
+    private record Ending(int lastAttempt, long atMillis) {}
 
     synchronized void onValid(Credential credential, String gateway) {
         gatewaysByCredential
                 .computeIfAbsent(credential, none -> new ArrayList<>(1))
                 .add(gateway);
         nextGatewaysBySession.remove(credential.sessionId());
-        lastAttemptsByEndedSession.remove(credential.sessionId());
+        endingsBySession.remove(credential.sessionId());
     }
 
     /** Records that this gateway no longer accepts the credential. It stays valid if another one has taken the session over with it. */
@@ -65,8 +69,20 @@ public final class NodeSessions {
         remember(nextGatewaysBySession, sessionId, gateway);
     }
 
-    synchronized void onEnded(String sessionId, int lastAttempt) {
-        remember(lastAttemptsByEndedSession, sessionId, lastAttempt);
+    synchronized void onEnded(String sessionId, int lastAttempt, long nowMillis) {
+        endingsBySession.remove(sessionId);
+        remember(endingsBySession, sessionId, new Ending(lastAttempt, nowMillis));
+    }
+
+    /**
+     * Forgets the ended sessions that no shard remembers any more, because their keys cannot bring anything back. It waits twice as long as
+     * the shards, which may hear of an end late.
+     */
+    public synchronized void forgetOldEndings(long nowMillis, long rememberedMillis) {
+        Iterator<Ending> oldest = endingsBySession.values().iterator();
+        while (oldest.hasNext() && nowMillis - oldest.next().atMillis > 2 * rememberedMillis) {
+            oldest.remove();
+        }
     }
 
     private static <V> void remember(Map<String, V> bySession, String sessionId, V value) {
@@ -78,7 +94,8 @@ public final class NodeSessions {
 
     /** @return the last attempt with this key, or 0 if it is not known; null unless the key's session has ended at this node */
     synchronized @Nullable Integer lastAttemptOfEnded(SessionKey key) {
-        return gatewaysByCredential.containsKey(key) ? null : lastAttemptsByEndedSession.get(key.sessionId());
+        Ending ending = endingsBySession.get(key.sessionId());
+        return ending == null || gatewaysByCredential.containsKey(key) ? null : ending.lastAttempt;
     }
 
     /** @return null if no gateway of this node has the session, or the credential is outdated */

@@ -214,10 +214,10 @@ public final class SessionRegistry {
     }
 
     /** Removes a session that is over. Its key, if it had one, begins a new session from now on. */
-    public void end(ClientSession session) {
+    public void end(ClientSession session, long nowMillis) {
         if (byId.get(session.id()) == session) {
             SessionLogins logins = session.logins();
-            nodeSessions.onEnded(session.id(), logins.isByKey() ? logins.attempt() : 0);
+            nodeSessions.onEnded(session.id(), logins.isByKey() ? logins.attempt() : 0, nowMillis);
         }
         remove(session);
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.auth.Authenticator;
+import io.rtmlocks.gateway.session.Credential.SessionKey;
 import io.rtmlocks.gateway.session.SessionRegistry.Claims;
 import java.util.List;
 import java.util.Random;
@@ -22,7 +23,7 @@ class SessionRegistryTest {
         sessions.moveAway(former, "node.other");
         ClientSession returned = addSession();
 
-        sessions.end(former);
+        sessions.end(former, 0);
 
         assertThat(sessions.byId("s")).isSameAs(returned);
         assertThat(sessions.resume(returned.logins().resumeToken(), 0)).isSameAs(returned);
@@ -39,7 +40,7 @@ class SessionRegistryTest {
         other.moveAway(late, "node.n0");
 
         assertThat(other.findElsewhere(token)).isEqualTo(new Claims(1, "node.n0", false));
-        sessions.end(resumed);
+        sessions.end(resumed, 0);
         assertThat(other.findElsewhere(token)).as("after a logout").isNull();
     }
 
@@ -55,6 +56,17 @@ class SessionRegistryTest {
         other.moveAway(late, "node.n0");
 
         assertThat(sessions.findElsewhere(resumed.logins().resumeToken())).isNotNull();
+    }
+
+    @Test
+    void endedSession_isForgottenAfterTwiceTheTimeOfTheShards() {
+        SessionKey key = new SessionKey("s");
+        sessions.end(addSession(), 1000);
+
+        nodeSessions.forgetOldEndings(1600, 300);
+        assertThat(sessions.findElsewhere(key)).isNull();
+        nodeSessions.forgetOldEndings(1601, 300);
+        assertThat(sessions.findElsewhere(key)).as("only the shards can tell").isNotNull();
     }
 
     private SessionRegistry registryOf(String gateway) {

@@ -35,7 +35,7 @@ public final class MisbehaviourSimulation {
     private final int[] nodes;
     private final IntUnaryOperator choices;
     private final MisbehaviourScenario scenario;
-    private final long bytesAtStart;
+    private final Map<String, Long> bytesAtStart;
 
     /** @param choices gives a number below its argument */
     public MisbehaviourSimulation(long seed, int size, IntUnaryOperator choices) {
@@ -47,7 +47,7 @@ public final class MisbehaviourSimulation {
         // A reply that is slower than the client's next frame opens most of the races.
         IntStream.of(nodes).forEach(node -> cluster.process(node).setDiskLatency(DISK_LATENCY_MILLIS));
         this.scenario = new MisbehaviourScenario(this::connect, new Requests(), choices);
-        this.bytesAtStart = reachableBytes();
+        this.bytesAtStart = ReachableHeap.bytesByClass(gateways());
     }
 
     private TestClient connect() {
@@ -93,14 +93,14 @@ public final class MisbehaviourSimulation {
                 .as("disturbances of the honest users")
                 .isZero();
         cluster.runFor(QUIET_MILLIS);
-        assertThat(reachableBytes() - bytesAtStart)
-                .as(() -> "what the user has left in memory, of " + ReachableHeap.bytesByClass(gateways()))
+        assertThat(addedBytes())
+                .as(() -> "what the user has left in memory: " + addedBytesByClass())
                 .isLessThan(countedBytes() + UNCOUNTED_BYTES_MAX);
         cluster.runFor(5L * REMEMBERED_MILLIS);
         assertThat(scenario.locksOfMallory()).as("locks that outlive the user").isEmpty();
         assertThat(countedBytes()).as("counted in the end").isZero();
-        assertThat(reachableBytes() - bytesAtStart)
-                .as(() -> "left for good, of " + ReachableHeap.bytesByClass(gateways()))
+        assertThat(addedBytes())
+                .as(() -> "left for good: " + addedBytesByClass())
                 .isLessThan(UNCOUNTED_BYTES_MAX);
         return scenario.mallory().counts();
     }
@@ -117,8 +117,15 @@ public final class MisbehaviourSimulation {
                         * (counts.connections() - MisbehaviourScenario.HONEST_USERS);
     }
 
-    private long reachableBytes() {
-        return ReachableHeap.bytesOf(gateways());
+    private long addedBytes() {
+        return addedBytesByClass().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private Map<String, Long> addedBytesByClass() {
+        Map<String, Long> added = ReachableHeap.bytesByClass(gateways());
+        bytesAtStart.forEach((type, bytes) -> added.merge(type, -bytes, Long::sum));
+        added.values().removeIf(bytes -> bytes == 0);
+        return added;
     }
 
     private Object gateways() {
