@@ -264,6 +264,18 @@ test("writer_whosePlaceholderIsRefused_stillGetsTheLock", inMemory(async ({ serv
   assert.deepEqual(log, ["writer begins", "writer ends"]);
 }));
 
+test("writer_whoseMoveIsRefused_doesNotWaitForItsPlaceholder", inMemory(async ({ service, advance, alice, look }) => {
+  const log = [];
+  alice.lock.withLock(READ, () => sleep(1000));
+  await advance(1);
+  alice.locks(DOC.channel).request(DOC.lockName, task(log, "writer"));
+  await advance(500);
+  service.refuseNext("acquireLock", -14007, "BUSY");
+  await advance(2000);
+  assert.deepEqual(log, ["writer begins", "writer ends"]);
+  assert.equal((await look()).owner, "");
+}));
+
 test("timeout_coversTheWaitInThePage_andThatAtTheService", inMemory(async ({ advance, alice, bob }) => {
   alice.lock.withLock(LOCK, () => sleep(900));
   await advance(1);

@@ -32,6 +32,7 @@ import { blockerOf } from "../locks/lock-turns.js";
  * @property {ClaimPolicy} policy
  * @property {(holder: Claim) => boolean} [isAwaitedBy] whether the holder's function awaits it
  * @property {(claim: Claim) => void} [onClaim] called once the claim has begun
+ * @property {() => void} [onRefusal] its take-over was refused, so it queues like any other
  */
 
 /**
@@ -88,7 +89,7 @@ export function createLockApi(session) {
    * @param {HowToAcquire} how
    * @returns {Promise<{ claim: Claim, grant: Grant }>}
    */
-  async function acquire(options, { policy, isAwaitedBy, onClaim }) {
+  async function acquire(options, { policy, isAwaitedBy, onClaim, onRefusal }) {
     const { signal, timeoutMs = Infinity } = options;
     if (signal?.aborted) throw reasonOf(signal);
     /** @type {import("../base/promises.js").Deferred<Grant>} */
@@ -118,7 +119,7 @@ export function createLockApi(session) {
       if (!isWarned) timers.push(startTimer(warnIfStillBlocked, SUSPICIOUS_MS));
     };
 
-    const listener = { onQueued, onAsk: stopTimers, onGrant: resolve, onEnd: reject };
+    const listener = { onQueued, onAsk: stopTimers, onRefusal, onGrant: resolve, onEnd: reject };
     const claim = claims.create(options, policy, listener);
     const onAbort = () => signal && giveUp(reasonOf(signal));
     signal?.addEventListener("abort", onAbort);

@@ -137,6 +137,8 @@ export function createWebLocks({ claims, requests, start }, { runTask }, placeho
     const onClaim = (claim) => {
       dismissPlaceholder = placeholders.keepPlace(claim);
     };
+    // Otherwise the request would wait for ever behind its own placeholder.
+    const onRefusal = () => dismissPlaceholder();
     /** @type {Work} */
     const work = (grant) => {
       hasBegun = true;
@@ -145,7 +147,7 @@ export function createWebLocks({ claims, requests, start }, { runTask }, placeho
     };
     try {
       if (options.steal) return await stealAndRun(lock, work, () => hasBegun);
-      return await runTask(lock, work, { policy: WEB_LOCK, onClaim });
+      return await runTask(lock, work, { policy: WEB_LOCK, onClaim, onRefusal });
     } catch (error) {
       // `navigator.locks` reports a lost lock as an `AbortError`.
       if (error instanceof LockLostError) {
