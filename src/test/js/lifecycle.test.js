@@ -162,6 +162,32 @@ test("frozenTab_whoseCopyWasQuicker_beginsASessionOfItsOwn", inWorld(async (worl
   assert.equal(grant.signal.aborted, true);
 }));
 
+test("frozenTab_whoseCopyWasQuicker_trustsNoGrant_evenIfItCannotConnect", inWorld(async (world) => {
+  const { page, rtm, grant } = await holding(world);
+  const causes = [];
+  grant.signal.addEventListener("abort", () => causes.push(`signal ${grant.signal.reason.detail.cause}`));
+  rtm.addEventListener("lockLost", ({ cause }) => causes.push(`event ${cause}`));
+  page.fire("freeze");
+  assert.equal(grant.signal.aborted, false);
+  await resumes(world, await page.open(), { held: [HELD] });
+  assert.equal(grant.validForMs(), 0, "a timer may run before the page is told that it runs");
+
+  page.fire("resume");
+  await turn();
+  assert.deepEqual(causes, ["signal SESSION_LOST", "event SESSION_LOST"]);
+  await world.last.welcome({ sessionId: "s2" });
+  assert.equal(causes.length, 2);
+  world.last.expectNothing();
+}));
+
+test("frozenTab_whoseCopyWasQuicker_doesNotLogOutThatCopy", inWorld(async (world) => {
+  const { page, rtm } = await holding(world);
+  page.fire("freeze");
+  await resumes(world, await page.open(), { held: [HELD] });
+  rtm.logout();
+  assert.equal((await world.last.welcome({ sessionId: "s2" })).resumeToken, undefined);
+}));
+
 test("discardedTab_withoutAWarning_resumesItsSession", inWorld(async (world) => {
   const { page } = await holding(world);
   globalThis.document = { wasDiscarded: true };

@@ -18,6 +18,7 @@
  * | SUSPECT | the app reads the signal | SUSPECT: `aborted` is true, its listeners are not told yet |
  * | SUSPECT | the shard confirms the grant | VALID |
  * | any | the app hands the lock over | LEAVING: the signal is aborted, its listeners are not told yet |
+ * | any | a copy of the frozen tab adopts the session | LEAVING, until the page wakes and ends the grant |
  * | LEAVING | the hand-over is refused because that user is not waiting | as before |
  * | VALID | the node stops, and promises to keep the locks for `returnMs` | VALID for at least that time |
  * | any | the validity is over | ended: `UNCERTAIN` |

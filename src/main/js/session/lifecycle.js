@@ -11,7 +11,8 @@
  * | ACTIVE | `logout` before that login is answered | OUT | passed on | closes with 4001 | free after `leaveGraceMs`, unless resumed |
  * | ACTIVE | `logout` | OUT | removed | closes with 1000 | free at once |
  * | ACTIVE | `freeze`: a background tab stops | FROZEN | passed on | closes with 4000 | offline: ttl runs |
- * | FROZEN | `resume` | ACTIVE | taken back, or a new one | opens | held, if the ttl is not over |
+ * | FROZEN | `resume` | ACTIVE | taken back | opens | held, if the ttl is not over |
+ * | FROZEN | `resume`, after a copy of the tab has adopted the session | ACTIVE | a new one | opens | lost at once |
  * | ACTIVE, FROZEN | `pagehide` into the cache | HIDDEN | passed on | closes with 4001 | lost; free after `leaveGraceMs`, unless resumed |
  * | HIDDEN | `pageshow` | ACTIVE | adopted, if nobody has it; else a new one | opens | `lockLost` for each; then as after `login` |
  * | ACTIVE, FROZEN | `pagehide` for good | HIDDEN | passed on | closes with 4001, after the app's own listeners | as above |
@@ -19,7 +20,7 @@
  * | ACTIVE | close code 4409 | OUT | removed | closed, does not come back | signals abort |
  *
  * A session therefore has one owner: the client that logged in on the newest page of its tab. A tab that is copied, duplicated or opened by
- * `window.open` begins its own session; stored-session.js explains how such a tab is recognized.
+ * `window.open` begins its own session, unless the original is frozen; stored-session.js explains how such a tab is recognized.
  *
  * After a page has left, the service keeps its locks for the setting `leaveGraceMs` or the `reloadMs` of the page's login, whichever is
  * longer, and `reloadMs` counts for at most 30 s. `reloadMs` is one and a half times the time from the start of loading to the login,
@@ -91,17 +92,28 @@ export const reloadMs = (isFirst) => {
  * @param {() => void} options.onLeaving the page is being closed or left, and will get no more replies
  * @param {() => void} options.onHidden closes the connection, and ends the grants
  * @param {() => void} options.onBack
+ * @param {() => void} options.onAdopted another page has adopted the session while this page was frozen
  * @param {() => Promise<unknown>} options.ping
  */
-export function createLifecycle({ storedSession, connection, checkGrants, onHiding, onLeaving, onHidden, onBack, ping }) {
+export function createLifecycle({ storedSession, connection, checkGrants, onHiding, onLeaving, onHidden, onBack, onAdopted, ping }) {
   let state = "OUT";
+
+  const isAdopted = () => state === "FROZEN" && storedSession.isAdopted();
+
+  /** A frozen page has offered its session to the tab's next page. This takes it back, or finds that a copy of the tab has adopted it. */
+  const thaw = () => {
+    if (state !== "FROZEN") return;
+    const wasAdopted = isAdopted();
+    storedSession.takeBack();
+    if (wasAdopted) onAdopted();
+  };
 
   const onWake = () => {
     checkGrants();
     if (!isVisible()) onHiding();
     // A page that enters the back/forward cache gets `visibilitychange` after `pagehide`. It is not waking up.
     if (state === "HIDDEN" && globalThis.document?.visibilityState === "hidden") return;
-    if (state === "FROZEN") storedSession.takeBack();
+    thaw();
     if (state === "HIDDEN") onBack();
     state = "ACTIVE";
     if (!connection.isOff()) connection.open();
@@ -165,14 +177,15 @@ export function createLifecycle({ storedSession, connection, checkGrants, onHidi
 
   return {
     listenLast,
+    // A timer may read a grant, log in or log out before the `resume` event arrives.
+    isAdopted,
+    thaw,
 
     /** Called when the client logs in. Opens the stored session, and starts to watch the page. @param {boolean} wasPrerendered */
     enter(wasPrerendered) {
       if (state === "OUT" && (wasPrerendered || navigator?.userActivation?.[userSign])) idleMs = performance.now() - scriptAtMs;
       if (state === "OUT" && (wasPrerendered || isJustActivated())) onBack();
-      // A frozen page has offered its session to the tab's next page. Take it back here too, because a timer may call `login` before the
-      // `resume` event arrives.
-      if (state === "FROZEN") storedSession.takeBack();
+      thaw();
       if (state !== "HIDDEN") state = "ACTIVE";
       watchPage(addEventListener);
       listenLast();

@@ -122,7 +122,7 @@ export function createSession(options, emit) {
     roundTripMs: requests.roundTripMs,
     isLoginPartial,
     askShard: (lock, earliest) => proofs.askShard(lock, earliest),
-    isLeaving: (lock) => claims.isHandingOver(lock),
+    isLeaving: (lock) => claims.isHandingOver(lock) || lifecycle.isAdopted(),
     acquires: () => requests.all().filter(({ op }) => op === "acquireLock"),
     onEnd: (...end) => claims.onGrantEnd(...end),
   });
@@ -159,6 +159,7 @@ export function createSession(options, emit) {
       isBack = true;
       adopting = storedSession.adoptAgain(connectTimeoutMs / 2);
     },
+    onAdopted: () => loseGrantsOfSession(),
   });
 
   /** @returns {boolean} whether the client has or wants a lock */
@@ -265,6 +266,10 @@ export function createSession(options, emit) {
   const onNewSession = () => {
     inherited.clear();
     requests.onNewSession();
+    loseGrantsOfSession();
+  };
+
+  const loseGrantsOfSession = () => {
     claims.onNewSession();
     reportLost([...lostWhileHidden.splice(0), ...grants.loseAll("SESSION_LOST")]);
   };
@@ -460,6 +465,7 @@ export function createSession(options, emit) {
 
   /** @returns {Promise<Reply>} */
   const leave = async () => {
+    lifecycle.thaw();
     const lastSaves = [...listeners.logout].map((listener) => listener()).filter(Boolean);
     if (lastSaves.length) await Promise.all(lastSaves);
     end("LOGOUT");

@@ -256,6 +256,9 @@ export function createStoredSession({ name, ownTokens, hasLocks, mayWait, onRepl
       if (storage && slot && ticket) addCode(OFFERED, ticket);
     },
 
+    /** Whether another page has adopted the session that this page has passed on. */
+    isAdopted: () => !!ticket && codesIn(REDEEMED).includes(ticket),
+
     /** Takes the session back when the page runs again, unless another page has adopted it meanwhile. */
     takeBack() {
       if (ticket && !redeem(ticket)) {

@@ -282,7 +282,9 @@ export class Simulation extends SeededRun {
     if (page.isFrozen) return;
     if (this.chance(0.5)) page.freezeInBackground();
     else page.freeze(false);
-    this.after(this.between(0, 60_000), () => page.thaw());
+    const frozenMs = this.between(0, 60_000);
+    if (this.ideas.includes("duplicate")) this.after(frozenMs / 2, () => this.apps.find((app) => app.page === page)?.duplicate());
+    this.after(frozenMs, () => page.thaw());
   }
 
   sleep(page) {
