@@ -74,14 +74,14 @@ export type { Draft, FunctionalEdit, HandleOptions, HandleState, Loaded, LockHan
  */
 export function lockHandle<Value = any>(
   rtm: RTM, options?: Loose<HandleOptions<NotInferred<Value>>> | null,
-): FunctionalEdit<Value> & LockHandle<Value>;
+): FunctionalEdit<Value> & Omit<LockHandle<Value>, "edit">;
 /**
  * Creates the handle of a lock, like the signature above. This overload exists only for `ReturnType<typeof lockHandle>`, which TypeScript
  * takes from the last overload. It gives `value` the type `any` there, instead of `unknown`.
  */
 export function lockHandle<Value = any>(
   rtm: RTM, options?: Loose<HandleOptions<StatedOrAny<Value>>> | null,
-): FunctionalEdit<StatedOrAny<Value>> & LockHandle<StatedOrAny<Value>>;
+): FunctionalEdit<StatedOrAny<Value>> & Omit<LockHandle<StatedOrAny<Value>>, "edit">;
 
 /** The URL of a document, or a function that returns it for a lock. */
 export type DocumentUrl = string | URL | ((lock: LockRef) => string | URL);

@@ -71,14 +71,14 @@ export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | 
  */
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<NotInferred<Value>>> | null | undefined,
-): FunctionalEdit<Value> & LockState<Value>;
+): FunctionalEdit<Value> & Omit<LockState<Value>, "edit">;
 /**
  * Works like the signature above. This overload exists only for `ReturnType<typeof useLock>`, which TypeScript takes from the last
  * overload. It gives `value` the type `any` there, instead of `unknown`.
  */
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<StatedOrAny<Value>>> | null | undefined,
-): FunctionalEdit<StatedOrAny<Value>> & LockState<StatedOrAny<Value>>;
+): FunctionalEdit<StatedOrAny<Value>> & Omit<LockState<StatedOrAny<Value>>, "edit">;
 
 /**
  * Returns who has one lock, without asking for it. The component renders again only when this lock changes.

@@ -1505,7 +1505,7 @@ export interface LockHandle<Value = any> {
    * afterwards. It picks up no other field, and none if the object seems to hold another record by then. So if a control also changes
    * other fields, call `edit` again after that.
    */
-  edit<Use extends "wrapper" = any>(value: Value): void;
+  edit(value: Value): void;
   /** Like `edit`, for a value that does not come from the editor, such as a draft. It also changes `contentKey`. */
   replace(value: Value): void;
   /**
@@ -1536,7 +1536,7 @@ export interface LockHandle<Value = any> {
   give(userId: Name): Promise<unknown>;
 }
 
-/** What the results of `lockHandle` and `useLock` add to `LockHandle` and `LockState`. Your own fakes and wrappers need not have it. */
+/** The `edit` of what `lockHandle` and `useLock` return. Your own fakes and wrappers need only that of `LockHandle`. */
 export interface FunctionalEdit<Value = any> {
   /**
    * Calls the function at once with the newest `value`, and makes its result the edit. Use this to change a part of a record, because a
@@ -1544,17 +1544,18 @@ export interface FunctionalEdit<Value = any> {
    * handle has a value.
    */
   edit<Use extends "wrapper" = any>(change: EditArgument<Value>[Use]): void;
+  /** Replaces the value with the user's edited value. See {@link LockHandle.edit}. */
+  edit<Use extends "wrapper" = any>(value: Value): void;
 }
 
 /**
  * The argument of `edit`. A call gets the default of `Use`, and may pass a function. The parameter of a wrapper that is typed as
  * `typeof lock` gets the constraint of `Use`, and stays a plain value. For that, both signatures of `edit` must declare `Use` alike.
  */
-export interface EditArgument<Value> {
-  wrapper: Value;
-  /** `Readonly` keeps a `Value` of `any` from swallowing the function. */
-  [call: string]: ((current: Value) => Value) | Readonly<Value>;
-}
+export type EditArgument<Value> = { wrapper: Value } & {
+  /** A `Value` of `any` is spelled out, because it would swallow the function. */
+  [call: string]: ((current: Value) => Value) | (unknown extends Value ? {} | null | undefined : Value);
+};
 
 /** Who owns a lock. It is a new object after each change of this lock, and only then. */
 export interface OwnerState {

@@ -103,6 +103,10 @@ export function wrappersAndProps(text: ReturnType<typeof lockHandle<string>>, re
   return [trimming, sorting, untyped, setState];
 }
 
+export function inferredFromEdit(handle: LockHandle<string>, initial: <Value>(onChange: (value: Value) => void) => Value) {
+  return initial(handle.edit).trim();
+}
+
 export const generic = <Value,>(rtm: RTM, lock: LockRef, value: Value): LockHandle<Value> =>
   lockHandle<Value>(rtm, { ...lock, load: async () => ({ value, version: 1 }) });
 
