@@ -1553,8 +1553,11 @@ export interface FunctionalEdit<Value = any> {
  * `typeof lock` gets the constraint of `Use`, and stays a plain value. For that, both signatures of `edit` must declare `Use` alike.
  */
 export type EditArgument<Value> = { wrapper: Value } & {
-  /** A `Value` of `any` is spelled out, because it would swallow the function. */
-  [call: string]: ((current: Value) => Value) | (unknown extends Value ? {} | null | undefined : Value);
+  /**
+   * The function is declared as a method, so that a hook's result fits that of a wider value type. A `Value` of `any` is spelled out,
+   * because it would swallow the function.
+   */
+  [call: string]: { change(current: Value): Value }["change"] | (unknown extends Value ? {} | null | undefined : Value);
 };
 
 /** Who owns a lock. It is a new object after each change of this lock, and only then. */

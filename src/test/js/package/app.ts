@@ -100,7 +100,8 @@ export function wrappersAndProps(text: ReturnType<typeof lockHandle<string>>, re
   const sorting: typeof record = { ...record, edit: ({ tags }) => record.edit({ tags: tags.sort() }) };
   const untyped: [ReturnType<typeof lockHandle>, ReturnType<typeof useLock>] = [text, record];
   const setState: (action: string | ((current: string) => string)) => void = text.edit;
-  return [trimming, sorting, untyped, setState];
+  const wider: ReturnType<typeof useLock<{ tags: string[] } | null>> = record;
+  return [trimming, sorting, untyped, setState, wider];
 }
 
 export function inferredFromEdit(handle: LockHandle<string>, initial: <Value>(onChange: (value: Value) => void) => Value) {
