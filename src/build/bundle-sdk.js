@@ -79,8 +79,8 @@ function bundleForRequire(sources, source, outfile, entry) {
   bundle(sources, outfile, ["--format=cjs", `--banner:js=${LICENCE}${directive}(()=>{"use strict";`, "--footer:js=})();"], entry);
 }
 
-/** The name in a declaration, with the parameter of a generic type alias. */
-const NAME = /\w+(?:<\w+>(?= =))?/.source;
+/** The name in a declaration, with the parameter of a generic type, but not with that of a function. */
+const NAME = /\w+(?:<\w+(?: = any)?>(?!\())?/.source;
 const VALUES = "class|function|const";
 
 /** @param {string} types a file with declarations @param {string} kinds their keywords, as a pattern */
@@ -94,7 +94,7 @@ const exportedNames = (types, kinds) =>
 function typesForRequire(source, types, isCore) {
   const namesOf = (/** @type {string} */ kinds) => exportedNames(types, kinds);
   const from = `from "${posix.join("..", source)}" with { "resolution-mode": "import" };`;
-  const aliasOf = (/** @type {string} */ name) => `export type ${name} = Module.${name};`;
+  const aliasOf = (/** @type {string} */ name) => `export type ${name} = Module.${name.replace(" = any", "")};`;
   const values = namesOf(VALUES).map((name) => `${name}: typeof Module.${name};`);
   const lines = isCore
     ? [

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Not run: each way in which TypeScript finds a package gives the same types.
-import RTM, { LockLostError, RtmError, type Grant, type LockEvent, type LockRef } from "rtm-locks";
+import RTM, { LockLostError, RtmError, type Draft, type Grant, type LockEvent, type LockRef } from "rtm-locks";
 import { documentAt, lockHandle, type LockHandle } from "rtm-locks/handle";
 import { HttpSocket } from "rtm-locks/http";
 import { useLock } from "rtm-locks/react";
@@ -107,6 +107,8 @@ export function wrappersAndProps(text: ReturnType<typeof lockHandle<string>>, re
 export function inferredFromEdit(handle: LockHandle<string>, initial: <Value>(onChange: (value: Value) => void) => Value) {
   return initial(handle.edit).trim();
 }
+
+export const textOf = (draft: Draft<string>, untyped: Draft): string => draft.value + untyped.value.title;
 
 export const generic = <Value,>(rtm: RTM, lock: LockRef, value: Value): LockHandle<Value> =>
   lockHandle<Value>(rtm, { ...lock, load: async () => ({ value, version: 1 }) });
