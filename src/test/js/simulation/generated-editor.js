@@ -210,7 +210,15 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     editor.value = isRecord ? Object.assign(report === "editInPlace" ? before : { ...before }, { text }) : text;
     if (keepsText) handle.touch();
     else reportText(before, text);
-    if (!autosave && isChanged) handle.save();
+    if (!autosave && isChanged) pressSave(handle);
+  }
+
+  /** After the backend's trouble, the user tries again. Otherwise it would be chance which SDK's last save meets that trouble. */
+  async function pressSave(handle) {
+    const troubledMs = row.troubleUntil - Date.now();
+    if ((await handle.save()) || troubledMs <= 0) return;
+    await sleep(troubledMs);
+    if (handle === editor.handle && handle.state.unsaved) pressSave(handle);
   }
 
   function noteChange(before, after) {
@@ -223,6 +231,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     if (keepsText || !isRecord) return;
     const { value = editor.value } = (await untilEditable()).state;
     const old = hasLiveForm ? editor.form : value;
+    const typedBefore = typed;
     await ACTIONS.type();
     await ACTIONS.pause();
     const handle = await untilEditable();
@@ -230,10 +239,10 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     const withTitle = (record) => ({ ...record, title: "UPLOADED" });
     if (!program.followsGuide) {
       noteChange(current, old);
-      typed = old.text;
+      if (!hasLiveForm) typed = typedBefore;
     }
     handle.edit(followsGuide ? withTitle : withTitle(program.followsGuide ? current : old));
-    if (!autosave) handle.save();
+    if (!autosave) pressSave(handle);
   }
 
   const disturb = (trouble) => () => Object.assign(row, { trouble, troubleUntil: Date.now() + 4000 });
