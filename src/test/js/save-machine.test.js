@@ -47,7 +47,7 @@ for (const [name, app] of Object.entries(ALL_APPS)) {
 }
 
 test("withoutRecheck_aDiscardedSaveThatArrivesLate_isNotShown", () => {
-  const message = /^1: an old text.* cancel load storeOldest$/;
+  const message = /^1: an old text.* cancel.* load storeOldest$/;
   assert.throws(() => createOwnTextExplorer(sdkModules()(), { touches: true, cancels: true })(7), { message });
 });
 
@@ -73,7 +73,7 @@ const FAULTS = {
   invalidValueIsSentAgain: [APPS.autosave, /^1: an invalid/, "return isValueInvalid &&", "return false &&"],
   undoIgnoresTheRunningSave: [APPS.autosave, /^1: an edit is lost/, "base.stored) && !hasOpenDoubts(state)", "base.stored)"],
   anyChangeIsOverwritten: [APPS.autosave, /^4: somebody/, "isBaseStored(evidence) && !mayBeReverted(doubts, evidence)", "true"],
-  cancelForgetsALateSave: [APPS.cancelButton, /^1: an old text.* cancel /, "return mayStillArrive &&", "return false &&"],
+  cancelForgetsALateSave: [APPS.cancelButton, /^1: an old text.* cancel /, "return hasDiscardedDoubt(state) &&", "return false &&"],
   loadedValueIsSavedAgain: [APPS.saveButton, /^5: the loaded value/, "&& !base.isOwn", ""],
   echoedPreviewIsAnEdit: [
     APPS.previews,

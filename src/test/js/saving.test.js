@@ -167,6 +167,44 @@ for (const method of ["edit", "touch"]) {
   }));
 }
 
+test("discard_beforeALateSave_letsTheNextGrantLoad_evenWithAnOwnLoad", withBackend(async ({ advance, open }) => {
+  let stored = { value: FIRST, version: 1 };
+  const handle = await open({ load: () => stored, save: () => answer(504) });
+  handle.type("sent");
+  await handle.save();
+  handle.discard();
+  await advance(1000);
+  stored = { value: { ...FIRST, body: "sent" }, version: 2 };
+  await handle.release();
+  await handle.acquire();
+  assert.equal(handle.state.value.body, "sent");
+}));
+
+test("discard_duringASaveThatFails_doesNotHoldUpTheNextSave", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open();
+  backend.PUT = () => new Promise((resolve) => setTimeout(resolve, 500, answer(422)));
+  handle.type("invalid");
+  await advance(1100);
+  handle.discard();
+  backend.PUT = undefined;
+  await advance(500);
+  assert.equal(backend.requests.at(-1).method, "GET");
+}));
+
+test("acceptedRecord_isNoConflict_ifTheBackendRedirectsAndSetsAField", withBackend(async ({ open }) => {
+  let stored = { value: FIRST, version: 1 };
+  function save(_, { value }) {
+    stored = { value: { ...value, number: 1 }, version: 2 };
+    return { ok: true, status: 200, redirected: true, headers: new Headers() };
+  }
+  const handle = await open({ load: () => stored, save });
+  const { contentKey } = handle.state;
+  handle.edit({ ...FIRST });
+  assert.equal(await handle.save(), true);
+  assert.deepEqual([handle.state.value, handle.state.drafts], [{ ...FIRST, number: 1 }, []]);
+  assert.notEqual(handle.state.contentKey, contentKey, "the field may be somebody else's");
+}));
+
 test("discard_showsAFieldThatTheBackendHasSet_onceALoadHasFoundIt", withBackend(async ({ backend, open }) => {
   const handle = await open({ autosave: false });
   const save = (body) => (handle.edit({ ...handle.state.value, body }), handle.save());

@@ -10,6 +10,7 @@
  * | a preview, permanently                     | none                   | `previewPauseMs`    |
  * | a grant's first load, permanently          | none: the handle stops | `retriesLoad`       |
  * | `isCurrent` without `load`, permanently    | none: the handle stops | `retriesLoad`       |
+ * | a save whose edit has been discarded       | none: a load at once   | save-machine.js     |
  * | a save, if only the stored version is new  | at once, but only once | `afterStaleVersion` |
  * | a save whose value is invalid (413, 422)   | after 30 s, no maximum | `afterFailure`      |
  * | a grant's first load, or the last save     | after 1 s, up to 4 s   | `afterFailure`      |

@@ -42,7 +42,13 @@
  */
 import { hasVersion, isSameJson, isSameTrimmed } from "./comparison.js";
 import { contentOf, isSameEdit } from "./content.js";
-import { FIRST_RECHECK, doubtsAfter, hasOpenDoubts, recheckAt } from "./guesses/doubts.js";
+import {
+  FIRST_RECHECK,
+  doubtsAfter,
+  hasDiscardedDoubt,
+  hasOpenDoubts,
+  recheckAt,
+} from "./guesses/doubts.js";
 import { equalsBase, ignoringEchoes } from "./guesses/echoes.js";
 import { inheritingEdit } from "./guesses/previous-page.js";
 import { doubtingAnswers, explainLoad } from "./guesses/unanswered-saves.js";
@@ -268,17 +274,20 @@ function failureOf({ request, edit, problem }, error) {
   return { error, previousError: problem?.error, isSave: !!sent, isLatestEdit };
 }
 
+/** @param {State} state */
+const isDiscardedSave = ({ request, edit }) => !!request?.sent && !edit;
+
 /**
  * Whether the app is shown that the request has failed, even if nobody waits for its result. A
  * failure that comes with the loss of the lock is no news.
  * @param {State} state
  * @param {Context} context
  */
-function isNews({ request, edit, problem }, { lock, access }) {
+function isNews(state, { lock, access }) {
+  const { request, problem } = state;
   const isUnderThisGrant = access && access.token === request?.token;
   const hidesKeptProblem = lock !== "holding" && problem?.isKept;
-  const isDiscardedSave = request?.sent && !edit;
-  return isUnderThisGrant && !hidesKeptProblem && !isDiscardedSave;
+  return isUnderThisGrant && !hidesKeptProblem && !isDiscardedSave(state);
 }
 
 /**
@@ -303,7 +312,7 @@ function fail(state, context, failure, wasResent = false) {
     request: undefined,
     doubts: doubtsAfter(state, isSurelyRefused ? "refused" : "unknown"),
     due: state.edit ? { ...state.due, at: 0 } : NEVER,
-    retry: afterFailure(state.retry, failure, context),
+    retry: isDiscardedSave(state) ? state.retry : afterFailure(state.retry, failure, context),
     problem: isShown ? { error, isKept: hasCallers } : state.problem,
     settling: undefined,
   };
@@ -477,7 +486,10 @@ const TRANSITIONS = {
     const { base } = state;
     const isStillAlone = access && isAlone(base, access);
     const read = isStillAlone ? { ...base.read, token: access.token } : base.read;
-    return { ...state, base: { ...base, read }, retry: NO_FAILURES };
+    const next = { ...state, base: { ...base, read }, retry: NO_FAILURES };
+    // A discarded save may have arrived since the last load, even if nobody else has had the lock.
+    const isNewGrant = read?.token !== base.read?.token;
+    return isNewGrant && hasDiscardedDoubt(state) ? { ...next, base: outdated(next.base) } : next;
   },
 
   /** The base counts as current under this access, or under none. */

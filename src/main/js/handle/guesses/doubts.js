@@ -60,14 +60,17 @@ export const FIRST_RECHECK = { at: 0, pauseMs: 1000 };
 /** Each load doubles the pause. @param {Recheck} recheck @param {number} now @returns {Recheck} */
 export const recheckAfter = ({ pauseMs }, now) => ({ at: now + pauseMs, pauseMs: 2 * pauseMs });
 
+/** Whether the save of a discarded edit may yet be stored. @param {State} state */
+export const hasDiscardedDoubt = ({ edit, doubts }) =>
+  !edit && doubts.some(({ outcome }) => outcome === "unknown");
+
 /**
  * When to look for a discarded save that may still arrive. The user may be typing by then, so
  * `load` must not write to her editor.
  * @param {State} state
  * @param {Situation} situation
  */
-export function recheckAt({ edit, doubts, recheck }, { lock, can }) {
-  const mayStillArrive = !edit && doubts.some(({ outcome }) => outcome === "unknown");
+export function recheckAt(state, { lock, can }) {
   const mayLoad = can.recheck && lock === "holding";
-  return mayStillArrive && mayLoad ? recheck.at : Infinity;
+  return hasDiscardedDoubt(state) && mayLoad ? state.recheck.at : Infinity;
 }
