@@ -191,20 +191,6 @@ test("discard_duringASaveThatFails_doesNotHoldUpTheNextSave", withBackend(async 
   assert.equal(backend.requests.at(-1).method, "GET");
 }));
 
-test("acceptedRecord_isNoConflict_ifTheBackendRedirectsAndSetsAField", withBackend(async ({ open }) => {
-  let stored = { value: FIRST, version: 1 };
-  function save(_, { value }) {
-    stored = { value: { ...value, number: 1 }, version: 2 };
-    return { ok: true, status: 200, redirected: true, headers: new Headers() };
-  }
-  const handle = await open({ load: () => stored, save });
-  const { contentKey } = handle.state;
-  handle.edit({ ...FIRST });
-  assert.equal(await handle.save(), true);
-  assert.deepEqual([handle.state.value, handle.state.drafts], [{ ...FIRST, number: 1 }, []]);
-  assert.notEqual(handle.state.contentKey, contentKey, "the field may be somebody else's");
-}));
-
 test("discard_showsAFieldThatTheBackendHasSet_onceALoadHasFoundIt", withBackend(async ({ backend, open }) => {
   const handle = await open({ autosave: false });
   const save = (body) => (handle.edit({ ...handle.state.value, body }), handle.save());

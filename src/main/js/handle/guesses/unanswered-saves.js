@@ -125,28 +125,17 @@ function isBaseStored(evidence) {
 }
 
 /**
- * Whether a save has sent the base unchanged, as when the user accepts a prefilled record.
- * @param {Doubt} doubt
- * @param {Base} base
- */
-const repeatsBase = (doubt, { content }) =>
-  isSameJson(doubt.json, content.json) && hasSameHidden(doubt, content);
-
-/**
  * The fields that a save has not written may differ only if there is more evidence for it: its
  * redirect, or a counter that shows no other write.
  * @param {Doubt} doubt
  * @param {Evidence} evidence
  */
-function hasLanded(doubt, evidence) {
-  const { json, outcome } = doubt;
+function hasLanded({ json, outcome }, evidence) {
   const { base, content, wasAlone, writes } = evidence;
   if (isSaveOf(json, evidence)) return true;
   if (!wasAlone || outcome === "refused") return false;
   const fields = writtenFields(base, json, content.json);
-  if (outcome === "redirected") {
-    return fields.length ? fields.every(isStoredRewritten) : repeatsBase(doubt, base);
-  }
+  if (outcome === "redirected") return fields.length > 0 && fields.every(isStoredRewritten);
   return writes === 1 && fields.some(hasChanged) && fields.every(isStoredTrimmed);
 }
 
@@ -257,13 +246,10 @@ export function explainLoad(state, { can }, { stored, access }) {
   const comparison = compare(state, stored, isAlone(base, access));
   const { landed, mine, isStored } = comparison;
 
-  // After a conflict, or a save that changed nothing, the fields that were carried over may be
-  // somebody else's, so the editor must show them. But a browser that loses an answer sends the
-  // save again, and gets a conflict too. An app that merges responses shows such fields without a
-  // new key.
-  const [first] = landed;
-  const isUnproven = first && (first.outcome === "conflict" || repeatsBase(first, base));
-  const mayBeForeign = mine !== edit && isUnproven;
+  // After a conflict, the fields that were carried over may be somebody else's, so the editor must
+  // show them. But a browser that loses an answer sends the save again, and gets a conflict too. An
+  // app that merges responses shows such fields without a new key.
+  const mayBeForeign = mine !== edit && landed[0]?.outcome === "conflict";
   const needsNewKey = mayBeForeign && !can.merge && !differsOnlyInTimes(mine?.json, edit?.json);
 
   // A save can still arrive while the version is the one that it expects. But like any confirmed
