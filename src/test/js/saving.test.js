@@ -158,12 +158,16 @@ test("discard_beforeALateSave_showsWhatIsStored_withFewLoads", withBackend(async
 for (const method of ["edit", "touch"]) {
   test(`discard_doesNotRepeatALoadThatMayWriteToTheEditor: ${method}`, withBackend(async ({ advance, open }) => {
     let loads = 0;
-    const handle = await open({ load: () => (loads++, { value: FIRST, version: 1 }), save: () => answer(504) });
+    const value = method === "edit" ? FIRST : undefined;
+    const handle = await open({ load: () => (loads++, { value, version: 1 }), save: () => answer(504) });
     handle[method]({ ...FIRST, body: "sent" });
     await handle.save();
     handle.discard();
     await advance(60_000);
     assert.equal(loads, 2);
+    await handle.release();
+    await handle.acquire();
+    assert.equal(loads, method === "touch" ? 2 : 3, "at the next grant");
   }));
 }
 

@@ -488,8 +488,10 @@ const TRANSITIONS = {
     const read = isStillAlone ? { ...base.read, token: access.token } : base.read;
     const next = { ...state, base: { ...base, read }, retry: NO_FAILURES };
     // A discarded save may have arrived since the last load, even if nobody else has had the lock.
+    // An app that keeps the text itself is spared this load, which would overwrite its editor.
     const isNewGrant = read?.token !== base.read?.token;
-    return isNewGrant && hasDiscardedDoubt(state) ? { ...next, base: outdated(next.base) } : next;
+    const mayBeOld = isNewGrant && base.content.json && hasDiscardedDoubt(state);
+    return mayBeOld ? { ...next, base: outdated(next.base) } : next;
   },
 
   /** The base counts as current under this access, or under none. */
