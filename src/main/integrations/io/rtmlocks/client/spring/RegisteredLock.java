@@ -118,7 +118,7 @@ public class RegisteredLock extends RtmLock {
         try {
             current().unlock();
         } catch (IllegalMonitorStateException notHeld) {
-            // A hold that was lost before the registry forgot this object is recorded only in its own state, which throws accordingly.
+            // Only this object's own state knows of a hold that was lost before the registry forgot it.
             state.unlock();
         }
     }
