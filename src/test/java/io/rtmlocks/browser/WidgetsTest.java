@@ -114,7 +114,9 @@ class WidgetsTest extends FormTests {
         for (Locator field : List.of(alice.frameLocator("iframe").locator("body"), alice.locator("[name=tags]"))) {
             field.focus();
             alice.evaluate("aheadMs += 31_000");
-            assertThat(part(alice, "warning")).containsText("You have been inactive");
+            // The jump can also make the page warn of a lost connection, until the service has answered.
+            assertThat(part(alice, "warning").getByText("You have been inactive"))
+                    .isVisible();
             alice.keyboard().press("x");
             assertThat(part(alice, "warning")).hasCount(0);
             expectState(alice, "editing");
