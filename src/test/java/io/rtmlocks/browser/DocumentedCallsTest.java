@@ -132,6 +132,8 @@ class DocumentedCallsTest {
                     await waiting;
                     leave.abort();
                     done.push(await bobs);
+                    // The call rejects before the service has heard of it, and alice's release takes another connection.
+                    await bob.lock.getLock(where);
                   });
                   const { locks } = await alice.lock.getLock({ ...where, withQueue: true });
                   done.push(locks[0].owner, locks[0].queue.length);

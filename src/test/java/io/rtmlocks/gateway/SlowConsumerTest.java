@@ -74,13 +74,14 @@ class SlowConsumerTest {
         TestClient slow = node.login("slow");
         slow.callLock("acquireLock", "l", "create", true);
         slow.pauseReading();
-        for (int i = 0; i < 2_000; i++) {
-            slow.send("getChannelMetadata", "channel", "c");
-            if (i % 200 == 0) {
-                alice.awaitReplies();
+        // The client keeps asking, because silence would also make it count as offline.
+        alice.awaitLock("l", lock -> {
+            boolean isOnline = lock.getBoolean("ownerOnline");
+            for (int i = 0; isOnline && i < 200; i++) {
+                slow.send("getChannelMetadata", "channel", "c");
             }
-        }
-        alice.awaitLock("l", lock -> !lock.getBoolean("ownerOnline"));
+            return !isOnline;
+        });
         slow.resumeReading();
         assertThat(slow.closeCode()).isIn(1013, 1006);
         TestClient resumed = node.resume("slow", slow);
