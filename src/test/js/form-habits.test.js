@@ -124,6 +124,85 @@ for (const status of [403, 409, 422, 503]) {
   });
 }
 
+const redirect = () => sleep(100).then(() => answer(200, "<h1>Another page</h1>", { redirected: true }));
+
+/** Lets the backend count its writes in a field, and keep its own order of keys. Returns a `save` that is always redirected. */
+function stampAndRedirect(backend) {
+  backend.value = { ...FIRST, writes: 0 };
+  backend.normalize = ({ title, body }) => ({ title, body, writes: backend.version });
+  return (_, { value, version }) => (Number(version) === backend.version && backend.write(value), redirect());
+}
+
+for (const [name, body] of Object.entries({ alone: FIRST.body, whileTheUserTypes: "mine" })) {
+  for (const trouble of ["redirect", "lostAnswer"]) {
+    story(`loadedValue_thatTheBackendStamps_isNoConflict: ${trouble}, ${name}`, async ({ advance, backend, open }) => {
+      const save = stampAndRedirect(backend);
+      backend.PUT = (serve) => ((backend.PUT = undefined), serve(), sleep(100).then(() => answer(504)));
+      const handle = await open(trouble === "redirect" ? { save } : {});
+      handle.edit({ ...backend.value });
+      handle.save();
+      await advance(50);
+      handle.edit({ ...handle.state.value, body });
+      await advance(10_000);
+      assert.deepEqual([backend.value.body, handle.state.unsaved, handle.state.drafts], [body, false, []]);
+    });
+  }
+}
+
+for (const [name, typed, shown, drafts] of [
+  ["nothing", {}, { ...FIRST, body: "theirs" }, 0],
+  ["anotherField", { title: "Mine" }, { title: "Mine", body: "theirs" }, 0],
+  ["theSameField", { body: "mine" }, { ...FIRST, body: "theirs" }, 1],
+]) {
+  story(`loadedValue_thatEndsOnASignInPage_hidesNoOtherWrite: she types ${name}`, async ({ advance, backend, open }) => {
+    const handle = await open({ autosave: false, mergeResponse: true, save: redirect });
+    const { contentKey } = handle.state;
+    backend.write({ ...FIRST, body: "theirs" });
+    handle.edit({ ...FIRST });
+    handle.save();
+    await advance(50);
+    handle.edit({ ...FIRST, ...typed });
+    await advance(1000);
+    assert.deepEqual([handle.state.value, handle.state.drafts.length], [shown, drafts]);
+    assert.notEqual(handle.state.contentKey, contentKey);
+  });
+}
+
+story("undo_afterAnUnansweredSave_isNotTakenForAnAcceptance", async ({ advance, backend, open }) => {
+  const saves = [() => (backend.write({ ...FIRST, body: "censored" }), answer(504)), redirect];
+  const handle = await open({ autosave: false, save: () => saves.shift()() });
+  handle.edit(MINE);
+  await handle.save();
+  handle.edit({ ...FIRST });
+  const saved = handle.save();
+  await advance(1000);
+  assert.deepEqual([await saved, handle.state.drafts.map(({ value }) => value)], [false, [FIRST]]);
+});
+
+for (const autosave of [true, false]) {
+  for (const [name, conflicts] of Object.entries({ alone: 0, afterAConflict: 1 })) {
+    story(`watcherWithItsOwnOrderOfKeys_stopsSaving: ${name}, autosave ${autosave}`, async ({ advance, backend, open }) => {
+      const handle = await open({ autosave, save: stampAndRedirect(backend) });
+      let form;
+      function fill({ writes, body, title }) {
+        if (JSON.stringify(form) === JSON.stringify({ writes, body, title })) return;
+        form = { writes, body, title };
+        queueMicrotask(() => (handle.edit(form), autosave || handle.save()));
+      }
+      handle.subscribe(({ value }) => fill(value));
+      fill(handle.state.value);
+      await advance(5000);
+      if (conflicts) backend.write({ ...FIRST, body: "theirs" });
+      fill({ ...form, body: "mine" });
+      await advance(5000);
+      const { version } = backend;
+      await advance(10_000);
+      assert.equal(backend.version, autosave ? 2 : version);
+      assert.deepEqual([backend.value.body, handle.state.drafts.length], [conflicts ? "theirs" : "mine", conflicts]);
+    });
+  }
+}
+
 story("loadedValue_thatIsDiscarded_isNotSent", async ({ backend, open }) => {
   const handle = await open();
   handle.edit({ ...FIRST });

@@ -19,6 +19,7 @@ const APPS = {
   redirectingBackend: { backend: "normalizing", autosave: true, redirects: true },
   formWithACopy: { backend: "normalizing", autosave: true, redirects: true, keepsCopy: true },
   saveButton: { backend: "normalizing", autosave: false },
+  saveButtonAndRedirect: { backend: "normalizing", autosave: false, redirects: true },
   cancelButton: { backend: "normalizing", autosave: false, cancels: true },
   previews: { backend: "normalizing", autosave: true, cancels: true, previews: true },
   mergedResponses: { backend: "normalizing", autosave: true, cancels: true, merges: true },

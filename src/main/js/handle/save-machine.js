@@ -365,7 +365,7 @@ function loaded(state, context, event) {
   context.emit({ type: "removeDraft", json: content.json });
 
   if (!edit?.json) return showLoaded(state, context, load);
-  if (!mine) return rebase(conflict(state, context), context, load, content);
+  if (!mine) return justShown(rebase(conflict(state, context), context, load, content), context);
 
   const whenSaved = load.isStored && rebase(state, context, load, mine);
   if (whenSaved && !hasOpenDoubts(whenSaved)) {
@@ -388,6 +388,9 @@ function loaded(state, context, event) {
   const refused = { ...next, retry: state.retry, request: state.request };
   return fail(refused, context, failureOf(refused, error));
 }
+
+/** A watcher is about to pass the base back to `edit`. @type {Transition} */
+const justShown = (state, { now }) => ({ ...state, base: { ...state.base, shownAt: now } });
 
 /** Ends a load when there is no edit to compare with it. @type {Transition<Loaded & Finding>} */
 function showLoaded(state, context, load) {
@@ -415,10 +418,16 @@ function rebase(state, context, load, shown) {
   const { access } = load;
   const { content, version } = load.stored;
   const hasPageWritten = (state.base.read?.stamp ?? access.stamp) !== access.stamp;
+  // An edit that has got the backend's fields keeps its order of keys. A form that passes it back
+  // in that order would otherwise cause another save, which sets those fields again.
+  const isCarriedOver = load.landed.length > 0 && shown !== state.edit;
+  const isAsStored = isCarriedOver
+    ? shown.json === content.json
+    : isSameJson(shown.json, content.json);
   return {
     ...endLoad(state, context, load),
     base: {
-      content: isSameJson(shown.json, content.json) ? content : shown,
+      content: isAsStored ? content : shown,
       stored: content.json,
       version,
       read: access,

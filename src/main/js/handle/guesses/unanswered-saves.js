@@ -37,6 +37,7 @@ import {
  * @property {Content} [mine] the value that the user goes on with; missing if the stored value
  *   replaces it
  * @property {boolean} [isStored] whether `mine` is what is stored
+ * @property {boolean} [isAcceptance] whether the doubts changed nothing, and so prove nothing
  *
  * @typedef {object} Consequences
  * @property {Doubt[]} settled the doubts that can be forgotten
@@ -140,6 +141,24 @@ function hasLanded({ json, outcome }, evidence) {
 }
 
 /**
+ * The saves that only repeated the base, as when the owner accepts a prefilled record, if no save
+ * of a change can have caused the new version. Whoever has written it, she has nothing to lose.
+ * @param {Doubt[]} doubts
+ * @param {Evidence} evidence
+ */
+function acceptancesAmong(doubts, { base, wasAlone, isSameVersion }) {
+  const isComparable = base.content.json && !base.content.isOpaque;
+  if (!isComparable || !wasAlone || isSameVersion) return [];
+
+  const mayBeStored = doubts.filter(
+    ({ outcome }) => outcome === "unknown" || outcome === "redirected",
+  );
+  const repeatsBase = (/** @type {Doubt} */ doubt) =>
+    isSameJson(doubt.json, base.content.json) && hasSameHidden(doubt, base.content);
+  return mayBeStored.every(repeatsBase) ? mayBeStored : [];
+}
+
+/**
  * The best explanation of what is stored.
  * @param {Doubt[]} doubts
  * @param {Evidence} evidence
@@ -203,7 +222,8 @@ export function compare({ base, edit, doubts }, { content, version }, wasAlone) 
     return { landed: [], mine: isBaseStored(evidence) ? base.content : undefined };
   }
 
-  const landed = landedAmong(doubts, evidence);
+  const proven = landedAmong(doubts, evidence);
+  const landed = proven.length ? proven : acceptancesAmong(doubts, evidence);
   if (isSameContent(edit, content)) return { landed, mine: edit, isStored: true };
   if (landed.length) {
     const hasOtherHidden = landed.some((doubt) => !hasSameHidden(doubt, edit));
@@ -212,7 +232,7 @@ export function compare({ base, edit, doubts }, { content, version }, wasAlone) 
     );
     const isClear = others.every((other) => other?.json === mine?.json);
     const isStored = !hasOtherHidden && landed.every(({ json }) => json === edit.json);
-    return { landed, mine: isClear ? mine : undefined, isStored };
+    return { landed, mine: isClear ? mine : undefined, isStored, isAcceptance: !proven.length };
   }
 
   const isUntouched = isBaseStored(evidence) && !mayBeReverted(doubts, evidence);
@@ -244,13 +264,16 @@ export function explainLoad(state, { can }, { stored, access }) {
   const { base, edit, doubts } = state;
   const { content, version } = stored;
   const comparison = compare(state, stored, isAlone(base, access));
-  const { landed, mine, isStored } = comparison;
+  const { landed, mine, isStored, isAcceptance } = comparison;
 
   // After a conflict, the fields that were carried over may be somebody else's, so the editor must
   // show them. But a browser that loses an answer sends the save again, and gets a conflict too. An
-  // app that merges responses shows such fields without a new key.
-  const mayBeForeign = mine !== edit && landed[0]?.outcome === "conflict";
-  const needsNewKey = mayBeForeign && !can.merge && !differsOnlyInTimes(mine?.json, edit?.json);
+  // app that merges responses shows such fields without a new key. After an acceptance, nothing
+  // shows that her save was stored at all, so there is no such exception.
+  const mayBeForeign = mine !== edit && (isAcceptance || landed[0]?.outcome === "conflict");
+  const mayKeepKey = () =>
+    !isAcceptance && (can.merge || differsOnlyInTimes(mine?.json, edit?.json));
+  const needsNewKey = mayBeForeign && !mayKeepKey();
 
   // A save can still arrive while the version is the one that it expects. But like any confirmed
   // save, a redirected one ends the earlier doubts. The backend may keep its version, so repeating
