@@ -22,6 +22,8 @@ const CHOICES = {
     "watcher",
     "watcherOfAPart",
     "convertingWatcher",
+    "sortingWatcher",
+    "savingWatcher",
   ],
   backend: ["exact", "trims", "stamps", "clearsAField"],
   isRecord: [false, true],
@@ -43,6 +45,8 @@ const WATCHED_FORMS = {
   watcher: (record) => ({ ...record }),
   watcherOfAPart: ({ text }) => ({ text }),
   convertingWatcher: (record) => ({ ...record, title: record.title?.toUpperCase() }),
+  sortingWatcher: (record) => Object.fromEntries(Object.entries(record).sort()),
+  savingWatcher: (record) => ({ ...record }),
 };
 
 const wordsIn = (value) => JSON.stringify(value ?? "").match(/w\d+/g) ?? [];
@@ -70,20 +74,23 @@ export function drawProgram(random) {
 }
 
 function createBackend({ backend, isRecord, latencyMs }) {
-  const row = { value: isRecord ? { title: "Minutes", text: "First.", reviewer: "bob" } : "First.", version: 1, troubleUntil: 0 };
+  const value = isRecord ? { title: "Minutes", text: "First.", reviewer: "bob" } : "First.";
+  const row = { value, version: 1, troubleUntil: 0, everStored: new Set() };
   const normalize = (value) => {
     if (backend === "exact") return value;
     row.isRuleUndone ||= row.version > 1 && !!value.reviewer;
     if (backend === "clearsAField") return isRecord ? { ...value, reviewer: null, at: row.version } : value;
     return isRecord ? { ...value, text: value.text.trim(), ...(backend === "stamps" && { at: row.version }) } : value.trim();
   };
+  const inOwnOrder = (value) => (isRecord ? { title: undefined, ...value } : value);
   row.serve = async (body, version) => {
     if (body) row.received = JSON.parse(body);
     await sleep(latencyMs / 2);
     const trouble = body && Date.now() < row.troubleUntil && row.trouble;
     let status = { down: 503, forbidden: 403 }[trouble] ?? (Number(version ?? row.version) === row.version ? 200 : 409);
     if (body?.includes("!")) status = 422;
-    if (body && status === 200) Object.assign(row, { value: normalize(JSON.parse(body)), version: row.version + 1 });
+    if (body && status === 200) Object.assign(row, { value: inOwnOrder(normalize(JSON.parse(body))), version: row.version + 1 });
+    for (const word of wordsIn(row.value)) row.everStored.add(word);
     if (trouble === "loseAnswers") status = 504;
     const [json, headers] = [JSON.stringify(row.value), new Map([["Document-Version", `${row.version}`]])];
     await sleep(latencyMs / 2);
@@ -156,7 +163,11 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
   function watch(mine, form) {
     if (JSON.stringify(form) === JSON.stringify(mine.form)) return;
     mine.form = form;
-    queueMicrotask(() => editor === mine && mine.handle.edit({ ...mine.form }));
+    queueMicrotask(() => {
+      if (editor !== mine) return;
+      mine.handle.edit({ ...mine.form });
+      if (report === "savingWatcher") mine.handle.save();
+    });
   }
 
   /** The app reuses its live form for another record, before the handle hears of that. Returns a function that tells it. */
@@ -199,10 +210,25 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     else handle.edit(editor.value);
   }
 
+  /** A new editor shows the text as the backend has trimmed it, and the user goes on from there. */
+  function lookAt(value) {
+    const isShown = textOf(value).trim() === typed.trim();
+    wasAlwaysShown &&= isShown;
+    if (isShown && !editor.isInUse) typed = textOf(value);
+    editor.isInUse = true;
+  }
+
+  /** Invariant 1 of save-machine.js. */
+  function checkUnsaved() {
+    const { value, unsaved } = editor.handle.state;
+    const isStored = wordsIn(value).every((word) => row.everStored.has(word));
+    if (!isStored && !unsaved) faults.push("a word counts as saved too early");
+  }
+
   async function change(changeText) {
     const handle = await untilEditable();
     const before = handle.state.value ?? editor.value;
-    wasAlwaysShown &&= textOf(before).trim() === typed.trim();
+    lookAt(before);
     const text = changeText(textOf(before));
     typed = changeText(typed);
     const isChanged = text !== textOf(before);
@@ -215,9 +241,9 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
 
   /** After the backend's trouble, the user tries again. Otherwise it would be chance which SDK's last save meets that trouble. */
   async function pressSave(handle) {
-    const troubledMs = row.troubleUntil - Date.now();
-    if ((await handle.save()) || troubledMs <= 0) return;
-    await sleep(troubledMs);
+    const pressedAt = Date.now();
+    if ((await handle.save()) || row.troubleUntil <= pressedAt) return;
+    await sleep(Math.max(0, row.troubleUntil - Date.now()));
     if (handle === editor.handle && handle.state.unsaved) pressSave(handle);
   }
 
@@ -231,15 +257,18 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     if (keepsText || !isRecord) return;
     const { value = editor.value } = (await untilEditable()).state;
     const old = hasLiveForm ? editor.form : value;
-    const typedBefore = typed;
+    lookAt(value);
+    const [textBefore, typedBefore] = [textOf(old), typed];
     await ACTIONS.type();
     await ACTIONS.pause();
     const handle = await untilEditable();
     const current = handle.state.value;
+    lookAt(current);
     const withTitle = (record) => ({ ...record, title: "UPLOADED" });
     if (!program.followsGuide) {
       noteChange(current, old);
-      if (!hasLiveForm) typed = typedBefore;
+      const isSnapshot = textOf(old) === textBefore;
+      if (isSnapshot) typed = typedBefore;
     }
     handle.edit(followsGuide ? withTitle : withTitle(program.followsGuide ? current : old));
     if (!autosave) pressSave(handle);
@@ -278,7 +307,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     },
     async reload() {
       // The page dies during or after its last save. At a fixed time, it would be chance which SDK has sent the latest keystroke.
-      const isSent = () => textOf(row.received ?? row.value).trim() === typed.trim();
+      const isSent = () => [row.received ?? row.value, row.value].some((value) => textOf(value).trim() === typed.trim());
       for (let i = 0; i < 100 && !isSent(); i++) await service.advance(200);
       if (access === "noLoad") await service.advance(program.latencyMs);
       const [{ rtm }, close] = [page, leaveEditor()];
@@ -294,8 +323,12 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     for (const step of program.steps) {
       await ACTIONS[step]();
       await service.advance(700);
+      checkUnsaved();
     }
-    await service.advance(70_000);
+    await service.advance(50_000);
+    const { version } = row;
+    await service.advance(20_000);
+    if (row.version > version + 1) faults.push("the saves never end");
     const { state } = editor.handle;
     if (state.unsaved) warnOf(keepsText ? editor.value : state.value);
     const stored = textOf(row.value).trim();
