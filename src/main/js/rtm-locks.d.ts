@@ -1530,8 +1530,8 @@ export interface LockHandle<Value = any> {
   /** Sends the owner a message. Rejects with the cause `NOT_WAITING` unless this page is waiting. */
   ask(message: string): Promise<void>;
   /**
-   * Saves, and then hands the lock over to a user who is waiting. The handle joins the queue again, unless it is `manual`. If that user has
-   * stopped waiting or is offline, the promise rejects with the cause `NOT_WAITING`, and the handle keeps the lock.
+   * Autosaves, and then hands the lock over to a user who is waiting. The handle joins the queue again, unless it is `manual`. If that user
+   * has stopped waiting or is offline, the promise rejects with the cause `NOT_WAITING`, and the handle keeps the lock.
    */
   give(userId: Name): Promise<unknown>;
 }
