@@ -133,37 +133,38 @@ function stampAndRedirect(backend) {
   return (_, { value, version }) => (Number(version) === backend.version && backend.write(value), redirect());
 }
 
-for (const [name, body] of Object.entries({ alone: FIRST.body, whileTheUserTypes: "mine" })) {
-  for (const trouble of ["redirect", "lostAnswer"]) {
-    story(`loadedValue_thatTheBackendStamps_isNoConflict: ${trouble}, ${name}`, async ({ advance, backend, open }) => {
-      const save = stampAndRedirect(backend);
-      backend.PUT = (serve) => ((backend.PUT = undefined), serve(), sleep(100).then(() => answer(504)));
-      const handle = await open(trouble === "redirect" ? { save } : {});
-      handle.edit({ ...backend.value });
-      handle.save();
-      await advance(50);
-      handle.edit({ ...handle.state.value, body });
-      await advance(10_000);
-      assert.deepEqual([backend.value.body, handle.state.unsaved, handle.state.drafts], [body, false, []]);
-    });
-  }
-}
+story("loadedValue_thatTheBackendStampsAndRedirects_isNoConflict", async ({ advance, backend, open }) => {
+  const handle = await open({ save: stampAndRedirect(backend) });
+  handle.edit({ ...backend.value });
+  const saved = handle.save();
+  await advance(1000);
+  const { value, unsaved, drafts, error } = handle.state;
+  assert.deepEqual([await saved, value, unsaved, drafts, error], [true, { ...FIRST, writes: 1 }, false, [], undefined]);
+});
 
-for (const [name, typed, shown, drafts] of [
-  ["nothing", {}, { ...FIRST, body: "theirs" }, 0],
-  ["anotherField", { title: "Mine" }, { title: "Mine", body: "theirs" }, 0],
-  ["theSameField", { body: "mine" }, { ...FIRST, body: "theirs" }, 1],
+story("proposal_thatIsNewAtEachLoad_isNotSavedByARedirect", async ({ advance, open }) => {
+  let loads = 0;
+  const handle = await open({ load: () => ({ value: { ...FIRST, id: ++loads }, version: 0 }), save: redirect, autosave: false });
+  handle.edit({ ...handle.state.value });
+  const saved = handle.save();
+  await advance(1000);
+  assert.equal(await saved, false);
+});
+
+for (const [name, typed, drafts] of [
+  ["nothing", {}, 0],
+  ["meanwhile", { title: "Mine" }, 1],
 ]) {
   story(`loadedValue_thatEndsOnASignInPage_hidesNoOtherWrite: she types ${name}`, async ({ advance, backend, open }) => {
     const handle = await open({ autosave: false, mergeResponse: true, save: redirect });
     const { contentKey } = handle.state;
-    backend.write({ ...FIRST, body: "theirs" });
+    backend.write(OTHER);
     handle.edit({ ...FIRST });
     handle.save();
     await advance(50);
     handle.edit({ ...FIRST, ...typed });
     await advance(1000);
-    assert.deepEqual([handle.state.value, handle.state.drafts.length], [shown, drafts]);
+    assert.deepEqual([handle.state.value, handle.state.drafts.length], [OTHER, drafts]);
     assert.notEqual(handle.state.contentKey, contentKey);
   });
 }

@@ -15,7 +15,7 @@
  * | `failed`    | What was sent is a doubt, and a pause begins (see retry-policy.js).           |
  * | `tick`      | A request that is overdue is aborted, and has failed.                         |
  * | `loaded`    | The load finds the edit (saved), the base or a doubt (save again), or         |
- * |             | anything else (the edit becomes a draft).                                     |
+ * |             | anything else (the edit becomes a draft, if it changes anything).             |
  * | `offered`   | A value that was read without the lock is the base, unless there is an edit.  |
  * | `abandoned` | The edit becomes a draft.                                                     |
  * | `discarded` | The edit is dropped. While one of its saves may still arrive, an owner with   |
@@ -49,7 +49,7 @@ import {
   hasOpenDoubts,
   recheckAt,
 } from "./guesses/doubts.js";
-import { equalsBase, ignoringEchoes } from "./guesses/echoes.js";
+import { equalsBase, expectingEcho, ignoringEchoes } from "./guesses/echoes.js";
 import { inheritingEdit } from "./guesses/previous-page.js";
 import { doubtingAnswers, explainLoad } from "./guesses/unanswered-saves.js";
 import { mergeResponse } from "./merge.js";
@@ -365,12 +365,13 @@ function loaded(state, context, event) {
   context.emit({ type: "removeDraft", json: content.json });
 
   if (!edit?.json) return showLoaded(state, context, load);
-  if (!mine) return justShown(rebase(conflict(state, context), context, load, content), context);
+  if (!mine) return replaceEdit(state, context, load);
 
   const whenSaved = load.isStored && rebase(state, context, load, mine);
   if (whenSaved && !hasOpenDoubts(whenSaved)) {
     context.emit({ type: "removeDraft", json: state.settling ?? edit.json });
-    return answer({ ...withoutEdit(whenSaved), problem: undefined }, context, true);
+    const next = answer({ ...withoutEdit(whenSaved), problem: undefined }, context, true);
+    return mine === edit ? next : expectingEcho(next, context);
   }
 
   // The edit has to be saved again.
@@ -389,8 +390,19 @@ function loaded(state, context, event) {
   return fail(refused, context, failureOf(refused, error));
 }
 
-/** A watcher is about to pass the base back to `edit`. @type {Transition} */
-const justShown = (state, { now }) => ({ ...state, base: { ...state.base, shownAt: now } });
+/**
+ * Ends a load that finds a value on which the edit is not based. That is a conflict, unless the
+ * user has only accepted the loaded value, and has changed nothing since.
+ * @type {Transition<Loaded & Finding>}
+ */
+function replaceEdit(state, context, load) {
+  const { base, edit } = state;
+  const hasNothingToLose = load.followsAcceptance && edit && isSameEdit(edit, base.content);
+  const ended = hasNothingToLose
+    ? revert(answer({ ...withoutEdit(state), problem: undefined }, context, true), context)
+    : conflict(state, context);
+  return expectingEcho(rebase(ended, context, load, load.stored.content), context);
+}
 
 /** Ends a load when there is no edit to compare with it. @type {Transition<Loaded & Finding>} */
 function showLoaded(state, context, load) {
@@ -418,16 +430,10 @@ function rebase(state, context, load, shown) {
   const { access } = load;
   const { content, version } = load.stored;
   const hasPageWritten = (state.base.read?.stamp ?? access.stamp) !== access.stamp;
-  // An edit that has got the backend's fields keeps its order of keys. A form that passes it back
-  // in that order would otherwise cause another save, which sets those fields again.
-  const isCarriedOver = load.landed.length > 0 && shown !== state.edit;
-  const isAsStored = isCarriedOver
-    ? shown.json === content.json
-    : isSameJson(shown.json, content.json);
   return {
     ...endLoad(state, context, load),
     base: {
-      content: isAsStored ? content : shown,
+      content: isSameJson(shown.json, content.json) ? content : shown,
       stored: content.json,
       version,
       read: access,

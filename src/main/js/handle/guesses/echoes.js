@@ -88,6 +88,16 @@ export const ignoringEchoes = (edited) => (state, context, event) => {
 };
 
 /**
+ * Notes that the app is about to get the base, which its watcher may pass back in another order of
+ * keys. Saving that would make the backend set its fields again, and so on without end.
+ * @type {Transition}
+ */
+export const expectingEcho = (state, { now }) => ({
+  ...state,
+  base: { ...state.base, shownAt: now },
+});
+
+/**
  * Whether an edit changes nothing. A form that passes a preview or a loaded value back may have its
  * own order of keys.
  * @param {Content} edit

@@ -15,7 +15,7 @@ import {
 } from "../comparison.js";
 import { hasSameHidden } from "../content.js";
 import { AT_ONCE, NEVER, isAlone } from "../save-state.js";
-import { doubtsAfter } from "./doubts.js";
+import { doubtsAfter, openDoubts } from "./doubts.js";
 import {
   carryOver,
   hasChanged,
@@ -37,10 +37,10 @@ import {
  * @property {Content} [mine] the value that the user goes on with; missing if the stored value
  *   replaces it
  * @property {boolean} [isStored] whether `mine` is what is stored
- * @property {boolean} [isAcceptance] whether the doubts changed nothing, and so prove nothing
  *
  * @typedef {object} Consequences
  * @property {Doubt[]} settled the doubts that can be forgotten
+ * @property {boolean} followsAcceptance see the function of that name
  * @property {boolean} needsNewKey whether the editor must show `mine` anew
  * @property {Pick<Base, "origin" | "isOwn" | "isEchoed">} marks what the new base remembers
  *
@@ -141,24 +141,6 @@ function hasLanded({ json, outcome }, evidence) {
 }
 
 /**
- * The saves that only repeated the base, as when the owner accepts a prefilled record, if no save
- * of a change can have caused the new version. Whoever has written it, she has nothing to lose.
- * @param {Doubt[]} doubts
- * @param {Evidence} evidence
- */
-function acceptancesAmong(doubts, { base, wasAlone, isSameVersion }) {
-  const isComparable = base.content.json && !base.content.isOpaque;
-  if (!isComparable || !wasAlone || isSameVersion) return [];
-
-  const mayBeStored = doubts.filter(
-    ({ outcome }) => outcome === "unknown" || outcome === "redirected",
-  );
-  const repeatsBase = (/** @type {Doubt} */ doubt) =>
-    isSameJson(doubt.json, base.content.json) && hasSameHidden(doubt, base.content);
-  return mayBeStored.every(repeatsBase) ? mayBeStored : [];
-}
-
-/**
  * The best explanation of what is stored.
  * @param {Doubt[]} doubts
  * @param {Evidence} evidence
@@ -222,8 +204,7 @@ export function compare({ base, edit, doubts }, { content, version }, wasAlone) 
     return { landed: [], mine: isBaseStored(evidence) ? base.content : undefined };
   }
 
-  const proven = landedAmong(doubts, evidence);
-  const landed = proven.length ? proven : acceptancesAmong(doubts, evidence);
+  const landed = landedAmong(doubts, evidence);
   if (isSameContent(edit, content)) return { landed, mine: edit, isStored: true };
   if (landed.length) {
     const hasOtherHidden = landed.some((doubt) => !hasSameHidden(doubt, edit));
@@ -232,7 +213,7 @@ export function compare({ base, edit, doubts }, { content, version }, wasAlone) 
     );
     const isClear = others.every((other) => other?.json === mine?.json);
     const isStored = !hasOtherHidden && landed.every(({ json }) => json === edit.json);
-    return { landed, mine: isClear ? mine : undefined, isStored, isAcceptance: !proven.length };
+    return { landed, mine: isClear ? mine : undefined, isStored };
   }
 
   const isUntouched = isBaseStored(evidence) && !mayBeReverted(doubts, evidence);
@@ -254,26 +235,41 @@ function differsOnlyInTimes(newerJson, olderJson) {
 }
 
 /**
+ * Whether a load finds a new version after the owner has only saved the loaded value, and was
+ * redirected. Such a save changes no field, so nothing shows who has written that version.
+ * @param {State} state
+ * @param {Loaded} event
+ */
+function followsAcceptance(state, { stored, access }) {
+  const { base } = state;
+  const doubts = openDoubts(state);
+  const isAcceptance = (/** @type {Doubt} */ doubt) =>
+    doubt.outcome === "redirected" &&
+    doubt.json === base.content.json &&
+    hasSameHidden(doubt, base.content);
+  const hasOnlyAccepted = !!base.content.json && doubts.length > 0 && doubts.every(isAcceptance);
+  return hasOnlyAccepted && isAlone(base, access) && !hasVersion(base, stored.version);
+}
+
+/**
  * What the result of a load means for the edit and the doubts.
  * @param {State} state
  * @param {Context} context
  * @param {Loaded} event
  * @returns {Finding}
  */
-export function explainLoad(state, { can }, { stored, access }) {
+export function explainLoad(state, { can }, event) {
+  const { stored, access } = event;
   const { base, edit, doubts } = state;
   const { content, version } = stored;
   const comparison = compare(state, stored, isAlone(base, access));
-  const { landed, mine, isStored, isAcceptance } = comparison;
+  const { landed, mine, isStored } = comparison;
 
   // After a conflict, the fields that were carried over may be somebody else's, so the editor must
   // show them. But a browser that loses an answer sends the save again, and gets a conflict too. An
-  // app that merges responses shows such fields without a new key. After an acceptance, nothing
-  // shows that her save was stored at all, so there is no such exception.
-  const mayBeForeign = mine !== edit && (isAcceptance || landed[0]?.outcome === "conflict");
-  const mayKeepKey = () =>
-    !isAcceptance && (can.merge || differsOnlyInTimes(mine?.json, edit?.json));
-  const needsNewKey = mayBeForeign && !mayKeepKey();
+  // app that merges responses shows such fields without a new key.
+  const mayBeForeign = mine !== edit && landed[0]?.outcome === "conflict";
+  const needsNewKey = mayBeForeign && !can.merge && !differsOnlyInTimes(mine?.json, edit?.json);
 
   // A save can still arrive while the version is the one that it expects. But like any confirmed
   // save, a redirected one ends the earlier doubts. The backend may keep its version, so repeating
@@ -284,13 +280,16 @@ export function explainLoad(state, { can }, { stored, access }) {
   const othersMayArrive = hasVersion(base, version) && !isConfirmed;
 
   const sentJson = landed.at(-1)?.json ?? (isStored ? edit?.json : undefined);
+  const hasAccepted = followsAcceptance(state, event);
   return {
     ...comparison,
+    followsAcceptance: hasAccepted,
     needsNewKey,
     settled: othersMayArrive ? landed : doubts,
     marks: {
       origin: mine && !mayBeForeign ? originAfter(base, sentJson, content.json) : undefined,
-      isOwn: landed.length > 0 || (base.isOwn && !!mine),
+      // What an acceptance has left is not accepted again, which would repeat without end.
+      isOwn: landed.length > 0 || hasAccepted || (base.isOwn && !!mine),
       isEchoed: base.isEchoed && isSameJson(base.content.json, content.json),
     },
   };
