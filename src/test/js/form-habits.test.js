@@ -126,53 +126,82 @@ for (const status of [403, 409, 422, 503]) {
 
 const redirect = () => sleep(100).then(() => answer(200, "<h1>Another page</h1>", { redirected: true }));
 
-/** Lets the backend count its writes in a field, and keep its own order of keys. Returns a `save` that is always redirected. */
-function stampAndRedirect(backend) {
-  backend.value = { ...FIRST, writes: 0 };
-  backend.normalize = ({ title, body }) => ({ title, body, writes: backend.version });
+const STAMPS = { time: () => new Date().toISOString(), counter: (version) => version };
+
+/** Lets the backend set a field at each write, and keep its own order of keys. Returns a `save` that is always redirected. */
+function stampAndRedirect(backend, stamp = STAMPS.time) {
+  backend.normalize = ({ title, body, ...rest }) => ({ title, body, ...rest, stamp: stamp(backend.version) });
+  backend.value = { ...FIRST, stamp: null };
   return (_, { value, version }) => (Number(version) === backend.version && backend.write(value), redirect());
 }
 
-story("loadedValue_thatTheBackendStampsAndRedirects_isNoConflict", async ({ advance, backend, open }) => {
-  const handle = await open({ save: stampAndRedirect(backend) });
+for (const [name, body] of Object.entries({ alone: FIRST.body, whileTheUserTypes: "mine" })) {
+  story(`loadedValue_thatGetsATimestampAndARedirect_isNoConflict: ${name}`, async ({ advance, backend, open }) => {
+    const handle = await open({ save: stampAndRedirect(backend) });
+    const { contentKey } = handle.state;
+    handle.edit({ ...backend.value });
+    const saved = handle.save();
+    await advance(50);
+    handle.edit({ ...handle.state.value, body });
+    await advance(5000);
+    assert.deepEqual([await saved, backend.value.body, handle.state.drafts, handle.state.contentKey], [true, body, [], contentKey]);
+    assert.deepEqual(handle.state.value, backend.value);
+  });
+}
+
+story("loadedValue_thatGetsAnotherFieldAndARedirect_isReplacedWithoutAConflict", async ({ advance, backend, open }) => {
+  const handle = await open({ save: stampAndRedirect(backend, STAMPS.counter) });
+  const { contentKey } = handle.state;
   handle.edit({ ...backend.value });
   const saved = handle.save();
   await advance(1000);
   const { value, unsaved, drafts, error } = handle.state;
-  assert.deepEqual([await saved, value, unsaved, drafts, error], [true, { ...FIRST, writes: 1 }, false, [], undefined]);
+  assert.deepEqual([await saved, value, unsaved, drafts, error], [true, { ...FIRST, stamp: 1 }, false, [], undefined]);
+  assert.notEqual(handle.state.contentKey, contentKey, "the field may be somebody else's");
+});
+
+class Model {
+  #fields;
+  constructor(fields) {
+    this.#fields = fields;
+  }
+  toJSON() {
+    return this.#fields;
+  }
+}
+
+story("modelWithPrivateFields_survivesARedirectedSave", async ({ advance, backend, open }) => {
+  const save = stampAndRedirect(backend);
+  const load = () => ({ value: new Model(backend.value), version: backend.version });
+  const handle = await open({ load, save: (grant, { value, version }) => save(grant, { value: value.toJSON(), version }) });
+  handle.edit(new Model({ ...backend.value, body: "mine" }));
+  await advance(5000);
+  assert.deepEqual([handle.state.value.toJSON(), backend.value.body, handle.state.drafts], [backend.value, "mine", []]);
 });
 
 story("proposal_thatIsNewAtEachLoad_isNotSavedByARedirect", async ({ advance, open }) => {
-  let loads = 0;
-  const handle = await open({ load: () => ({ value: { ...FIRST, id: ++loads }, version: 0 }), save: redirect, autosave: false });
+  const handle = await open({ load: () => ({ value: { ...FIRST, created: STAMPS.time() }, version: 0 }), save: redirect, autosave: false });
   handle.edit({ ...handle.state.value });
   const saved = handle.save();
   await advance(1000);
   assert.equal(await saved, false);
 });
 
-for (const [name, typed, drafts] of [
-  ["nothing", {}, 0],
-  ["meanwhile", { title: "Mine" }, 1],
-]) {
-  story(`loadedValue_thatEndsOnASignInPage_hidesNoOtherWrite: she types ${name}`, async ({ advance, backend, open }) => {
-    const handle = await open({ autosave: false, mergeResponse: true, save: redirect });
-    const { contentKey } = handle.state;
-    backend.write(OTHER);
-    handle.edit({ ...FIRST });
-    handle.save();
-    await advance(50);
-    handle.edit({ ...FIRST, ...typed });
-    await advance(1000);
-    assert.deepEqual([handle.state.value, handle.state.drafts.length], [OTHER, drafts]);
-    assert.notEqual(handle.state.contentKey, contentKey);
-  });
-}
+story("typingDuringAnAcceptance_thatEndsOnASignInPage_hidesNoOtherWrite", async ({ advance, backend, open }) => {
+  const handle = await open({ autosave: false, save: redirect });
+  backend.write(OTHER);
+  handle.edit({ ...FIRST });
+  const saved = handle.save();
+  await advance(50);
+  handle.edit(MINE);
+  await advance(1000);
+  assert.deepEqual([await saved, handle.state.value, handle.state.drafts.map(({ value }) => value)], [false, OTHER, [MINE]]);
+});
 
 story("undo_afterAnUnansweredSave_isNotTakenForAnAcceptance", async ({ advance, backend, open }) => {
-  const saves = [() => (backend.write({ ...FIRST, body: "censored" }), answer(504)), redirect];
+  const saves = [() => (backend.write({ ...FIRST, due: "2030-01-01T00:00:00Z" }), answer(504)), redirect];
   const handle = await open({ autosave: false, save: () => saves.shift()() });
-  handle.edit(MINE);
+  handle.edit({ ...FIRST, due: "2030-01-01" });
   await handle.save();
   handle.edit({ ...FIRST });
   const saved = handle.save();
@@ -181,28 +210,43 @@ story("undo_afterAnUnansweredSave_isNotTakenForAnAcceptance", async ({ advance, 
 });
 
 for (const autosave of [true, false]) {
-  for (const [name, conflicts] of Object.entries({ alone: 0, afterAConflict: 1 })) {
-    story(`watcherWithItsOwnOrderOfKeys_stopsSaving: ${name}, autosave ${autosave}`, async ({ advance, backend, open }) => {
-      const handle = await open({ autosave, save: stampAndRedirect(backend) });
-      let form;
-      function fill({ writes, body, title }) {
-        if (JSON.stringify(form) === JSON.stringify({ writes, body, title })) return;
-        form = { writes, body, title };
-        queueMicrotask(() => (handle.edit(form), autosave || handle.save()));
-      }
-      handle.subscribe(({ value }) => fill(value));
-      fill(handle.state.value);
-      await advance(5000);
-      if (conflicts) backend.write({ ...FIRST, body: "theirs" });
-      fill({ ...form, body: "mine" });
-      await advance(5000);
-      const { version } = backend;
-      await advance(10_000);
-      assert.equal(backend.version, autosave ? 2 : version);
-      assert.deepEqual([backend.value.body, handle.state.drafts.length], [conflicts ? "theirs" : "mine", conflicts]);
-    });
+  for (const [kind, stampOf] of Object.entries(STAMPS)) {
+    for (const theirs of [undefined, "theirs"]) {
+      const name = `${kind}, ${autosave ? "autosave" : "save()"}, ${theirs ? "after a conflict" : "alone"}`;
+      story(`watcherWithItsOwnOrderOfKeys_stopsSaving: ${name}`, async ({ advance, backend, open }) => {
+        const handle = await open({ autosave, save: stampAndRedirect(backend, stampOf) });
+        let form;
+        function fill({ stamp, body, title }) {
+          if (JSON.stringify(form) === JSON.stringify({ stamp, body, title })) return;
+          form = { stamp, body, title };
+          queueMicrotask(() => (handle.edit(form), autosave || handle.save()));
+        }
+        handle.subscribe(({ value }) => fill(value));
+        fill(handle.state.value);
+        await advance(5000);
+        if (theirs) backend.write({ ...FIRST, body: theirs });
+        fill({ ...form, body: "mine" });
+        await advance(5000);
+        const { version } = backend;
+        await advance(10_000);
+        assert.deepEqual([backend.version, backend.value.body], [autosave ? 2 : version, theirs ?? "mine"]);
+      });
+    }
   }
 }
+
+story("orderOfKeys_thatTheUserChangesJustAfterARedirectedSave_isSaved", async ({ advance, backend, open }) => {
+  const handle = await open({ save: stampAndRedirect(backend) });
+  handle.edit({ ...handle.state.value, columns: { a: 1, b: 2 } });
+  handle.save();
+  await advance(5000);
+  handle.edit({ ...handle.state.value, body: "mine" });
+  handle.save();
+  await advance(200);
+  handle.edit({ ...handle.state.value, columns: { b: 2, a: 1 } });
+  await advance(5000);
+  assert.deepEqual([Object.keys(backend.value.columns), handle.state.drafts], [["b", "a"], []]);
+});
 
 story("loadedValue_thatIsDiscarded_isNotSent", async ({ backend, open }) => {
   const handle = await open();

@@ -15,7 +15,7 @@
  * | `failed`    | What was sent is a doubt, and a pause begins (see retry-policy.js).           |
  * | `tick`      | A request that is overdue is aborted, and has failed.                         |
  * | `loaded`    | The load finds the edit (saved), the base or a doubt (save again), or         |
- * |             | anything else (the edit becomes a draft, if it changes anything).             |
+ * |             | anything else (the edit becomes a draft, unless it was an acceptance).        |
  * | `offered`   | A value that was read without the lock is the base, unless there is an edit.  |
  * | `abandoned` | The edit becomes a draft.                                                     |
  * | `discarded` | The edit is dropped. While one of its saves may still arrive, an owner with   |
@@ -33,7 +33,7 @@
  *    wins, except about trailing space.
  * 5. A user who changes nothing causes no save, draft or warning. But an owner can save the loaded
  *    value once, with `edit` and `save()`, because it may be a proposal for a record that does not
- *    exist yet.
+ *    exist yet. That save is an *acceptance*.
  *
  * An autosave runs through `edited`, `dueRequest`, `turn`, `answered` and `saved`. A first reading
  * can skip the folders guesses/ (what the machine concludes when it cannot know) and older-apps/
@@ -365,13 +365,13 @@ function loaded(state, context, event) {
   context.emit({ type: "removeDraft", json: content.json });
 
   if (!edit?.json) return showLoaded(state, context, load);
-  if (!mine) return replaceEdit(state, context, load);
+  if (!mine) return expectingEcho(replaceEdit(state, context, load), context, edit);
 
   const whenSaved = load.isStored && rebase(state, context, load, mine);
   if (whenSaved && !hasOpenDoubts(whenSaved)) {
     context.emit({ type: "removeDraft", json: state.settling ?? edit.json });
     const next = answer({ ...withoutEdit(whenSaved), problem: undefined }, context, true);
-    return mine === edit ? next : expectingEcho(next, context);
+    return mine === edit ? next : expectingEcho(next, context, edit);
   }
 
   // The edit has to be saved again.
@@ -392,16 +392,17 @@ function loaded(state, context, event) {
 
 /**
  * Ends a load that finds a value on which the edit is not based. That is a conflict, unless the
- * user has only accepted the loaded value, and has changed nothing since.
+ * user has changed nothing since her acceptance.
  * @type {Transition<Loaded & Finding>}
  */
 function replaceEdit(state, context, load) {
-  const { base, edit } = state;
-  const hasNothingToLose = load.followsAcceptance && edit && isSameEdit(edit, base.content);
-  const ended = hasNothingToLose
-    ? revert(answer({ ...withoutEdit(state), problem: undefined }, context, true), context)
-    : conflict(state, context);
-  return expectingEcho(rebase(ended, context, load, load.stored.content), context);
+  const { base, edit, replacements } = state;
+  const { content } = load.stored;
+  const hasNothingToLose = load.mayBeAccepted && edit && isSameEdit(edit, base.content);
+  if (!hasNothingToLose) return rebase(conflict(state, context), context, load, content);
+
+  const next = { ...withoutEdit(state), replacements: replacements + 1, problem: undefined };
+  return rebase(answer(next, context, true), context, load, content);
 }
 
 /** Ends a load when there is no edit to compare with it. @type {Transition<Loaded & Finding>} */

@@ -87,15 +87,27 @@ export const ignoringEchoes = (edited) => (state, context, event) => {
   return edited({ ...state, base }, context, { ...event, mayBeEcho: isJustShown && !state.edit });
 };
 
+/** The keys of a value at any depth, in their order. @param {Content} content */
+function keysIn({ json = "null" }) {
+  /** @type {string[]} */
+  const keys = [];
+  JSON.parse(json, (key) => void keys.push(key));
+  return JSON.stringify(keys);
+}
+
 /**
- * Notes that the app is about to get the base, which its watcher may pass back in another order of
- * keys. Saving that would make the backend set its fields again, and so on without end.
- * @type {Transition}
+ * A load has replaced this edit. If the backend has other keys or another order than the form, a
+ * watcher may pass the base back reordered. Saving that would make the backend set its fields
+ * again, and so on without end.
+ * @param {State} state
+ * @param {Situation} situation
+ * @param {Content} edit
+ * @returns {State}
  */
-export const expectingEcho = (state, { now }) => ({
-  ...state,
-  base: { ...state.base, shownAt: now },
-});
+export function expectingEcho(state, { now }, edit) {
+  const hasSameKeys = keysIn(edit) === keysIn(state.base.content);
+  return hasSameKeys ? state : { ...state, base: { ...state.base, shownAt: now } };
+}
 
 /**
  * Whether an edit changes nothing. A form that passes a preview or a loaded value back may have its

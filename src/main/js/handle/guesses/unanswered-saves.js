@@ -15,7 +15,7 @@ import {
 } from "../comparison.js";
 import { hasSameHidden } from "../content.js";
 import { AT_ONCE, NEVER, isAlone } from "../save-state.js";
-import { doubtsAfter, openDoubts } from "./doubts.js";
+import { doubtsAfter } from "./doubts.js";
 import {
   carryOver,
   hasChanged,
@@ -37,10 +37,10 @@ import {
  * @property {Content} [mine] the value that the user goes on with; missing if the stored value
  *   replaces it
  * @property {boolean} [isStored] whether `mine` is what is stored
+ * @property {boolean} [mayBeAccepted] whether only an acceptance of hers can have written it
  *
  * @typedef {object} Consequences
  * @property {Doubt[]} settled the doubts that can be forgotten
- * @property {boolean} followsAcceptance see the function of that name
  * @property {boolean} needsNewKey whether the editor must show `mine` anew
  * @property {Pick<Base, "origin" | "isOwn" | "isEchoed">} marks what the new base remembers
  *
@@ -141,18 +141,37 @@ function hasLanded({ json, outcome }, evidence) {
 }
 
 /**
+ * The owner's redirected saves, if they all just repeated the base, and there is a new version.
+ * Such an acceptance writes no field by which it could be recognized, except a timestamp.
+ * @param {Doubt[]} doubts
+ * @param {Evidence} evidence
+ */
+function acceptancesAmong(doubts, { base, wasAlone, isSameVersion }) {
+  if (!base.content.json || !wasAlone || isSameVersion) return [];
+  const open = doubts.filter(({ outcome }) => outcome !== "refused");
+  const isAcceptance = (/** @type {Doubt} */ doubt) =>
+    doubt.outcome === "redirected" &&
+    isSameJson(doubt.json, base.content.json) &&
+    hasSameHidden(doubt, base.content);
+  return open.every(isAcceptance) ? open : [];
+}
+
+/**
  * The best explanation of what is stored.
  * @param {Doubt[]} doubts
  * @param {Evidence} evidence
  */
 function landedAmong(doubts, evidence) {
-  const { content, isSameVersion } = evidence;
+  const { base, content, isSameVersion } = evidence;
   const explains = (/** @type {Doubt} */ doubt) => hasLanded(doubt, evidence);
   if (isSameVersion && isBaseStored(evidence)) {
     // A backend that trims may find nothing to write, and keep its version.
     const redirected = doubts.filter(({ outcome }) => outcome === "redirected");
     return redirected.filter((doubt) => hasSameHidden(doubt, content)).filter(explains);
   }
+  const acceptances = acceptancesAmong(doubts, evidence);
+  if (acceptances.length && differsOnlyInTimes(content.json, base.content.json)) return acceptances;
+
   const landed = doubts.filter(explains);
   const exact = landed.filter(({ json }) => json && isSameJson(json, content.json));
   // A save that got a conflict has only landed if the browser has sent it twice, so every other
@@ -217,7 +236,8 @@ export function compare({ base, edit, doubts }, { content, version }, wasAlone) 
   }
 
   const isUntouched = isBaseStored(evidence) && !mayBeReverted(doubts, evidence);
-  return { landed, mine: isUntouched || hasNobodyWritten ? edit : undefined };
+  const mayBeAccepted = acceptancesAmong(doubts, evidence).length > 0;
+  return { landed, mine: isUntouched || hasNobodyWritten ? edit : undefined, mayBeAccepted };
 }
 
 /** @param {unknown} value */
@@ -235,35 +255,17 @@ function differsOnlyInTimes(newerJson, olderJson) {
 }
 
 /**
- * Whether a load finds a new version after the owner has only saved the loaded value, and was
- * redirected. Such a save changes no field, so nothing shows who has written that version.
- * @param {State} state
- * @param {Loaded} event
- */
-function followsAcceptance(state, { stored, access }) {
-  const { base } = state;
-  const doubts = openDoubts(state);
-  const isAcceptance = (/** @type {Doubt} */ doubt) =>
-    doubt.outcome === "redirected" &&
-    doubt.json === base.content.json &&
-    hasSameHidden(doubt, base.content);
-  const hasOnlyAccepted = !!base.content.json && doubts.length > 0 && doubts.every(isAcceptance);
-  return hasOnlyAccepted && isAlone(base, access) && !hasVersion(base, stored.version);
-}
-
-/**
  * What the result of a load means for the edit and the doubts.
  * @param {State} state
  * @param {Context} context
  * @param {Loaded} event
  * @returns {Finding}
  */
-export function explainLoad(state, { can }, event) {
-  const { stored, access } = event;
+export function explainLoad(state, { can }, { stored, access }) {
   const { base, edit, doubts } = state;
   const { content, version } = stored;
   const comparison = compare(state, stored, isAlone(base, access));
-  const { landed, mine, isStored } = comparison;
+  const { landed, mine, isStored, mayBeAccepted } = comparison;
 
   // After a conflict, the fields that were carried over may be somebody else's, so the editor must
   // show them. But a browser that loses an answer sends the save again, and gets a conflict too. An
@@ -280,16 +282,14 @@ export function explainLoad(state, { can }, event) {
   const othersMayArrive = hasVersion(base, version) && !isConfirmed;
 
   const sentJson = landed.at(-1)?.json ?? (isStored ? edit?.json : undefined);
-  const hasAccepted = followsAcceptance(state, event);
   return {
     ...comparison,
-    followsAcceptance: hasAccepted,
     needsNewKey,
     settled: othersMayArrive ? landed : doubts,
     marks: {
       origin: mine && !mayBeForeign ? originAfter(base, sentJson, content.json) : undefined,
-      // What an acceptance has left is not accepted again, which would repeat without end.
-      isOwn: landed.length > 0 || hasAccepted || (base.isOwn && !!mine),
+      // A watcher that saves each new value would otherwise accept it again and again.
+      isOwn: landed.length > 0 || mayBeAccepted || (base.isOwn && !!mine),
       isEchoed: base.isEchoed && isSameJson(base.content.json, content.json),
     },
   };

@@ -136,5 +136,9 @@ export function carryOver(base, { json }, stored, edit, hasOtherHidden, isOnlyWr
   const isContested = (/** @type {string} */ key) =>
     !isSameValue(sent[key], mine[key]) && !isSameValue(now[key], mine[key]);
   if (!isRecord(merged) || !isRecord(stored.value) || keys.some(isContested)) return undefined;
+
+  // A copy of an object with private fields would be empty.
+  const isUncopyable = "toJSON" in merged && JSON.stringify({ ...merged }) !== edit.json;
+  if (isUncopyable) return json === edit.json ? stored : undefined;
   return contentOf({ ...merged, ...Object.fromEntries(keys.map((key) => [key, theirs[key]])) });
 }
