@@ -37,7 +37,7 @@ import {
  * @property {Content} [mine] the value that the user goes on with; missing if the stored value
  *   replaces it
  * @property {boolean} [isStored] whether `mine` is what is stored
- * @property {boolean} [mayBeAccepted] whether only an acceptance of hers can have written it
+ * @property {boolean} [mayBeAccepted] whether the new version may come from her acceptance
  *
  * @typedef {object} Consequences
  * @property {Doubt[]} settled the doubts that can be forgotten
