@@ -223,8 +223,11 @@ class TransportTest {
         assertThat(node.connect().closeCode()).isEqualTo(1013);
         alice.awaitReplies();
         bob.close(1000);
+        alice.callSuccessfully("ping");
         // The client can see its connection end before the node has counted that.
-        Awaitility.await().pollInSameThread().untilAsserted(() -> node.login("carol"));
+        Awaitility.await()
+                .pollInSameThread()
+                .untilAsserted(() -> node.login("carol").awaitReplies());
     }
 
     /** A draining node closes connections with 1001, and the sessions can be resumed. */
