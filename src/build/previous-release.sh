@@ -5,7 +5,7 @@
 set -eu
 cd "$(dirname "$0")/../.."
 
-commit=60c69e81
+commit=7b8df3be
 [ "${1:-}" != --commit ] || exec echo "$commit"
 
 commit=${1:-$commit}
