@@ -143,6 +143,10 @@ cluster:
   # entry does not include itself simply joins. The setting has no effect on an existing cluster, unless all its nodes stop and have no
   # data.dir.
   size: 1
+  # For a platform without a shell: until this time, nodes with empty data folders begin a new cluster, as the command `init --new` does.
+  # This applies to a single node too. Write a time with a zone that is at most an hour ahead, such as 2027-01-05T12:00:00Z. A time that has
+  # passed has no effect, so you can leave it in place.
+  initBefore: ""
   # How long a node can be down before its replicas are moved to other nodes, in seconds or with a unit, such as 10m. The node rejoins when
   # it comes back.
   # Whenever replicas move, four shards move at a time, and each keeps its up-to-date replicas throughout.

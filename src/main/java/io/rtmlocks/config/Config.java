@@ -8,10 +8,12 @@ import io.rtmlocks.support.outbound.OutboundSettings;
 import io.rtmlocks.support.tls.Credentials;
 import io.rtmlocks.support.tls.UnusablePemException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated settings of one node. Each section is a record whose components are named after its settings, so
@@ -156,6 +158,7 @@ public record Config(
      * @param busPort the port for messages between nodes; 0 for any free port
      * @param members the {@code host:port} addresses of the nodes to join, which may include this node; empty for a single node
      * @param size the number of nodes that must be up to form a new cluster
+     * @param initBefore until this time, nodes with empty data folders begin a new cluster without the command {@code init}; null for never
      * @param replaceAfter how many seconds a node can be down before its replicas move to other nodes
      * @param shards the number of shards; the same on every node, and constant while the cluster runs
      * @param secret authenticates the nodes; if it is empty, every process that reaches the ports can join
@@ -171,6 +174,7 @@ public record Config(
             int busPort,
             List<String> members,
             int size,
+            @Nullable Instant initBefore,
             int replaceAfter,
             int shards,
             String name,

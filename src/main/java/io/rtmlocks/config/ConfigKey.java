@@ -69,6 +69,7 @@ public enum ConfigKey {
     CLUSTER_BUS_PORT("cluster.busPort", "", PORT.orEmpty()),
     CLUSTER_MEMBERS("cluster.members", "", listOf(HOST_AND_PORT)),
     CLUSTER_SIZE("cluster.size", "1", integer(1, 100)),
+    CLUSTER_INIT_BEFORE("cluster.initBefore", "", ValueRule.TIME.orEmpty()),
     CLUSTER_REPLACE_AFTER("cluster.replaceAfter", "600", seconds(10, 2_592_000)),
     CLUSTER_SHARDS("cluster.shards", "16", integer(1, 1_024)),
     CLUSTER_NAME("cluster.name", "rtm-locks", IDENTIFIER),

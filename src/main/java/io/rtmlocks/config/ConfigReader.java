@@ -7,6 +7,7 @@ import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.support.outbound.OutboundSettings;
 import java.lang.reflect.RecordComponent;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -55,7 +56,7 @@ record ConfigReader(ResolvedSettings settings) {
         }
     }
 
-    private Object value(Class<?> type, String path) {
+    private @Nullable Object value(Class<?> type, String path) {
         if (type == TableLimits.class) {
             return lockTable().withJournal(journal());
         }
@@ -70,6 +71,10 @@ record ConfigReader(ResolvedSettings settings) {
             return new Config.StateLimits(
                     bytes == 0 ? HeapShares.current().stateBytes() : bytes,
                     number(ConfigKey.LIMITS_STATE_PERCENT_PER_USER));
+        }
+        if (type == Instant.class) {
+            return ValueRule.parseTime(text(ConfigKey.ofPath(path).orElseThrow()))
+                    .orElse(null);
         }
         if (type == Config.UserLimit.class) {
             ConfigKey key = ConfigKey.ofPath(path).orElseThrow();

@@ -12,6 +12,8 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.support.tls.Credentials;
 import io.rtmlocks.support.tls.UnusablePemException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +23,8 @@ import java.util.stream.Stream;
 record ConfigRules(Config config, ResolvedSettings settings) {
     /** The minimum number of heartbeat intervals in a timeout, so that one lost heartbeat does not take a client offline. */
     static final long HEARTBEATS_MIN = 2;
+
+    private static final long INIT_AHEAD_SECONDS_MAX = 3_600;
 
     /** Marks the invalid settings. */
     void validate() {
@@ -33,6 +37,7 @@ record ConfigRules(Config config, ResolvedSettings settings) {
         validateTimes();
         validateTls();
         validateClusterSize();
+        validateInitBefore();
         if (!config.cluster().isSingleNode()) {
             validateClusterAddresses();
             validateClusterPorts();
@@ -138,6 +143,16 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                         : "it must be more than half of the " + memberCount
                                 + " cluster.members, or two separate clusters could form",
                 ConfigKey.CLUSTER_MEMBERS);
+    }
+
+    private void validateInitBefore() {
+        Instant initBefore = config.cluster().initBefore();
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        settings.require(
+                initBefore == null || initBefore.getEpochSecond() - now.getEpochSecond() <= INIT_AHEAD_SECONDS_MAX,
+                ConfigKey.CLUSTER_INIT_BEFORE,
+                "it must be at most an hour ahead, because until then a node whose volume is missing begins a new cluster."
+                        + " This machine's time is " + now);
     }
 
     private void validateClusterAddresses() {

@@ -4,6 +4,9 @@ package io.rtmlocks.config;
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.support.outbound.HttpUrl;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
@@ -63,6 +66,10 @@ public record ValueRule(
                     + "or one of the words loopback and null",
             "loopback|null|https?://([a-z0-9][a-z0-9.-]{0,252}|\\[[0-9a-f:.]+])(:[0-9]{1,5})?"
                     + "|(?!https?:|file:|wss?:)[a-z][a-z0-9+.-]*://[a-z0-9._-]{1,253}");
+
+    static final ValueRule TIME = new ValueRule(
+            "a time with a zone, such as 2027-01-05T12:00:00Z",
+            value -> parseTime(value).isPresent());
 
     static final ValueRule CHANNEL_PATTERN =
             matching("the name of a channel, in which * stands for any text", "\\P{Cntrl}{1,256}");
@@ -175,6 +182,15 @@ public record ValueRule(
         }
         ChronoUnit unit = matcher.group(2) == null ? unitOfNumbers : DURATION_UNITS.get(matcher.group(2));
         return Optional.of(Duration.of(Long.parseLong(matcher.group(1)), unit));
+    }
+
+    /** Parses an ISO 8601 time that has a zone. */
+    static Optional<Instant> parseTime(String text) {
+        try {
+            return Optional.of(ZonedDateTime.parse(text).toInstant());
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
     }
 
     private static boolean isIntegerInRange(String value, long min, long max) {

@@ -2,6 +2,7 @@
 package io.rtmlocks.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -12,6 +13,7 @@ import io.rtmlocks.support.tls.TestCertificate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The environment overrides the file, and the file overrides the defaults. All problems are reported together. */
 class ConfigTest {
@@ -66,6 +69,26 @@ class ConfigTest {
         assertThat(config.auth().mode()).isEqualTo(AuthSettings.Mode.NONE);
         assertThat(config.cluster().shards()).isEqualTo(16);
         assertThat(config.lockTable()).isEqualTo(TableLimits.STANDARD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2020-01-05T12:00:00Z", "'2020-01-05T12:00:00Z'", "2020-01-05T13:00+01:00"})
+    void initBefore_inThePast_isReadWithItsZone(String time) {
+        assertThat(load("cluster:\n  initBefore: " + time, Map.of()).cluster().initBefore())
+                .isEqualTo("2020-01-05T12:00:00Z");
+    }
+
+    @Test
+    void initBefore_needsAZone_andIsAtMostAnHourAhead() {
+        Instant inAnHour = Instant.now().plusSeconds(3_600);
+        Function<Object, Instant> read = time -> load("", Map.of("RTM_CLUSTER_INIT_BEFORE", time.toString()))
+                .cluster()
+                .initBefore();
+
+        assertThat(read.apply("")).isNull();
+        assertThat(read.apply(inAnHour)).isEqualTo(inAnHour);
+        assertThatThrownBy(() -> read.apply(inAnHour.plusSeconds(120))).hasMessageContaining("at most an hour ahead");
+        assertThatThrownBy(() -> read.apply("2020-01-05T12:00:00")).hasMessageContaining("a time with a zone");
     }
 
     static Stream<Arguments> variables() {
