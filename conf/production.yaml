@@ -2,13 +2,7 @@
 # add only names, addresses, paths and secrets as variables. `rtm-locks config default` describes every setting.
 http:
   host: 0.0.0.0
-  demo: false
   # The origins of your app's pages.
   allowedOrigins: ["https://app.example.com"]
 
-# Your backend signs the login tokens. To accept those of an identity provider, replace this whole section with one from
-# identity-providers/.
-auth:
-  mode: jwt
-  defaultAllow: [none]
-  tokenLifeMaxSeconds: 2h
+# Your backend signs the login tokens. To accept those of an identity provider, append its file from identity-providers/ here.

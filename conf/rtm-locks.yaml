@@ -102,7 +102,7 @@ http:
   frameBytesMax: 65536
   # Whether this port serves the demo page and the manual. The SDK, the APIs and the health checks are served either way.
   # Neither page gives access to locks without a login token.
-  demo: true
+  demo: false
 
 # The port for health checks and metrics, which need no authentication, and for administration at /admin. Do not expose it to clients.
 management:
@@ -186,7 +186,7 @@ auth:
   # none: a client can log in with any user id. This is allowed only if http.host is a loopback address.
   # jwt: a client logs in with a signed JSON Web Token. `sub` is the user, `exp` is required, `nbf` is honoured, and `allow` lists the
   # rights. A clock skew of 5 s is tolerated. `token create` creates a token, and `token check` explains why one is refused.
-  mode: none
+  mode: jwt
   # The accepted signature algorithms: any of HS256, RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512 and EdDSA.
   # To accept your backend's own tokens beside those of an identity provider, add HS256 and set hmacSecret. Give those tokens the same
   # issuer, audience and user claim as the provider's.
@@ -253,7 +253,7 @@ auth:
   # If a block is shorter than the lifetime of a token, that token works again when the block ends. If the list of blocked users is full,
   # unblock some users, or shorten this setting so that new blocks end sooner. Keep the nodes' clocks synchronised, because a sign-out at
   # a node whose clock is ahead ends other users' blocks that much earlier.
-  tokenLifeMaxSeconds: 0
+  tokenLifeMaxSeconds: 604800
   # The rights of a token without an `allow` claim: rules as in that claim, such as ["documents=subscribe,get,create,acquire,release"],
   # or ["*=*"] for all rights, or the word none. If it is empty, such a token has all rights, and the node warns at every start.
   # In YAML, put quotes around a rule that begins with *.

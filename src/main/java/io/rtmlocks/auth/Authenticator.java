@@ -45,7 +45,7 @@ public interface Authenticator {
          */
         public Request authorize(Request request, @Nullable String ticket, TicketVerifier tickets, long nowUtcMillis) {
             if (!rights.allowsRequest(request)) {
-                throw new LoginRefusedException(ErrorCode.FORBIDDEN, Rights.refusalOf(request));
+                throw new LoginRefusedException(ErrorCode.FORBIDDEN, Rights.refusalOf(request) + rights.advice());
             }
             return request instanceof Request.WriteMetadata write && ticket != null
                     ? tickets.authorize(write, ticket, nowUtcMillis)

@@ -64,7 +64,7 @@ public record ClaimRules(
                 "aud",
                 "sub",
                 0,
-                Rights.ALL,
+                Rights.NONE,
                 List.of(),
                 null);
     }

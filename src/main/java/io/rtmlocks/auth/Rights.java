@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  *
  * <p>The claim {@code atMost} has lines {@code CHANNEL=NUMBER}: the user may own or wait for at most this number of locks of the channel.
  *
- * @param isUnrestricted whether neither the token nor the settings restrict the client; then there are no rules
+ * @param isUnrestricted whether the client needs no token, and so has all rights; then there are no rules
  */
 public record Rights(
         boolean isUnrestricted,
@@ -149,6 +149,13 @@ public record Rights(
                         ", ", "your token does not grant the required rights for this channel or lock: ", ""));
     }
 
+    /** What to append to a refusal. It is empty unless the client has no right at all, which is usually a mistake of the token's issuer. */
+    public String advice() {
+        return isUnrestricted || !rules.isEmpty()
+                ? ""
+                : ". It grants no rights at all: list them in its claim allow, or in the nodes' auth.defaultAllow";
+    }
+
     /**
      * Whether the client may use an operation.
      *
@@ -182,8 +189,8 @@ public record Rights(
     }
 
     /**
-     * Whether the client may sign this user out. A rule must name {@code signOut} explicitly. Unrestricted rights are not enough, because
-     * the tokens of ordinary browser clients often have them.
+     * Whether the client may sign this user out. A rule must name {@code signOut} explicitly. The rule {@code *=*} is not enough, because
+     * the tokens of ordinary browser clients might have it.
      */
     public boolean allowsSignOut(String userId) {
         return rules.stream().anyMatch(rule -> rule.allows(Right.SIGN_OUT, userId, ""));
@@ -235,10 +242,11 @@ public record Rights(
         return new Rights(isUnrestricted, needed, List.of());
     }
 
-    /** The rules in the syntax of a token, or "everything" if the client is unrestricted. */
+    /** The rules in the syntax of a token, or "everything" or "nothing". */
     @Override
     public String toString() {
-        return (isUnrestricted ? "everything" : rules.toString())
+        String allowed = rules.isEmpty() ? "nothing" : rules.toString();
+        return (isUnrestricted ? "everything" : allowed)
                 + (locksMax.isEmpty() ? "" : ", at most " + locksMax + " locks");
     }
 }

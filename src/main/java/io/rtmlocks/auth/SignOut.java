@@ -49,6 +49,9 @@ public record SignOut(String userId, long banMillis, Revocation revocation, Seen
         }
     }
 
+    /** The default of {@code auth.tokenLifeMaxSeconds}: seven days. If that setting is 0, a block lasts at least this long. */
+    public static final int USUAL_TOKEN_LIFE_SECONDS_MAX = 604_800;
+
     private static final long MILLIS_PER_SECOND = 1_000;
 
     /**

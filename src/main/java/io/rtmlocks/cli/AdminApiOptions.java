@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import static java.net.HttpURLConnection.HTTP_UNAUTHORIZED;
+
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.config.Secret;
 import io.rtmlocks.node.admin.Gaps;
@@ -52,7 +54,8 @@ final class AdminApiOptions extends ConsoleCommand {
             paramLabel = "TOKEN",
             description = "The node's management.token. Prefer the environment variable RTM_MANAGEMENT_TOKEN or"
                     + " RTM_MANAGEMENT_TOKEN_FILE, because"
-                    + " other users of this machine can read process arguments.")
+                    + " other users of this machine can read process arguments. Default for a node on this machine: the token in the"
+                    + " configuration, or the one that the node keeps in data.dir (or in /var/lib/rtm-locks, if that is not set).")
     private @Nullable String token;
 
     private @Nullable ManagementClient client;
@@ -146,8 +149,11 @@ final class AdminApiOptions extends ConsoleCommand {
         return send(path, body.encode());
     }
 
-    private Map<String, String> headers() {
-        String bearerToken = token(token, ConfigKey.MANAGEMENT_TOKEN.environmentVariable());
+    private Map<String, String> headers(URI node) {
+        String given = token(token, ConfigKey.MANAGEMENT_TOKEN.environmentVariable());
+        String bearerToken = given == null
+                ? config.nodeAccess().managementToken(String.valueOf(node.getHost())).orElse(null)
+                : given;
         if (bearerToken == null) {
             return Map.of("Content-Type", "application/json");
         }
@@ -166,7 +172,11 @@ final class AdminApiOptions extends ConsoleCommand {
             client = new ManagementClient(node, config.nodeAccess());
         }
         String root = node.pathAndQuery().replaceAll("/+$", "") + "/admin/api/v1/";
-        OutboundClient.Response response = client.send(root + path, headers(), requestBody);
+        Map<String, String> headers = headers(url);
+        OutboundClient.Response response = client.send(root + path, headers, requestBody);
+        if (response.status() == HTTP_UNAUTHORIZED) {
+            throw new FailedException(tokenAdvice(headers.containsKey("Authorization")));
+        }
         try {
             JsonObject body = new JsonObject(response.body());
             if (response.status() != 200) {
@@ -183,6 +193,13 @@ final class AdminApiOptions extends ConsoleCommand {
             throw new FailedException(
                     "The answer from " + url + " is not JSON. Check that --url is the management port of a node.");
         }
+    }
+
+    private String tokenAdvice(boolean hasSentToken) {
+        return (hasSentToken ? "The node has refused the token." : "The node requires a token.")
+                + " Set RTM_MANAGEMENT_TOKEN_FILE to the file with its management.token. A node without that setting keeps its own token"
+                + " in its data folder: run this command on the node's machine, as root or as the node's user, with the node's"
+                + " configuration or RTM_DATA_DIR. The command then reads " + config.nodeAccess().tokenFile().path() + ".";
     }
 
     /** The objects of a list in a reply. */

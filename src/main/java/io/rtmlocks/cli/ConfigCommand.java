@@ -4,11 +4,11 @@ package io.rtmlocks.cli;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.config.NodeAccess;
+import io.rtmlocks.config.Purpose;
 import io.rtmlocks.config.ResolvedSettings;
 import io.rtmlocks.node.PortDiagnosis;
 import io.rtmlocks.shard.storage.FolderAccess;
 import io.rtmlocks.shard.storage.StorageException;
-import io.rtmlocks.telemetry.LogEvent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -42,25 +42,20 @@ final class ConfigCommand extends ConsoleCommand implements Runnable {
     @Command(
             name = "check",
             description = {
-                "Validates the configuration and lists every problem.",
+                "Validates the configuration as serve does, and lists every problem.",
                 "If the configuration is valid, the exit status is 0, and the command also reports what would"
                         + " keep a node from starting on this machine right now: a port in use, or no write access to"
                         + " data.dir. Run it as the user that runs the node."
             })
     void check(@Mixin FileOption config) {
         ResolvedSettings resolved = config.resolve();
-        Config settings = resolved.toConfig();
+        Config settings = resolved.toConfig(Purpose.SERVE);
         out().println("The configuration is valid.");
         resolved.secretWarnings().forEach(warning -> err().println("Warning: " + warning));
-        if (settings.auth().grantsAllByDefault()) {
-            err().println("Warning: " + LogEvent.TOKENS_UNRESTRICTED.message());
-        }
         List<String> obstacles = new ArrayList<>();
         PortDiagnosis.problems(settings).forEach(problem -> obstacles.add(problem.message()));
         try {
-            if (!settings.data().dir().isEmpty()) {
-                FolderAccess.check(Path.of(settings.data().dir()));
-            }
+            FolderAccess.check(Path.of(settings.data().dir()));
         } catch (StorageException e) {
             obstacles.add(String.valueOf(e.getMessage()));
         }

@@ -170,9 +170,6 @@ record NodeProcess(
             command.err().printLines(ANONYMOUS_WARNING);
             LogEvent.OPEN_TO_ALL.log(LOG, "node", config.node().name());
         }
-        if (config.auth().grantsAllByDefault()) {
-            LogEvent.TOKENS_UNRESTRICTED.log(LOG);
-        }
         config.timeWarnings().forEach(warning -> LogEvent.TIMES_DO_NOT_FIT.log(LOG, "why", warning));
         logDataFolder(config.data());
         LogEvent.NODE_SERVES

@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.auth.KeyFile;
 import io.rtmlocks.auth.LoginRefusedException;
+import io.rtmlocks.auth.Rights;
 import io.rtmlocks.auth.TokenBuilder;
 import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.auth.TokenVerifier;
@@ -64,7 +65,7 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 names = "--allow",
                 paramLabel = "PATTERN=OPS",
                 description = {
-                    "The rights of the token. Default: auth.defaultAllow. PATTERN is a channel or CHANNEL/LOCK; * matches any "
+                    "The rights of the token. Default: those in auth.defaultAllow, usually none. PATTERN is a channel or CHANNEL/LOCK; * matches any "
                             + "text. OPS is a comma-separated list of subscribe, get, create, set, acquire, release, revoke, "
                             + "remove, storage.read and storage.write, or * for all of these. The HTTP API also has delegate, "
                             + "journal and signOut, which * does not include. A subscription to storage also needs "
@@ -137,7 +138,8 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 return lifetime;
             }
             if (ttl != null) {
-                throw usageError("--ttl is longer than auth.tokenLifeMaxSeconds, which is " + maxSeconds);
+                throw usageError("--ttl is longer than auth.tokenLifeMaxSeconds, which is " + maxSeconds
+                        + ". If the nodes have a higher limit, pass their configuration with --config");
             }
             return Duration.ofSeconds(maxSeconds);
         }
@@ -172,6 +174,9 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
             throw token.usageError(e.getMessage());
         }
         requireOutputWritten();
+        if (token.allow == null && auth.defaultRights().equals(Rights.NONE)) {
+            err().println("Without --allow, the token has only the rights in the nodes' auth.defaultAllow, by default none.");
+        }
     }
 
     @Command(

@@ -8,44 +8,72 @@ import io.rtmlocks.auth.KeyFile;
 import io.rtmlocks.auth.TokenAlgorithm;
 import io.rtmlocks.support.outbound.HttpUrl;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The part of {@link ConfigRules} that checks the section {@code auth}. */
-record AuthRules(Config config, ResolvedSettings settings) {
+record AuthRules(Config config, ResolvedSettings settings, Purpose purpose) {
 
     void validate() {
         AuthSettings auth = config.auth();
-        boolean isLoginRequired = auth.mode() == AuthSettings.Mode.JWT;
+        if (auth.mode() == AuthSettings.Mode.NONE) {
+            validateWithoutTokens();
+        } else {
+            validateWithTokens(auth);
+        }
+        if (!auth.ticketKeysFile().isEmpty()) {
+            check(ConfigKey.AUTH_TICKET_KEYS_FILE, () -> KeyFile.ofTicketKeys(Path.of(auth.ticketKeysFile())));
+        }
+    }
+
+    /** An operator who has set a key or a rule for tokens believes that the node checks them. */
+    private void validateWithoutTokens() {
+        List<String> unused = Stream.of(ConfigKey.values())
+                .filter(key -> key.isForLoginTokens() && !settings.valueText(key).equals(key.defaultValue()))
+                .map(key -> key.path() + " (from " + settings.sourceOf(key) + ")")
+                .toList();
         settings.require(
-                isLoginRequired
-                        || config.insecure().anonymous()
+                unused.isEmpty(),
+                ConfigKey.AUTH_MODE,
+                "it must be jwt, or no login token is checked. To run without tokens, remove " + String.join(", ", unused));
+        settings.require(
+                config.insecure().anonymous()
                         || HostAddress.isLoopback(config.http().host()),
                 ConfigKey.AUTH_MODE,
                 "none is allowed only on a loopback address: set auth.mode to jwt, or http.host to 127.0.0.1 (it is "
                         + config.http().host() + ", from " + settings.sourceOf(ConfigKey.HTTP_HOST) + ")");
+    }
+
+    private void validateWithTokens(AuthSettings auth) {
         settings.require(
                 !auth.algorithms().isEmpty(), ConfigKey.AUTH_ALGORITHMS, "it must name at least one algorithm");
         validatePublicKeys(auth);
-        settings.require(
-                !isLoginRequired
-                        || !auth.algorithms().contains(TokenAlgorithm.HS256)
-                        || isLongSecret(auth.hmacSecret()),
-                ConfigKey.AUTH_HMAC_SECRET,
-                "it must have at least " + SECRET_BYTES_MIN + " bytes when auth.algorithms contains HS256",
-                ConfigKey.AUTH_ALGORITHMS);
-        if (isLoginRequired && !auth.algorithms().contains(TokenAlgorithm.HS256)) {
-            ConfigRules.requireEmptyOrLong(settings, ConfigKey.AUTH_HMAC_SECRET, auth.hmacSecret());
-        }
+        validateSecret(auth);
         ConfigRules.requireEmptyOrLong(settings, ConfigKey.AUTH_HMAC_SECRET_ALSO, auth.hmacSecretAlso());
         if (!auth.keysUrl().isEmpty()) {
             validateProvider(auth);
         }
         check(ConfigKey.AUTH_REQUIRED_CLAIMS, auth::claimConditions);
         check(ConfigKey.AUTH_DEFAULT_ALLOW, auth::defaultRights);
-        if (!auth.ticketKeysFile().isEmpty()) {
-            check(ConfigKey.AUTH_TICKET_KEYS_FILE, () -> KeyFile.ofTicketKeys(Path.of(auth.ticketKeysFile())));
+    }
+
+    private void validateSecret(AuthSettings auth) {
+        if (purpose == Purpose.COMMAND || !auth.algorithms().contains(TokenAlgorithm.HS256)) {
+            ConfigRules.requireEmptyOrLong(settings, ConfigKey.AUTH_HMAC_SECRET, auth.hmacSecret());
+            return;
         }
+        String alternatives = auth.hmacSecret().isEmpty()
+                ? ". Set it to the secret with which your backend signs login tokens. To let every client log in as any user"
+                        + " instead, set auth.mode to none"
+                : "";
+        settings.require(
+                isLongSecret(auth.hmacSecret()),
+                ConfigKey.AUTH_HMAC_SECRET,
+                "it must have at least " + SECRET_BYTES_MIN + " bytes when auth.algorithms contains HS256" + alternatives,
+                ConfigKey.AUTH_ALGORITHMS,
+                ConfigKey.AUTH_MODE);
     }
 
     /** A public-key algorithm requires a file or URL with keys, and such a file or URL requires a public-key algorithm. */
@@ -54,7 +82,7 @@ record AuthRules(Config config, ResolvedSettings settings) {
         algorithmsWithoutKey.removeIf(TokenAlgorithm::isSymmetric);
         if (auth.keysFile().isEmpty() && auth.keysUrl().isEmpty()) {
             settings.require(
-                    auth.mode() == AuthSettings.Mode.NONE || algorithmsWithoutKey.isEmpty(),
+                    purpose == Purpose.COMMAND || algorithmsWithoutKey.isEmpty(),
                     ConfigKey.AUTH_KEYS_FILE,
                     "it or auth.keysUrl must name the public keys when auth.algorithms contains "
                             + algorithmsWithoutKey,
@@ -84,8 +112,6 @@ record AuthRules(Config config, ResolvedSettings settings) {
                 ConfigKey.AUTH_KEYS_URL,
                 "anyone who can change an unencrypted response can log in as any user: use https, or set"
                         + " insecure.keysOverHttp on a network that you trust");
-        settings.require(
-                auth.mode() == AuthSettings.Mode.JWT, ConfigKey.AUTH_MODE, "it must be jwt when auth.keysUrl is set");
         settings.require(
                 !auth.issuer().isEmpty(),
                 ConfigKey.AUTH_ISSUER,

@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * @param trustUserClaim whether the operator vouches that a value of the user claim means the same person in all of the provider's tokens
  * @param requiredClaims further conditions that a token must meet, each in the syntax of {@link RequiredClaim}
  * @param tokenLifeMaxSeconds the longest accepted lifetime of a token; 0 for no limit
- * @param defaultAllow the rights of a token that has no {@code allow} claim: a list of rules, or the single word {@value #NO_RIGHTS}. If it
- *     is empty, such a token has all rights
+ * @param defaultAllow the rights of a token that has no {@code allow} claim: a list of rules. An empty list and the single word
+ *     {@value #NO_RIGHTS} grant none
  * @param nameClaim the claim whose value other users see as a display name; empty for none
  * @param pictureClaim the claim that holds the URL of the avatar that other users see; empty for none
  */
@@ -66,11 +66,6 @@ public record AuthSettings(
         JWT
     }
 
-    /** Whether a token without an {@code allow} claim has all rights merely because {@code auth.defaultAllow} is not set. */
-    public boolean grantsAllByDefault() {
-        return mode == Mode.JWT && defaultAllow.isEmpty();
-    }
-
     ClaimRules claimRules() {
         return new ClaimRules(
                 accepted(issuer),
@@ -104,10 +99,7 @@ public record AuthSettings(
     }
 
     /** @throws IllegalArgumentException if a rule is invalid, which cannot happen once the settings are validated */
-    Rights defaultRights() {
-        if (defaultAllow.isEmpty()) {
-            return Rights.ALL;
-        }
+    public Rights defaultRights() {
         if (defaultAllow.size() == 1 && defaultAllow.get(0).equalsIgnoreCase(NO_RIGHTS)) {
             return Rights.NONE;
         }

@@ -50,6 +50,12 @@ public record Config(
         return HostAddress.url("http", advertised(management.host()), actualPort);
     }
 
+    public Config withManagementToken(String token) {
+        ManagementSettings withToken = new ManagementSettings(management.host, management.port, token);
+        return new Config(
+                node, data, log, http, withToken, cluster, auth, outbound, insecure, session, limits, state, lockTable, webhooks, secretFiles);
+    }
+
     /** A port that listens on all addresses also listens on the one by which the other nodes know this node. */
     private String advertised(String listenHost) {
         boolean hasOwnAddress = !cluster.isSingleNode() || !HostAddress.isLoopback(cluster.host());
@@ -66,7 +72,7 @@ public record Config(
     /**
      * The durable state of a node.
      *
-     * @param dir a folder for this node alone; empty to keep everything in memory
+     * @param dir a folder for this node alone; empty to keep everything in memory, which {@code serve} refuses
      * @param waitAfterLossSeconds the minimum time for which no lock is granted after the service may have forgotten grants
      */
     public record DataSettings(String dir, int waitAfterLossSeconds) {}
@@ -135,7 +141,8 @@ public record Config(
      * The port for health, metrics and administration.
      *
      * @param port 0 for any free port
-     * @param token the token for the administration API; if it is empty, only processes on this machine can use the API
+     * @param token the token for the administration API; {@code serve} replaces an empty one with that of the
+     *     {@link ManagementTokenFile}; with {@code dev}, every process on this machine can then use the API
      */
     public record ManagementSettings(String host, int port, String token) {
         /** The root URL with this port, for a browser or program on this machine. Ends with a slash. */
@@ -248,7 +255,7 @@ public record Config(
             int subscriptionsPerUser) {}
 
     /**
-     * The defaults, overridden by the given settings.
+     * The defaults, overridden by the given settings, and checked as for a {@link Purpose#COMMAND}.
      *
      * @param settings values by path, such as {@code "http.port"}; commas separate the elements of a list
      * @throws ConfigException with every problem of the settings

@@ -18,6 +18,7 @@ import static io.rtmlocks.config.ValueRule.milliseconds;
 import static io.rtmlocks.config.ValueRule.oneOf;
 import static io.rtmlocks.config.ValueRule.seconds;
 
+import io.rtmlocks.auth.SignOut;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
 import java.util.Arrays;
@@ -57,7 +58,7 @@ public enum ConfigKey {
     HTTP_PUBLIC_URL("http.publicUrl", "", WEB_SOCKET_URL.orEmpty()),
     HTTP_THREADS("http.threads", "0", integer(0, 1_024)),
     HTTP_FRAME_BYTES_MAX("http.frameBytesMax", "65536", integer(1_024, 16_777_216)),
-    HTTP_DEMO("http.demo", "true", oneOf("true", "false")),
+    HTTP_DEMO("http.demo", "false", oneOf("true", "false")),
 
     MANAGEMENT_HOST("management.host", "127.0.0.1", LISTEN_ADDRESS),
     MANAGEMENT_PORT("management.port", "9080", PORT),
@@ -79,7 +80,7 @@ public enum ConfigKey {
     CLUSTER_TLS_KEY("cluster.tlsKey", "", TEXT),
     CLUSTER_TLS_AUTHORITY("cluster.tlsAuthority", "", TEXT),
 
-    AUTH_MODE("auth.mode", "none", oneOf("none", "jwt")),
+    AUTH_MODE("auth.mode", "jwt", oneOf("none", "jwt")),
     AUTH_ALGORITHMS("auth.algorithms", "HS256", listOf(ValueRule.ALGORITHM)),
     AUTH_HMAC_SECRET("auth.hmacSecret", "", TEXT),
     AUTH_HMAC_SECRET_ALSO("auth.hmacSecretAlso", "", TEXT),
@@ -93,7 +94,7 @@ public enum ConfigKey {
     AUTH_USER_CLAIM("auth.userClaim", "sub", CLAIM),
     AUTH_TRUST_USER_CLAIM("auth.trustUserClaim", "false", oneOf("true", "false")),
     AUTH_REQUIRED_CLAIMS("auth.requiredClaims", "", TEXT),
-    AUTH_TOKEN_LIFE_MAX_SECONDS("auth.tokenLifeMaxSeconds", "0", seconds(0, 1_000_000_000)),
+    AUTH_TOKEN_LIFE_MAX_SECONDS("auth.tokenLifeMaxSeconds", "" + SignOut.USUAL_TOKEN_LIFE_SECONDS_MAX, seconds(0, 1_000_000_000)),
     AUTH_DEFAULT_ALLOW("auth.defaultAllow", "", TEXT),
     AUTH_NAME_CLAIM("auth.nameClaim", "", TEXT),
     AUTH_PICTURE_CLAIM("auth.pictureClaim", "", TEXT),
@@ -221,7 +222,7 @@ public enum ConfigKey {
     }
 
     /** The environment variables for this setting. A secret has a second one, which names a file. */
-    List<String> environmentVariables() {
+    public List<String> environmentVariables() {
         return isSecret()
                 ? List.of(environmentVariable(), environmentVariable() + Secret.FILE_SUFFIX)
                 : List.of(environmentVariable());
@@ -247,6 +248,11 @@ public enum ConfigKey {
 
     ValueRule rule() {
         return rule;
+    }
+
+    /** Whether the setting has an effect only if clients log in with tokens. */
+    public boolean isForLoginTokens() {
+        return section().equals("auth") && this != AUTH_MODE && this != AUTH_TICKET_KEYS_FILE;
     }
 
     /** Whether the value is a secret: never printed, and readable from a file of its own. */

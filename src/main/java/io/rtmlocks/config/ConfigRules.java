@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Checks that the settings of a node are consistent with each other. {@link ValueRule} checks each value on its own. */
-record ConfigRules(Config config, ResolvedSettings settings) {
+record ConfigRules(Config config, ResolvedSettings settings, Purpose purpose) {
     /** The minimum number of heartbeat intervals in a timeout, so that one lost heartbeat does not take a client offline. */
     static final long HEARTBEATS_MIN = 2;
 
@@ -32,8 +32,12 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                 !config.data().dir().startsWith("~"),
                 ConfigKey.DATA_DIR,
                 "~ is only expanded by a shell: use the full path");
+        settings.require(
+                purpose != Purpose.SERVE || !config.data().dir().isEmpty(),
+                ConfigKey.DATA_DIR,
+                "a node needs a folder for its locks, such as /var/lib/rtm-locks. Only the command dev keeps them in memory");
         validateManagement();
-        new AuthRules(config, settings).validate();
+        new AuthRules(config, settings, purpose).validate();
         validateTimes();
         validateTls();
         validateClusterSize();
@@ -193,17 +197,22 @@ record ConfigRules(Config config, ResolvedSettings settings) {
                         + " that the node does not already use");
     }
 
-    /** A cluster on one machine needs no secret. */
+    /**
+     * A cluster on one machine needs a secret only if it serves clients with login tokens. Without one, a local process could join it and
+     * act for any user.
+     */
     private void validateClusterSecrets() {
         ClusterSettings cluster = config.cluster();
         boolean isOnOneMachine = HostAddress.isLoopback(cluster.host())
                 && (cluster.listenHost().isEmpty() || HostAddress.isLoopback(cluster.listenHost()))
                 && memberHosts().allMatch(HostAddress::isLoopback);
-        if (!isOnOneMachine) {
+        boolean protectsUsers = purpose == Purpose.SERVE && config.auth().mode() == AuthSettings.Mode.JWT;
+        if (!isOnOneMachine || protectsUsers) {
             settings.require(
                     isLongSecret(cluster.secret()),
                     ConfigKey.CLUSTER_SECRET,
-                    "it must have at least " + SECRET_BYTES_MIN + " bytes when members are on other machines");
+                    "it must have at least " + SECRET_BYTES_MIN + " bytes when "
+                            + (isOnOneMachine ? "clients log in with tokens" : "members are on other machines"));
             requireEmptyOrLong(settings, ConfigKey.CLUSTER_SECRET_ALSO, cluster.secretAlso());
         }
     }

@@ -2,10 +2,12 @@
 package io.rtmlocks.config;
 
 import java.io.File;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * operator's shell usually lacks the node's secrets. A method throws {@link ConfigException} if one of its settings is invalid.
  */
 public final class NodeAccess {
+    /** The data folder of the systemd unit, which sets it in a variable that an operator's shell lacks. */
+    private static final String USUAL_DATA_FOLDER = "/var/lib/rtm-locks";
+
     private final ResolvedSettings settings;
     private final boolean isAuthorityInEnvironment;
 
@@ -31,6 +36,27 @@ public final class NodeAccess {
     /** Ends with a slash. */
     public String managementUrl() {
         return url("http", ConfigKey.MANAGEMENT_HOST, ConfigKey.MANAGEMENT_PORT);
+    }
+
+    /** The file in which the node keeps its token if it has no {@code management.token}. */
+    public ManagementTokenFile tokenFile() {
+        String folder = settings.validText(ConfigKey.DATA_DIR);
+        return new ManagementTokenFile(Path.of(folder.isEmpty() ? USUAL_DATA_FOLDER : folder));
+    }
+
+    /**
+     * The management token for a request to this host: the one in the settings, or else the one in the {@link #tokenFile}. Empty if there is
+     * none, or if the host is another machine, which must not learn the token of this machine's node.
+     */
+    public Optional<String> managementToken(String host) {
+        boolean isThisMachine = HostAddress.isLoopback(host)
+                || host.equals(URI.create(managementUrl()).getHost())
+                || HostAddress.ofThisMachine().contains(host);
+        if (!isThisMachine) {
+            return Optional.empty();
+        }
+        String configured = settings.validText(ConfigKey.MANAGEMENT_TOKEN);
+        return configured.isEmpty() ? tokenFile().read() : Optional.of(configured);
     }
 
     public String socketUrl() {

@@ -88,17 +88,22 @@ public final class ResolvedSettings {
         return new ResolvedSettings(file, environment, overrides);
     }
 
-    /** @throws ConfigException with every problem of the settings */
+    /** The settings for a {@link Purpose#COMMAND}. */
     public Config toConfig() {
+        return toConfig(Purpose.COMMAND);
+    }
+
+    /** @throws ConfigException with every problem of the settings */
+    public Config toConfig(Purpose purpose) {
         Config config = ConfigReader.read(this);
-        new ConfigRules(config, this).validate();
+        new ConfigRules(config, this, purpose).validate();
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
         return config;
     }
 
-    /** Fails like {@link #toConfig} if a name or a value is wrong by itself, but not for lack of a secret. */
+    /** Fails like {@link #toConfig()} if a name or a value is wrong by itself, but not for lack of a secret. */
     void requireValidValues() {
         if (!problems.isEmpty()) {
             toConfig();

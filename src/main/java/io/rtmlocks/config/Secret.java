@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
+import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.support.text.TextFile;
 import io.rtmlocks.support.text.UnreadableFileException;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -91,6 +94,13 @@ public record Secret(String value, String verbatim, boolean isText) {
                 .mapToObj(each -> String.format(
                         Locale.ROOT, "contains the invisible character U+%04X, which is part of the secret", each))
                 .findFirst();
+    }
+
+    /** Generates a secret, in hexadecimal digits. */
+    public static String random() {
+        byte[] secret = new byte[TokenKey.SECRET_BYTES_MIN];
+        new SecureRandom().nextBytes(secret);
+        return HexFormat.of().formatHex(secret);
     }
 
     /** Whether a token can be sent in an HTTP header. */

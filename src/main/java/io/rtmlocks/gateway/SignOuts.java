@@ -39,9 +39,6 @@ final class SignOuts {
     /** The memory for active blocks, in all shards together. Lifted and expired blocks may take the same amount again. */
     private static final long BYTES_MAX = 16 * 1024 * 1024;
 
-    /** How long a signed-out user's old login tokens are refused, if no setting limits the lifetime of tokens. */
-    private static final long ASSUMED_TOKEN_LIFE_MILLIS = TimeUnit.DAYS.toMillis(7);
-
     /** Without login tokens, a block only has to last until every shard and gateway has learned of it. */
     private static final long WITHOUT_TOKENS_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
@@ -78,9 +75,8 @@ final class SignOuts {
         if (auth.mode() == AuthSettings.Mode.NONE) {
             return WITHOUT_TOKENS_MILLIS;
         }
-        return auth.tokenLifeMaxSeconds() == 0
-                ? ASSUMED_TOKEN_LIFE_MILLIS
-                : TimeUnit.SECONDS.toMillis(auth.tokenLifeMaxSeconds());
+        int seconds = auth.tokenLifeMaxSeconds();
+        return TimeUnit.SECONDS.toMillis(seconds == 0 ? SignOut.USUAL_TOKEN_LIFE_SECONDS_MAX : seconds);
     }
 
     // Logins

@@ -6,7 +6,9 @@ import static io.rtmlocks.config.ValueRule.PORT_MAX;
 import io.rtmlocks.config.AuthSettings;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigKey;
+import io.rtmlocks.config.Purpose;
 import io.rtmlocks.config.ResolvedSettings;
+import io.rtmlocks.config.Secret;
 import io.rtmlocks.config.ValueRule;
 import io.rtmlocks.gateway.socket.OriginPolicy;
 import io.rtmlocks.gateway.web.DemoNodes;
@@ -39,8 +41,8 @@ public final class DevNodes {
     private final int size;
     private final @Nullable Integer port;
     private final Map<String, String> environment;
-    private final String clusterSecret = NodeKeys.randomSecret();
-    private final String loginSecret = NodeKeys.randomSecret();
+    private final String clusterSecret = Secret.random();
+    private final String loginSecret = Secret.random();
     private final List<Config> configs;
 
     /**
@@ -79,6 +81,10 @@ public final class DevNodes {
                     configs.get(0).cluster().busPort(),
                     configs.get(size - 1).cluster().busPort()));
         }
+        if (!ignoredVariables().isEmpty()) {
+            hints.add("Clients need no login token. To check tokens with " + String.join(" and ", ignoredVariables())
+                    + ", set RTM_AUTH_MODE=jwt.");
+        }
         AuthSettings auth = configs.get(0).auth();
         if (auth.mode() == AuthSettings.Mode.JWT && auth.keysUrl().isEmpty()) {
             hints.addAll(loginHints());
@@ -96,7 +102,7 @@ public final class DevNodes {
         String launcher = System.getProperty("rtm.command");
         String command =
                 launcher == null ? "java -jar " + quoted(System.getProperty("java.class.path")) : quoted(launcher);
-        hints.add("  " + secret + command + " token create -u alice");
+        hints.add("  " + secret + command + " token create -u alice --allow \"*=*\"");
         hints.add(
                 "In a page: new RTM({ url, userId: \"alice\", getToken: () => \"TOKEN\" }). For exec: RTM_LOGIN_TOKEN=TOKEN.");
         if (isLoginSecretOwn()) {
@@ -132,7 +138,9 @@ public final class DevNodes {
     private Config configOf(int nodeIndex) {
         Map<String, String> byPath = new HashMap<>();
         settingsOf(nodeIndex).forEach((key, value) -> byPath.put(key.path(), value.toString()));
-        return ResolvedSettings.read(null, environment, byPath).toConfig();
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.keySet().removeAll(ignoredVariables());
+        return ResolvedSettings.read(null, variables, byPath).toConfig(Purpose.DEV);
     }
 
     private Map<ConfigKey, Object> settingsOf(int nodeIndex) {
@@ -142,9 +150,7 @@ public final class DevNodes {
             settings.put(ConfigKey.HTTP_HOST, "127.0.0.1");
         }
         settings.put(ConfigKey.MANAGEMENT_HOST, "127.0.0.1");
-        if (isLoginSecretOwn()) {
-            settings.put(ConfigKey.AUTH_HMAC_SECRET, loginSecret);
-        }
+        addEasyDefaults(settings);
         String origins = variable(ConfigKey.HTTP_ALLOWED_ORIGINS);
         if (origins == null) {
             settings.put(ConfigKey.HTTP_ALLOWED_ORIGINS, OriginPolicy.LOOPBACK + "," + OriginPolicy.NULL);
@@ -157,6 +163,31 @@ public final class DevNodes {
             addPortSettings(settings, port);
         }
         return settings;
+    }
+
+    /** Replaces those defaults of {@code serve} that would get in a developer's way. */
+    private void addEasyDefaults(Map<ConfigKey, Object> settings) {
+        Map<ConfigKey, Object> defaults = new EnumMap<>(ConfigKey.class);
+        defaults.put(ConfigKey.HTTP_DEMO, true);
+        defaults.put(ConfigKey.AUTH_MODE, "none");
+        if ("jwt".equals(variable(ConfigKey.AUTH_MODE))) {
+            defaults.put(ConfigKey.AUTH_HMAC_SECRET, loginSecret);
+            defaults.put(ConfigKey.AUTH_TOKEN_LIFE_MAX_SECONDS, 0);
+            if (isUnset(ConfigKey.AUTH_KEYS_URL)) {
+                defaults.put(ConfigKey.AUTH_DEFAULT_ALLOW, "*=*");
+            }
+        }
+        defaults.keySet().removeIf(key -> !isUnset(key));
+        settings.putAll(defaults);
+    }
+
+    /** The variables for login tokens, unless {@code auth.mode} is set. A developer's shell often has the secret for the app's backend. */
+    private List<String> ignoredVariables() {
+        return Stream.of(ConfigKey.values())
+                .filter(key -> key.isForLoginTokens() && isUnset(ConfigKey.AUTH_MODE))
+                .flatMap(key -> key.environmentVariables().stream())
+                .filter(environment::containsKey)
+                .toList();
     }
 
     private void addMemberSettings(Map<ConfigKey, Object> settings, int nodeIndex) {

@@ -6,6 +6,7 @@ import io.rtmlocks.auth.KeyFile;
 import io.rtmlocks.auth.TicketSigner;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.LoginKeys;
+import io.rtmlocks.config.Secret;
 import io.rtmlocks.support.reload.FileWatcher;
 import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.tls.Credentials;
@@ -14,8 +15,6 @@ import io.rtmlocks.support.tls.WatchedCertificates;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.KeyCertOptions;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * single node has a secret of its own, which survives restarts in its data folder.
  */
 final class NodeKeys {
-    private static final int SECRET_BYTES = 32;
     private static final String RESUME_PREFIX = "rtm-locks resume ";
 
     private final Config config;
@@ -39,13 +37,7 @@ final class NodeKeys {
     NodeKeys(Config config, @Nullable DataFolder data, FileWatcher files) {
         this.files = files;
         this.config = config;
-        this.nodeSecret = data == null ? randomSecret() : data.resumeKey();
-    }
-
-    static String randomSecret() {
-        byte[] secret = new byte[SECRET_BYTES];
-        new SecureRandom().nextBytes(secret);
-        return HexFormat.of().formatHex(secret);
+        this.nodeSecret = data == null ? Secret.random() : data.resumeKey();
     }
 
     Authenticator authenticator(Vertx vertx) {

@@ -67,8 +67,9 @@ public enum LogEvent {
             Level.WARN,
             "a request to /rtm was not a WebSocket upgrade: check that the proxy forwards the Upgrade and Connection headers"),
 
-    TOKENS_UNRESTRICTED(
-            Level.WARN, "a login token without an allow claim may revoke and remove every lock: set auth.defaultAllow"),
+    MANAGEMENT_TOKEN_NOT_STORED(
+            Level.WARN,
+            "cannot store a management token, so nobody can use /admin: free some space or set management.token, and restart the node"),
     OPEN_TO_ALL(Level.WARN, "insecure.anonymous is true: clients can log in as any user"),
 
     NODE_JOINING(Level.INFO, "the node is looking for the other nodes"),

@@ -38,7 +38,7 @@ class AuthenticatorTest {
         assertThat(access)
                 .isEqualTo(new Access(
                         "bob",
-                        Rights.ALL,
+                        Rights.NONE,
                         Access.UNKNOWN,
                         NOW.plusSeconds(60).toEpochMilli() + TokenVerifier.LEEWAY_MS,
                         null));

@@ -14,6 +14,7 @@ import io.rtmlocks.auth.TokenKey;
 import io.rtmlocks.auth.TokenVerifier;
 import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.node.ops.ManagementVerticle;
 import io.rtmlocks.support.tls.TestCertificate;
@@ -32,7 +33,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -102,9 +102,9 @@ class CommandLineTest {
     /** {@code exec} can run another command of the program, which inherits the variables. */
     @Test
     void variablesOfExec_areIgnored() {
-        assertThat(run(Map.of("RTM_FENCING_TOKEN", "7", "RTM_LOCK_NAME", "l"), "config check"))
+        assertThat(run(Map.of("RTM_FENCING_TOKEN", "7", "RTM_LOCK_NAME", "l"), "config show"))
                 .isEqualTo(ExitStatus.OK);
-        assertThat(run(Map.of("RTM_FENCING_TOKENS", "7"), "config check")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(run(Map.of("RTM_FENCING_TOKENS", "7"), "config show")).isEqualTo(ExitStatus.BAD_CONFIGURATION);
     }
 
     @Test
@@ -140,8 +140,10 @@ class CommandLineTest {
     }
 
     @Test
-    void unknownHost_isExplained() {
-        assertThat(run(Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_HOST", "nosuch.invalid"), "serve"))
+    void unknownHost_isExplained(@TempDir Path folder) {
+        Map<String, String> settings = Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_HOST", "nosuch.invalid");
+
+        assertThat(run(TestSettings.variables(folder, settings), "serve"))
                 .isEqualTo(ExitStatus.RESOURCE_IN_USE);
         assertThat(err.toString())
                 .contains("of nosuch.invalid: the host name does not resolve. To continue")
@@ -155,8 +157,8 @@ class CommandLineTest {
     }
 
     @Test
-    void configCheck_acceptsShippedFile() {
-        assertThat(run(Map.of(), "config check -c conf/rtm-locks.yaml")).isEqualTo(ExitStatus.OK);
+    void configCheck_acceptsShippedFile_withAFolderAndASecret(@TempDir Path folder) {
+        assertThat(run(Map.of("RTM_DATA_DIR", "" + folder, "RTM_AUTH_HMAC_SECRET", SECRET), "config check -c conf/rtm-locks.yaml")).isEqualTo(ExitStatus.OK);
         assertThat(out.toString()).contains("valid");
     }
 
@@ -233,7 +235,7 @@ class CommandLineTest {
     static Stream<Arguments> acceptedTokens() {
         return Stream.of(
                 arguments(
-                        "token create -u bob", "token check", "user     bob\n.*signed   HS256\nallows   everything\n"),
+                        "token create -u bob", "token check", "user     bob\n.*signed   HS256\nallows   nothing\n"),
                 arguments(
                         "token create -u bob --allow a=* --allow b/l*=get,set",
                         "token check -u bob",
@@ -291,15 +293,31 @@ class CommandLineTest {
     }
 
     @Test
-    void configCheck_warnsOfUnstatedDefaultRights() {
-        Map<String, String> environment = new HashMap<>(Map.of("RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", SECRET));
-        environment.put("RTM_AUTH_DEFAULT_ALLOW", "*=*");
-        assertThat(run(environment, "config check")).isEqualTo(ExitStatus.OK);
-        assertThat(err.toString()).doesNotContain("Warning");
+    void tokenCreateWithoutRights_saysSo_unlessTheSettingsGrantSome() {
+        assertThat(run(SECRET_ENVIRONMENT, "token create -u bob --allow a=*")).isEqualTo(ExitStatus.OK);
+        assertThat(run(Map.of("RTM_AUTH_HMAC_SECRET", SECRET, "RTM_AUTH_DEFAULT_ALLOW", "a=*"), "token create -u bob"))
+                .isEqualTo(ExitStatus.OK);
+        assertThat(err.toString()).isEmpty();
 
-        environment.remove("RTM_AUTH_DEFAULT_ALLOW");
-        assertThat(run(environment, "config check")).isEqualTo(ExitStatus.OK);
-        assertThat(err.toString()).contains("Warning", "set auth.defaultAllow");
+        assertThat(run(SECRET_ENVIRONMENT, "token create -u bob")).isEqualTo(ExitStatus.OK);
+        assertThat(err.toString()).contains("Without --allow");
+    }
+
+    @Test
+    void tokenCreateWithAPrivateKey_needsNoSettings(@TempDir Path directory) throws IOException {
+        Path key = Files.writeString(
+                directory.resolve("private.pem"), KeyPairs.pem(KeyPairs.of("ES256").getPrivate()));
+
+        assertThat(run(Map.of(), "token create -u bob --allow a=* --private-key " + key))
+                .as(err.toString())
+                .isEqualTo(ExitStatus.OK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"serve", "config check"})
+    void noSettings_areRefusedWithTheStepsToTake(String arguments) {
+        assertThat(run(Map.of(), arguments)).isEqualTo(ExitStatus.BAD_CONFIGURATION);
+        assertThat(err.toString()).contains("RTM_DATA_DIR", "RTM_AUTH_HMAC_SECRET", "set auth.mode to none");
     }
 
     @Test

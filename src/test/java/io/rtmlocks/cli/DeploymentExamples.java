@@ -3,6 +3,7 @@ package io.rtmlocks.cli;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigException;
+import io.rtmlocks.config.Purpose;
 import io.rtmlocks.config.ResolvedSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +62,8 @@ final class DeploymentExamples {
         expect(lines.stream().anyMatch(line -> line.matches("USER [1-9][0-9]*")), "the container runs as root");
         expect(lines.contains("STOPSIGNAL SIGTERM"), "the node drains only on SIGTERM");
         checkCommands(lines);
-        environment.put("RTM_AUTH_MODE", "jwt");
+        expect(!environment.containsKey("RTM_DATA_DIR"), "the image overrides the data.dir of a settings file");
+        environment.put("RTM_DATA_DIR", "/var/lib/rtm-locks");
         environment.put("RTM_AUTH_HMAC_SECRET_FILE", "/run/secrets/hmac");
         loadConfig(environment)
                 .forEach(config -> expect(
@@ -316,9 +318,10 @@ final class DeploymentExamples {
         Map<String, String> variables = new HashMap<>(environment);
         variables.replaceAll((name, value) -> name.endsWith("_FILE") ? secretFile.toString() : value);
         lastVariables = variables;
+        expect(!variables.containsKey("RTM_CLUSTER_INIT_BEFORE"), "a node whose volume is missing begins a cluster");
         try {
             return List.of(
-                    ResolvedSettings.read(PRODUCTION, variables, Map.of()).toConfig());
+                    ResolvedSettings.read(PRODUCTION, variables, Map.of()).toConfig(Purpose.SERVE));
         } catch (ConfigException e) {
             problems.addAll(e.problems());
             return List.of();

@@ -7,6 +7,7 @@ import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -87,7 +88,7 @@ class LogIT {
                 new ProcessBuilder(command).directory(directory.toFile()).redirectError(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
         if (List.of(arguments).contains("serve")) {
-            builder.environment().putAll(Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_PORT", "0"));
+            builder.environment().putAll(TestSettings.variables(directory.resolve("data"), Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_PORT", "0")));
         }
         builder.environment().put("RTM_HTTP_THREADS", NodeShape.THREADS);
         builder.environment().putAll(environment);

@@ -11,6 +11,7 @@ import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.LaterRelease;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -383,7 +384,9 @@ class NodeProcessIT {
                 .redirectError(logFile().toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
         builder.environment().put("RTM_HTTP_THREADS", NodeShape.THREADS);
-        builder.environment().putAll(environment);
+        boolean isForServe = List.of(arguments).contains("serve") || List.of(arguments).contains("config");
+        builder.environment()
+                .putAll(isForServe ? TestSettings.variables(directory.resolve("data"), environment) : environment);
         Process process = builder.start();
         processes.add(process);
         return process;

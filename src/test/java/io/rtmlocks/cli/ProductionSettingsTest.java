@@ -15,6 +15,7 @@ import com.nimbusds.jose.jwk.RSAKey;
 import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
 import io.rtmlocks.auth.FakeProvider;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.config.Purpose;
 import io.rtmlocks.config.ResolvedSettings;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
@@ -52,7 +53,7 @@ class ProductionSettingsTest {
         try (RunningNode node = start(way, DeploymentExamples.PRODUCTION)) {
             assertThat(lease(node, "documents", token(JWSAlgorithm.HS256, signer, 1, Map.of())))
                     .isEqualTo(403);
-            assertThat(lease(node, "documents", token(JWSAlgorithm.HS256, signer, 24, rights)))
+            assertThat(lease(node, "documents", token(JWSAlgorithm.HS256, signer, 7 * 24 + 1, rights)))
                     .isEqualTo(401);
             assertThat(lease(node, "documents", token(JWSAlgorithm.HS256, signer, 1, rights)))
                     .isEqualTo(201);
@@ -68,7 +69,7 @@ class ProductionSettingsTest {
         String token = token(JWSAlgorithm.RS256, new RSASSASigner(key), 24, claims);
         try (FakeProvider provider = new FakeProvider()) {
             provider.respond(200, new JWKSet(key).toString());
-            String settings = read("conf/production.yaml").replaceFirst("(?ms)^auth:.*", "")
+            String settings = read("conf/production.yaml")
                     + read("conf/identity-providers/auth0.yaml")
                             .replaceFirst("keysUrl: .*", "keysUrl: " + provider.url());
             try (RunningNode node = start(way, Files.writeString(directory.resolve("settings.yaml"), settings))) {
@@ -79,7 +80,7 @@ class ProductionSettingsTest {
         }
     }
 
-    /** Changes only the addresses and the data folder, so that the node runs alone on loopback. */
+    /** Changes only the addresses and the data folder, so that the node runs alone on loopback, and lets it begin. */
     private RunningNode start(String way, Path file) throws IOException {
         DeploymentExamples examples = new DeploymentExamples(Files.writeString(directory.resolve("secret"), SECRET));
         String page = read("src/docs/operating/go-live.md");
@@ -93,8 +94,13 @@ class ProductionSettingsTest {
         assertThat(examples.problems()).isEmpty();
         Map<String, String> variables = new HashMap<>(examples.lastVariables());
         variables.keySet().removeIf(name -> name.matches("RTM_(CLUSTER_.*|DATA_DIR|MANAGEMENT_HOST)"));
-        Map<String, String> local = Map.of("http.host", "127.0.0.1", "http.port", "0", "management.port", "0");
-        Config config = ResolvedSettings.read(file, variables, local).toConfig();
+        Map<String, String> local = Map.of(
+                "http.host", "127.0.0.1",
+                "http.port", "0",
+                "management.port", "0",
+                "data.dir", directory.resolve("data").toString(),
+                "cluster.initBefore", Instant.now().plusSeconds(600).toString());
+        Config config = ResolvedSettings.read(file, variables, local).toConfig(Purpose.SERVE);
         return RunningNode.startedBy((vertx, defaults) -> Node.start(vertx, config));
     }
 

@@ -10,6 +10,7 @@ import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.webhook.Receiver;
 import io.vertx.core.json.JsonArray;
@@ -72,9 +73,7 @@ class ScarceResourcesIT {
                 "RTM_AUTH_MODE",
                 "jwt",
                 "RTM_AUTH_HMAC_SECRET",
-                ApiClient.SECRET,
-                "RTM_DATA_DIR",
-                directory.resolve("data").toString()));
+                ApiClient.SECRET));
     }
 
     @AfterEach
@@ -91,7 +90,7 @@ class ScarceResourcesIT {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectError(log);
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
-        builder.environment().putAll(settings);
+        builder.environment().putAll(TestSettings.variables(directory.resolve("data"), settings));
         node = builder.start();
         assertThat(node.inputReader(StandardCharsets.UTF_8).readLine()).startsWith("ready");
     }

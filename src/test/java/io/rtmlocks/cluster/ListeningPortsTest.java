@@ -4,10 +4,10 @@ package io.rtmlocks.cluster;
 import static io.rtmlocks.harness.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -77,7 +77,7 @@ class ListeningPortsTest {
         Set<String> before = ListeningSockets.ofThisProcess();
         Map<String, String> all = new HashMap<>(settings);
         all.putAll(Map.of("http.port", "0", "management.port", "0", "http.threads", NodeShape.THREADS));
-        Node node = await(Node.start(NodeShape.vertxOptions(), Config.of(all)));
+        Node node = await(Node.start(NodeShape.vertxOptions(), TestSettings.config(all)));
         try {
             Set<String> opened = new TreeSet<>(ListeningSockets.ofThisProcess());
             opened.removeAll(before);

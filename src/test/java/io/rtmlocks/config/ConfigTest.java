@@ -52,8 +52,7 @@ class ConfigTest {
                 "management.host", listenHost,
                 "cluster.host", clusterHost,
                 "cluster.members", members,
-                "cluster.secret", SECRET,
-                "insecure.anonymous", "true"));
+                "cluster.secret", SECRET));
 
         assertThat(config.clientsUrl(1)).isEqualTo("http://" + expected + ":1/");
         assertThat(config.managementUrl(2)).isEqualTo("http://" + expected + ":2/");
@@ -66,7 +65,7 @@ class ConfigTest {
         assertThat(config.http().host()).isEqualTo("127.0.0.1");
         assertThat(config.http().port()).isEqualTo(8080);
         assertThat(config.management().port()).isEqualTo(9080);
-        assertThat(config.auth().mode()).isEqualTo(AuthSettings.Mode.NONE);
+        assertThat(config.auth().mode()).isEqualTo(AuthSettings.Mode.JWT);
         assertThat(config.cluster().shards()).isEqualTo(16);
         assertThat(config.lockTable()).isEqualTo(TableLimits.STANDARD);
     }
@@ -545,10 +544,7 @@ class ConfigTest {
     @ParameterizedTest
     @CsvSource({
         "management.port, 8080, http.port",
-        "http.host, 0.0.0.0, jwt",
-        "http.host, example.com, jwt",
-        "http.host, 127.0.0.1.example.com, jwt",
-        "auth.mode, jwt, 32 bytes",
+        "auth.hmacSecret, short, 32 bytes",
         "auth.algorithms, '', at least one",
         "auth.keysFile, /no/such/file, add the algorithm",
         "outbound.tlsAuthority, /no/such/file, cannot be read",
@@ -569,12 +565,17 @@ class ConfigTest {
     @ParameterizedTest
     @CsvSource({"127.0.0.1", "127.8.9.10", "localhost", "::1"})
     void loopbackHostWithoutLogin_isAccepted(String host) {
-        assertThat(Config.of(Map.of("http.host", host)).http().host()).isEqualTo(host);
+        assertThat(Config.of(Map.of("auth.mode", "none", "http.host", host)).http().host()).isEqualTo(host);
     }
 
-    @Test
-    void remoteHostWithoutLogin_needsInsecureSetting() {
-        Config config = Config.of(Map.of("http.host", "0.0.0.0", "insecure.anonymous", "true"));
+    @ParameterizedTest
+    @CsvSource({"0.0.0.0", "example.com", "127.0.0.1.example.com"})
+    void remoteHostWithoutLogin_needsInsecureSetting(String host) {
+        assertThat(problems(Map.of("auth.mode", "none", "http.host", host)))
+                .singleElement()
+                .asString()
+                .contains("set auth.mode to jwt");
+        Config config = Config.of(Map.of("auth.mode", "none", "http.host", host, "insecure.anonymous", "true"));
 
         assertThat(config.isOpenToAnonymous()).isTrue();
         assertThat(Config.of(Map.of()).isOpenToAnonymous()).isFalse();
@@ -596,7 +597,9 @@ class ConfigTest {
         settings.put("auth.keysFile", directory.resolve("missing").toString());
         assertThat(problems(settings)).singleElement().asString().contains("cannot be read");
         settings.put("auth.keysFile", "");
-        assertThat(problems(settings)).singleElement().asString().contains("contains [RS256, ES256]");
+        assertThatThrownBy(() -> ResolvedSettings.read(null, Map.of(), settings).toConfig(Purpose.DEV))
+                .hasMessageContaining("contains [RS256, ES256]")
+                .hasMessageNotContaining("\n");
         settings.put("auth.algorithms", "HS256");
         settings.put("auth.keysFile", keys.toString());
         assertThat(problems(settings)).singleElement().asString().contains("add the algorithm");

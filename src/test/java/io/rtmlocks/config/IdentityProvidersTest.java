@@ -249,7 +249,7 @@ class IdentityProvidersTest {
                 .isEqualTo(configured.atMost(List.of("a=1")));
         assertThat(verify(settings, "'sub':'bob','allow':[]").rights()).isEqualTo(Rights.NONE);
         assertThat(verify("defaultAllow=NONE", "'sub':'bob'").rights()).isEqualTo(Rights.NONE);
-        assertThat(verify("defaultAllow=", "'sub':'bob'").rights()).isEqualTo(Rights.ALL);
+        assertThat(verify("defaultAllow=", "'sub':'bob'").rights()).isEqualTo(Rights.NONE);
     }
 
     @ParameterizedTest
@@ -279,8 +279,8 @@ class IdentityProvidersTest {
     void plainHttp_needsLoopbackOrTheInsecureSetting() {
         assertThat(Config.of(settings(WITH_URL + "keysUrl=http://[::1]:81/keys"))
                         .auth()
-                        .grantsAllByDefault())
-                .isFalse();
+                        .keysUrl())
+                .startsWith("http://");
         Map<String, String> settings = settings(WITH_URL + "keysUrl=http://login.example.com/keys");
         settings.put("insecure.keysOverHttp", "true");
         assertThat(Config.of(settings).auth().keysUrl()).startsWith("http://");

@@ -12,11 +12,11 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.bus.ShardMap;
-import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.fanout.FanOutLimits;
 import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.HttpLink;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.model.Command;
@@ -103,7 +103,7 @@ public final class GatewayWithFakeShards implements AutoCloseable {
         bus = new NodeBus(vertx, settings.get("node.name"));
         gateway = new GatewayVerticle(
                 new GatewaySettings(
-                        Config.of(settings),
+                        TestSettings.config(settings),
                         1_000,
                         List.of("secret"),
                         deliveryTimeoutMs,

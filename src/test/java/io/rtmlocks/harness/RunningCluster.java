@@ -3,7 +3,6 @@ package io.rtmlocks.harness;
 
 import static io.rtmlocks.harness.Futures.await;
 
-import io.rtmlocks.config.Config;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -58,7 +57,7 @@ public final class RunningCluster implements AutoCloseable {
         own.put(
                 "cluster.members",
                 ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")));
-        return Node.start(NodeShape.vertxOptions(), Config.of(own));
+        return Node.start(NodeShape.vertxOptions(), TestSettings.config(own));
     }
 
     /** Starts a new node, which gets the next number and knows only the address of this one. */
@@ -71,7 +70,7 @@ public final class RunningCluster implements AutoCloseable {
         own.computeIfPresent("data.dir", (key, folder) -> folder + "/n" + number);
         own.put("cluster.port", String.valueOf(port));
         own.put("cluster.members", "127.0.0.1:" + ports.get(knownNode));
-        nodes.add(await(Node.start(NodeShape.vertxOptions(), Config.of(own))));
+        nodes.add(await(Node.start(NodeShape.vertxOptions(), TestSettings.config(own))));
     }
 
     public Node node(int number) {

@@ -63,7 +63,7 @@ public final class RunningNode implements AutoCloseable {
 
     private RunningNode(Map<String, String> settings, BiFunction<Vertx, Config, Future<Node>> starter) {
         try {
-            node = await(starter.apply(vertx, Config.of(settings)));
+            node = await(starter.apply(vertx, TestSettings.config(settings)));
         } catch (IllegalStateException e) {
             await(vertx.close());
             throw e;

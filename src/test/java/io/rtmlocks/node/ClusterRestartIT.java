@@ -8,6 +8,7 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.shard.storage.Disk;
 import io.rtmlocks.shard.storage.FolderDisk;
 import io.vertx.core.VertxOptions;
@@ -65,7 +66,7 @@ class ClusterRestartIT {
     void nodeThatCannotJoin_releasesItsFolder() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String port = String.valueOf(taken.getLocalPort());
-            Config config = Config.of(Map.of(
+            Config config = TestSettings.config(Map.of(
                     "data.dir", folder.toString(), "cluster.port", port, "cluster.members", "127.0.0.1:" + port));
 
             assertThat(Node.start(new VertxOptions(), config).toCompletionStage())

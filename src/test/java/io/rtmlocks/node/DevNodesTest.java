@@ -2,7 +2,10 @@
 package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.rtmlocks.auth.Rights;
+import io.rtmlocks.config.AuthSettings;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.web.DemoNodes;
 import java.util.List;
@@ -47,7 +50,7 @@ class DevNodesTest {
         DevNodes nodes = new DevNodes(2, null, Map.of("RTM_AUTH_MODE", "jwt"));
         String command = nodes.hints().get(2);
         String secret = command.replaceAll(
-                ".*RTM_AUTH_HMAC_SECRET=(\\w{64}) java -jar (\\S+|\".+\") token create -u alice", "$1");
+                ".*RTM_AUTH_HMAC_SECRET=(\\w{64}) java -jar (\\S+|\".+\") token create -u alice --allow .*", "$1");
 
         assertThat(nodes.hints().get(0)).contains("10080 to 10081 and 10180 to 10181");
         assertThat(nodes.configs())
@@ -56,8 +59,46 @@ class DevNodesTest {
         Map<String, String> own = Map.of("RTM_AUTH_MODE", "jwt", "RTM_AUTH_HMAC_SECRET", "mine".repeat(8));
         assertThat(new DevNodes(1, null, own).hints())
                 .noneMatch(hint -> hint.contains("mine"))
-                .anyMatch(hint -> hint.endsWith("token create -u alice"));
+                .anyMatch(hint -> hint.endsWith("token create -u alice --allow \"*=*\""));
         assertThat(new DevNodes(1, null, Map.of()).hints()).isEmpty();
+    }
+
+    @Test
+    void devNodes_needNoTokens_andServeTheDemo() {
+        assertThat(new DevNodes(3, null, Map.of()).configs()).allSatisfy(config -> {
+            assertThat(config.auth().mode()).isEqualTo(AuthSettings.Mode.NONE);
+            assertThat(config.management().token()).isEmpty();
+            assertThat(config.http().demo()).isTrue();
+        });
+        assertThat(configOf(Map.of("RTM_HTTP_DEMO", "false")).http().demo()).isFalse();
+    }
+
+    @Test
+    void secretWithoutAMode_isIgnoredWithAHint_butRefusedBesideNone() {
+        String secret = "mine".repeat(8);
+        DevNodes nodes = new DevNodes(1, null, Map.of("RTM_AUTH_HMAC_SECRET", secret));
+
+        assertThat(nodes.configs().get(0).auth().mode()).isEqualTo(AuthSettings.Mode.NONE);
+        assertThat(nodes.hints()).singleElement().asString().contains("RTM_AUTH_HMAC_SECRET", "RTM_AUTH_MODE=jwt");
+        assertThatThrownBy(() -> configOf(Map.of("RTM_AUTH_HMAC_SECRET", secret, "RTM_AUTH_MODE", "none")))
+                .hasMessageContaining("remove auth.hmacSecret");
+    }
+
+    @Test
+    void loginTokens_areUnlimited_unlessTheEnvironmentLimitsThem() {
+        AuthSettings easy = configOf(Map.of("RTM_AUTH_MODE", "jwt")).auth();
+        assertThat(easy.defaultAllow()).containsExactly("*=*");
+        assertThat(easy.tokenLifeMaxSeconds()).isZero();
+
+        AuthSettings strict = configOf(Map.of(
+                        "RTM_AUTH_MODE", "jwt", "RTM_AUTH_DEFAULT_ALLOW", "none", "RTM_AUTH_TOKEN_LIFE_MAX_SECONDS", "1m"))
+                .auth();
+        assertThat(strict.defaultRights()).isEqualTo(Rights.NONE);
+        assertThat(strict.tokenLifeMaxSeconds()).isEqualTo(60);
+    }
+
+    private static Config configOf(Map<String, String> environment) {
+        return new DevNodes(1, null, environment).configs().get(0);
     }
 
     @Test

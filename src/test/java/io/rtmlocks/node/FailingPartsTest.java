@@ -12,6 +12,7 @@ import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.ShardVerticle;
@@ -52,7 +53,7 @@ class FailingPartsTest {
     private final AtomicReference<String> failingMethod = new AtomicReference<>("");
     private final Member self = new Member("n", "1");
     private final NodeClocks clocks = new NodeClocks(System::currentTimeMillis, this::nanos, new Random(1));
-    private final NodeParts parts = partsOf(Config.of(Map.of("cluster.shards", "1")));
+    private final NodeParts parts = partsOf(TestSettings.config(Map.of("cluster.shards", "1")));
 
     private NodeParts partsOf(Config config) {
         return NodeParts.of(
@@ -113,7 +114,7 @@ class FailingPartsTest {
     /** A failed folder ends the process too, but with the exit status and the log line of a broken disk. */
     @Test
     void errorOnAThreadOfTheDataFolder_processEndsBeforeTheFolderCountsAsFailed(@TempDir Path folder) throws Exception {
-        DataFolder data = DataFolder.open(Config.of(Map.of("data.dir", folder.toString())));
+        DataFolder data = DataFolder.open(TestSettings.config(Map.of("data.dir", folder.toString())));
         try {
             Futures.await(data.synced());
             Future<List<String>> earlierReasons = data.failed().map(v -> List.copyOf(exit.reasons()));
@@ -135,7 +136,7 @@ class FailingPartsTest {
     @Tag(Tags.SLOW)
     void replicaFailsToStart_processEnds(boolean hasShards) throws IOException {
         String port = String.valueOf(FreePorts.one());
-        Config alone = Config.of(Map.of("cluster.port", port, "cluster.members", "127.0.0.1:" + port));
+        Config alone = TestSettings.config(Map.of("cluster.port", port, "cluster.members", "127.0.0.1:" + port));
         Membership.JoinedNode joined =
                 Membership.join(self, alone.cluster(), new VertxOptions()).await();
         ClusterTasks tasks = new ClusterTasks(MemberParts.of(partsOf(alone)), joined.membership());

@@ -12,6 +12,7 @@ import io.rtmlocks.cluster.NodeAddresses;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.LocalReplicas;
 import io.rtmlocks.shard.log.EarlierGrants;
@@ -111,7 +112,7 @@ public class SimulatedNode {
 
     /** The settings of a node that only takes part in the cluster. */
     protected static Config memberConfig(int size, int shards, String replaceAfter) {
-        return Config.of(Map.of(
+        return TestSettings.config(Map.of(
                 "cluster.members",
                 "127.0.0.1:5701",
                 "cluster.size",

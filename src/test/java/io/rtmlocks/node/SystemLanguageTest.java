@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchIOException;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.shard.storage.SystemError;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -53,7 +54,7 @@ class SystemLanguageTest {
                 .containsExactly(SystemError.NO_SPACE);
 
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            Config config = Config.of(Map.of("http.port", "" + other.getLocalPort(), "management.port", "0"));
+            Config config = TestSettings.config(Map.of("http.port", "" + other.getLocalPort(), "management.port", "0"));
             assertThat(PortDiagnosis.problems(config)).singleElement().matches(PortDiagnosis.PortProblem::isTemporary);
         }
         System.out.println("recognized");

@@ -11,6 +11,7 @@ import io.rtmlocks.gateway.GatewaySettings;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.GatewayVerticle;
 import io.rtmlocks.gateway.fanout.FanOutLimits;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
@@ -261,7 +262,7 @@ public final class ObservedNode extends SimulatedNode {
 
     /** The rates of a session have their defaults. No settings yield an allowance that is both small and not strict. */
     private static Config config(String node, Config.UserLimit work, int bufferBytes) {
-        Config config = Config.of(Map.ofEntries(
+        Config config = TestSettings.config(Map.ofEntries(
                 Map.entry("node.name", node),
                 Map.entry("data.dir", "simulated"),
                 Map.entry("cluster.shards", "" + Simulation.SHARDS),

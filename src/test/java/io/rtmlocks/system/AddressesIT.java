@@ -4,10 +4,10 @@ package io.rtmlocks.system;
 import static io.rtmlocks.harness.Futures.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -91,7 +91,7 @@ class AddressesIT {
     private static Future<Node> start(int number, int address) {
         return Node.start(
                 NodeShape.vertxOptions(),
-                Config.of(Map.ofEntries(
+                TestSettings.config(Map.ofEntries(
                         Map.entry("node.name", "n" + number),
                         Map.entry("http.threads", NodeShape.THREADS),
                         Map.entry("http.host", "fd00::" + address),

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.system;
 
-import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.NetworkLine;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -72,7 +72,7 @@ class DistantNodesIT {
         }
         return Node.start(
                 NodeShape.vertxOptions(),
-                Config.of(Map.ofEntries(
+                TestSettings.config(Map.ofEntries(
                         Map.entry("node.name", "n" + number),
                         Map.entry("http.threads", NodeShape.THREADS),
                         Map.entry("http.port", "0"),

@@ -7,6 +7,7 @@ import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.OwnThread;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
@@ -51,7 +52,7 @@ final class ProcessCluster implements AutoCloseable {
         this(NodeAddresses.onLoopback(size), directory, settings);
     }
 
-    /** @param settings of all nodes; in {@code RTM_DATA_DIR} each gets a folder of its own */
+    /** @param settings of all nodes; each gets a folder of its own in {@code RTM_DATA_DIR}, or else in the directory */
     ProcessCluster(List<NodeAddresses> addresses, Path directory, Map<String, String> settings) throws IOException {
         this.directory = directory;
         this.settings = settings;
@@ -135,7 +136,12 @@ final class ProcessCluster implements AutoCloseable {
                 .directory(directory.toFile())
                 .redirectError(ProcessBuilder.Redirect.appendTo(logFile(node).toFile()));
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
-        builder.environment().putAll(environments.get(node));
+        Path data = directory.resolve("data/n" + node);
+        builder.environment()
+                .putAll(
+                        jar.isEmpty()
+                                ? TestSettings.variables(data, environments.get(node))
+                                : TestSettings.variablesOfEarlierRelease(data, environments.get(node)));
         return builder.start();
     }
 

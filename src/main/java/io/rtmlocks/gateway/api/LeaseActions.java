@@ -51,7 +51,7 @@ final class LeaseActions {
     private static void checkDelegation(ApiCall call, ChannelKey channel, List<String> lockNames) {
         if (!call.access().rights().allowsDelegation(channel.name(), lockNames)) {
             throw new Problem(
-                    ErrorCode.FORBIDDEN, "your token does not grant the right to act for another user here: delegate");
+                    ErrorCode.FORBIDDEN, "your token does not grant the right to act for another user here: delegate" + call.access().rights().advice());
         }
     }
 
@@ -92,7 +92,7 @@ final class LeaseActions {
             return call.send(request);
         }
         if (!rights.onAllLocks().allowsRequest(request)) {
-            throw new Problem(ErrorCode.FORBIDDEN, Rights.refusalOf(request));
+            throw new Problem(ErrorCode.FORBIDDEN, Rights.refusalOf(request) + rights.advice());
         }
         return call.read(new Lease.Get(request.channel(), id)).transform(read -> {
             if (read.succeeded()) {

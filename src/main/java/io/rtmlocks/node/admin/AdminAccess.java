@@ -3,6 +3,7 @@ package io.rtmlocks.node.admin;
 
 import io.rtmlocks.config.Config.ManagementSettings;
 import io.rtmlocks.config.HostAddress;
+import io.rtmlocks.config.ManagementTokenFile;
 import io.rtmlocks.support.text.Sha256;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes requests below {@code /admin}.
+ * Authorizes requests below {@code /admin}. A node of {@code serve} always has a token, if only that of its {@link ManagementTokenFile}.
  *
  * <pre>
  * management.token | management.host | files of the page              | API requests
@@ -68,7 +69,8 @@ final class AdminAccess {
     String authorizeRequest(HttpServerRequest request, AdminRoute route) {
         if (hasToken && !hasValidToken(request)) {
             throw new AdminException(
-                    401, "send the header Authorization: Bearer TOKEN with the node's management.token");
+                    401, "send the header Authorization: Bearer TOKEN with the node's management.token or, if that is not set, with the content"
+                            + " of the file " + ManagementTokenFile.NAME + " in this node's data folder");
         }
         if (route.changesState()) {
             checkSameOrigin(request);

@@ -9,6 +9,7 @@ import io.rtmlocks.cluster.NodeAddresses;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.version.FormatVersion;
@@ -168,7 +169,7 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
         own.put("node.name", process.name());
         SimulatedDisk disk =
                 disks.compute(number, (key, used) -> used == null ? new SimulatedDisk() : used.afterKill());
-        Config config = Config.of(own);
+        Config config = TestSettings.config(own);
         Random nodeRandom = new Random(random.nextLong());
         String start = "i" + process.startNumber();
         boolean hasFolder = !config.data().dir().isEmpty();

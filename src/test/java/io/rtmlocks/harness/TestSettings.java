@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.harness;
+
+import io.rtmlocks.config.Config;
+import io.rtmlocks.config.ConfigKey;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * The settings that the nodes of tests have in place of the defaults, unless a test sets them itself. Clients need no login token. If a
+ * test turns tokens on, those without {@code allow} have all rights and may last for any time. The demo is served, and a new cluster begins
+ * by itself. To get the real default of one of these settings, a test sets it to that value.
+ */
+public final class TestSettings {
+
+    /** The {@code management.token} of nodes that are processes. A node in the test's process needs none on loopback. */
+    public static final String MANAGEMENT_TOKEN = "the-management-token-of-the-nodes-in-tests";
+
+    private static final String CLUSTER_SECRET = "the-cluster-secret-of-the-nodes-in-tests";
+    private static final int INIT_WITHIN_SECONDS = 3_000;
+
+    private TestSettings() {}
+
+    /**
+     * For a node in the test's process, which keeps its state in memory unless {@code data.dir} is set.
+     *
+     * @param settings values by path, such as {@code "http.port"}
+     */
+    public static Config config(Map<String, String> settings) {
+        return Config.of(complete(settings, ConfigKey::path));
+    }
+
+    /**
+     * The environment variables for a process that runs {@code serve}.
+     *
+     * @param dataFolder used unless the variables name one
+     */
+    public static Map<String, String> variables(Path dataFolder, Map<String, String> variables) {
+        Map<String, String> all = complete(variables, ConfigKey::environmentVariable);
+        all.putIfAbsent("RTM_DATA_DIR", dataFolder.toString());
+        putSecretIfAbsent(all, "RTM_MANAGEMENT_TOKEN", MANAGEMENT_TOKEN);
+        putSecretIfAbsent(all, "RTM_CLUSTER_SECRET", CLUSTER_SECRET);
+        return all;
+    }
+
+    /** Like {@link #variables}, without the settings that the previous release does not know. */
+    public static Map<String, String> variablesOfEarlierRelease(Path dataFolder, Map<String, String> variables) {
+        Map<String, String> all = variables(dataFolder, variables);
+        all.remove(ConfigKey.CLUSTER_INIT_BEFORE.environmentVariable());
+        return all;
+    }
+
+    private static void putSecretIfAbsent(Map<String, String> variables, String name, String secret) {
+        if (!variables.containsKey(name + "_FILE")) {
+            variables.putIfAbsent(name, secret);
+        }
+    }
+
+    private static Map<String, String> complete(Map<String, String> own, Function<ConfigKey, String> nameOf) {
+        Map<ConfigKey, String> usual = new EnumMap<>(ConfigKey.class);
+        usual.put(ConfigKey.AUTH_MODE, "none");
+        usual.put(ConfigKey.HTTP_DEMO, "true");
+        usual.put(
+                ConfigKey.CLUSTER_INIT_BEFORE,
+                Instant.now().plusSeconds(INIT_WITHIN_SECONDS).toString());
+        if ("jwt".equals(own.get(nameOf.apply(ConfigKey.AUTH_MODE)))) {
+            usual.put(ConfigKey.AUTH_DEFAULT_ALLOW, "*=*");
+            usual.put(ConfigKey.AUTH_TOKEN_LIFE_MAX_SECONDS, "0");
+        }
+        Map<String, String> all = new HashMap<>(own);
+        usual.forEach((key, value) -> all.putIfAbsent(nameOf.apply(key), value));
+        return all;
+    }
+}
