@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
  * storage/format-N/           | a small data folder, if the file format is new     | storage/FormatTest
  * </pre>
  *
- * <p>The file format is numbered separately. A version that is already listed is refused too.
+ * <p>The file format is numbered separately. A version that is already listed is refused too. Afterwards, record the data
+ * folders of the format with {@code release/FolderRecorder}.
  *
  * <p>The name of this class does not end in {@code Test}, so a build never runs it.
  */
