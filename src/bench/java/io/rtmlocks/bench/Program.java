@@ -3,6 +3,7 @@ package io.rtmlocks.bench;
 
 import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.PackagedJar;
+import io.rtmlocks.harness.TestSettings;
 import io.vertx.core.Future;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Something that can be started, any number of times: one process, or several that belong together. Each says {@code ready} and
@@ -106,7 +108,8 @@ interface Program {
         }
     }
 
-    private static Command serviceCommand(String build, Map<String, String> environment) {
+    /** Without a data folder, the command is {@code dev}, because {@code serve} needs one. */
+    private static Command serviceCommand(String build, Map<String, String> environment) throws IOException {
         Map<String, String> settings = new HashMap<>(UNLIMITED_SETTINGS);
         settings.putAll(environment);
         List<String> arguments = new ArrayList<>();
@@ -119,9 +122,17 @@ interface Program {
         } else {
             arguments.addAll(javaCommand(List.of("-cp", build, "io.rtmlocks.Main")));
         }
+        String folder = settings.get(Servers.DATA_FOLDER);
+        if (folder == null) {
+            arguments.add("dev");
+            return new Command(arguments, settings);
+        }
+        List<Path> classPath = Files.isExecutable(launcher)
+                ? List.of(Path.of(build, "rtm-locks.jar"))
+                : Stream.of(build.split(":")).map(Path::of).toList();
         // An earlier release would refuse the new settings in this checkout's conf/rtm-locks.yaml.
         arguments.addAll(List.of("serve", "--config", "/dev/null"));
-        return new Command(arguments, settings);
+        return new Command(arguments, TestSettings.variablesOfBuild(classPath, Path.of(folder), settings));
     }
 
     /** A command of Java with the memory that all have. */

@@ -52,10 +52,11 @@ final class AdminApiOptions extends ConsoleCommand {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description = "The node's management.token. Prefer the environment variable RTM_MANAGEMENT_TOKEN or"
-                    + " RTM_MANAGEMENT_TOKEN_FILE, because"
-                    + " other users of this machine can read process arguments. Default for a node on this machine: the token in the"
-                    + " configuration, or the one that the node keeps in data.dir (or in /var/lib/rtm-locks, if that is not set).")
+            description =
+                    "The node's management.token. Prefer the environment variable RTM_MANAGEMENT_TOKEN or"
+                            + " RTM_MANAGEMENT_TOKEN_FILE, because"
+                            + " other users of this machine can read process arguments. Default for a node on this machine: the token in the"
+                            + " configuration, or the one that the node keeps in data.dir (or in /var/lib/rtm-locks, if that is not set).")
     private @Nullable String token;
 
     private @Nullable ManagementClient client;
@@ -152,7 +153,9 @@ final class AdminApiOptions extends ConsoleCommand {
     private Map<String, String> headers(URI node) {
         String given = token(token, ConfigKey.MANAGEMENT_TOKEN.environmentVariable());
         String bearerToken = given == null
-                ? config.nodeAccess().managementToken(String.valueOf(node.getHost())).orElse(null)
+                ? config.nodeAccess()
+                        .managementToken(String.valueOf(node.getHost()))
+                        .orElse(null)
                 : given;
         if (bearerToken == null) {
             return Map.of("Content-Type", "application/json");
@@ -199,7 +202,8 @@ final class AdminApiOptions extends ConsoleCommand {
         return (hasSentToken ? "The node has refused the token." : "The node requires a token.")
                 + " Set RTM_MANAGEMENT_TOKEN_FILE to the file with its management.token. A node without that setting keeps its own token"
                 + " in its data folder: run this command on the node's machine, as root or as the node's user, with the node's"
-                + " configuration or RTM_DATA_DIR. The command then reads " + config.nodeAccess().tokenFile().path() + ".";
+                + " configuration or RTM_DATA_DIR. The command then reads "
+                + config.nodeAccess().tokenFile().path() + ".";
     }
 
     /** The objects of a list in a reply. */

@@ -175,7 +175,8 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
         }
         requireOutputWritten();
         if (token.allow == null && auth.defaultRights().equals(Rights.NONE)) {
-            err().println("Without --allow, the token has only the rights in the nodes' auth.defaultAllow, by default none.");
+            err().println(
+                            "Without --allow, the token has only the rights in the nodes' auth.defaultAllow, by default none.");
         }
     }
 

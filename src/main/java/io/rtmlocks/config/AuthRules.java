@@ -31,13 +31,15 @@ record AuthRules(Config config, ResolvedSettings settings, Purpose purpose) {
     /** An operator who has set a key or a rule for tokens believes that the node checks them. */
     private void validateWithoutTokens() {
         List<String> unused = Stream.of(ConfigKey.values())
-                .filter(key -> key.isForLoginTokens() && !settings.valueText(key).equals(key.defaultValue()))
+                .filter(key ->
+                        key.isForLoginTokens() && !settings.valueText(key).equals(key.defaultValue()))
                 .map(key -> key.path() + " (from " + settings.sourceOf(key) + ")")
                 .toList();
         settings.require(
                 unused.isEmpty(),
                 ConfigKey.AUTH_MODE,
-                "it must be jwt, or no login token is checked. To run without tokens, remove " + String.join(", ", unused));
+                "it must be jwt, or no login token is checked. To run without tokens, remove "
+                        + String.join(", ", unused));
         settings.require(
                 config.insecure().anonymous()
                         || HostAddress.isLoopback(config.http().host()),
@@ -71,7 +73,8 @@ record AuthRules(Config config, ResolvedSettings settings, Purpose purpose) {
         settings.require(
                 isLongSecret(auth.hmacSecret()),
                 ConfigKey.AUTH_HMAC_SECRET,
-                "it must have at least " + SECRET_BYTES_MIN + " bytes when auth.algorithms contains HS256" + alternatives,
+                "it must have at least " + SECRET_BYTES_MIN + " bytes when auth.algorithms contains HS256"
+                        + alternatives,
                 ConfigKey.AUTH_ALGORITHMS,
                 ConfigKey.AUTH_MODE);
     }

@@ -53,7 +53,21 @@ public record Config(
     public Config withManagementToken(String token) {
         ManagementSettings withToken = new ManagementSettings(management.host, management.port, token);
         return new Config(
-                node, data, log, http, withToken, cluster, auth, outbound, insecure, session, limits, state, lockTable, webhooks, secretFiles);
+                node,
+                data,
+                log,
+                http,
+                withToken,
+                cluster,
+                auth,
+                outbound,
+                insecure,
+                session,
+                limits,
+                state,
+                lockTable,
+                webhooks,
+                secretFiles);
     }
 
     /** A port that listens on all addresses also listens on the one by which the other nodes know this node. */

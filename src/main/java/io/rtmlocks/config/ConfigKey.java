@@ -94,7 +94,8 @@ public enum ConfigKey {
     AUTH_USER_CLAIM("auth.userClaim", "sub", CLAIM),
     AUTH_TRUST_USER_CLAIM("auth.trustUserClaim", "false", oneOf("true", "false")),
     AUTH_REQUIRED_CLAIMS("auth.requiredClaims", "", TEXT),
-    AUTH_TOKEN_LIFE_MAX_SECONDS("auth.tokenLifeMaxSeconds", "" + SignOut.USUAL_TOKEN_LIFE_SECONDS_MAX, seconds(0, 1_000_000_000)),
+    AUTH_TOKEN_LIFE_MAX_SECONDS(
+            "auth.tokenLifeMaxSeconds", "" + SignOut.USUAL_TOKEN_LIFE_SECONDS_MAX, seconds(0, 1_000_000_000)),
     AUTH_DEFAULT_ALLOW("auth.defaultAllow", "", TEXT),
     AUTH_NAME_CLAIM("auth.nameClaim", "", TEXT),
     AUTH_PICTURE_CLAIM("auth.pictureClaim", "", TEXT),

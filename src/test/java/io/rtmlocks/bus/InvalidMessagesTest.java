@@ -13,6 +13,7 @@ import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.NodeShape;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.node.ops.Scrape;
 import io.vertx.core.Vertx;
@@ -63,7 +64,7 @@ class InvalidMessagesTest {
         String member = "127.0.0.1:" + port;
         node = Futures.await(Node.start(
                 NodeShape.vertxOptions(),
-                Config.of(Map.of(
+                TestSettings.config(Map.of(
                         "http.port",
                         "0",
                         "http.threads",

@@ -143,8 +143,7 @@ class CommandLineTest {
     void unknownHost_isExplained(@TempDir Path folder) {
         Map<String, String> settings = Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_HOST", "nosuch.invalid");
 
-        assertThat(run(TestSettings.variables(folder, settings), "serve"))
-                .isEqualTo(ExitStatus.RESOURCE_IN_USE);
+        assertThat(run(TestSettings.variables(folder, settings), "serve")).isEqualTo(ExitStatus.RESOURCE_IN_USE);
         assertThat(err.toString())
                 .contains("of nosuch.invalid: the host name does not resolve. To continue")
                 .contains("RTM_MANAGEMENT_HOST");
@@ -158,7 +157,10 @@ class CommandLineTest {
 
     @Test
     void configCheck_acceptsShippedFile_withAFolderAndASecret(@TempDir Path folder) {
-        assertThat(run(Map.of("RTM_DATA_DIR", "" + folder, "RTM_AUTH_HMAC_SECRET", SECRET), "config check -c conf/rtm-locks.yaml")).isEqualTo(ExitStatus.OK);
+        assertThat(run(
+                        Map.of("RTM_DATA_DIR", "" + folder, "RTM_AUTH_HMAC_SECRET", SECRET),
+                        "config check -c conf/rtm-locks.yaml"))
+                .isEqualTo(ExitStatus.OK);
         assertThat(out.toString()).contains("valid");
     }
 
@@ -234,8 +236,7 @@ class CommandLineTest {
 
     static Stream<Arguments> acceptedTokens() {
         return Stream.of(
-                arguments(
-                        "token create -u bob", "token check", "user     bob\n.*signed   HS256\nallows   nothing\n"),
+                arguments("token create -u bob", "token check", "user     bob\n.*signed   HS256\nallows   nothing\n"),
                 arguments(
                         "token create -u bob --allow a=* --allow b/l*=get,set",
                         "token check -u bob",
@@ -306,7 +307,8 @@ class CommandLineTest {
     @Test
     void tokenCreateWithAPrivateKey_needsNoSettings(@TempDir Path directory) throws IOException {
         Path key = Files.writeString(
-                directory.resolve("private.pem"), KeyPairs.pem(KeyPairs.of("ES256").getPrivate()));
+                directory.resolve("private.pem"),
+                KeyPairs.pem(KeyPairs.of("ES256").getPrivate()));
 
         assertThat(run(Map.of(), "token create -u bob --allow a=* --private-key " + key))
                 .as(err.toString())

@@ -88,7 +88,9 @@ class LogIT {
                 new ProcessBuilder(command).directory(directory.toFile()).redirectError(log.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
         if (List.of(arguments).contains("serve")) {
-            builder.environment().putAll(TestSettings.variables(directory.resolve("data"), Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_PORT", "0")));
+            builder.environment()
+                    .putAll(TestSettings.variables(
+                            directory.resolve("data"), Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_PORT", "0")));
         }
         builder.environment().put("RTM_HTTP_THREADS", NodeShape.THREADS);
         builder.environment().putAll(environment);

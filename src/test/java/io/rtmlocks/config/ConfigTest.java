@@ -565,7 +565,10 @@ class ConfigTest {
     @ParameterizedTest
     @CsvSource({"127.0.0.1", "127.8.9.10", "localhost", "::1"})
     void loopbackHostWithoutLogin_isAccepted(String host) {
-        assertThat(Config.of(Map.of("auth.mode", "none", "http.host", host)).http().host()).isEqualTo(host);
+        assertThat(Config.of(Map.of("auth.mode", "none", "http.host", host))
+                        .http()
+                        .host())
+                .isEqualTo(host);
     }
 
     @ParameterizedTest

@@ -68,7 +68,8 @@ class ManagementTokenFileTest {
         new ManagementTokenFile(folder).readOrStore(FIRST);
         Path settings = Files.writeString(folder.resolve("settings.yaml"), "management:\n  token: " + SECOND);
 
-        assertThat(new NodeAccess(settings, Map.of("RTM_DATA_DIR", folder.toString()), true).managementToken("localhost"))
+        assertThat(new NodeAccess(settings, Map.of("RTM_DATA_DIR", folder.toString()), true)
+                        .managementToken("localhost"))
                 .contains(SECOND);
     }
 }

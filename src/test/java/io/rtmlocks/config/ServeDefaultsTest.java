@@ -82,7 +82,9 @@ class ServeDefaultsTest {
 
         assertThatThrownBy(() -> forServe("cluster.members", member, "auth.hmacSecret", SECRET))
                 .hasMessageStartingWith("cluster.secret ");
-        assertThat(forServe("cluster.members", member, "auth.mode", "none").cluster().secret())
+        assertThat(forServe("cluster.members", member, "auth.mode", "none")
+                        .cluster()
+                        .secret())
                 .isEmpty();
     }
 

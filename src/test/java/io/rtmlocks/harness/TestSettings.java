@@ -3,12 +3,21 @@ package io.rtmlocks.harness;
 
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigKey;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The settings that the nodes of tests have in place of the defaults, unless a test sets them itself. Clients need no login token. If a
@@ -47,11 +56,31 @@ public final class TestSettings {
         return all;
     }
 
-    /** Like {@link #variables}, without the settings that the previous release does not know. */
-    public static Map<String, String> variablesOfEarlierRelease(Path dataFolder, Map<String, String> variables) {
+    /**
+     * Like {@link #variables}, for a build that may be an earlier release, which would refuse a setting that it does not know.
+     *
+     * @param classPath the build's jar, or the entries of its class path
+     */
+    public static Map<String, String> variablesOfBuild(
+            List<Path> classPath, Path dataFolder, Map<String, String> variables) throws IOException {
         Map<String, String> all = variables(dataFolder, variables);
-        all.remove(ConfigKey.CLUSTER_INIT_BEFORE.environmentVariable());
+        String known = settingsFileOf(classPath);
+        Stream.of(ConfigKey.HTTP_DEMO, ConfigKey.CLUSTER_INIT_BEFORE)
+                .filter(key -> !known.contains("\n  " + key.settingName() + ":"))
+                .forEach(key -> all.remove(key.environmentVariable()));
         return all;
+    }
+
+    private static String settingsFileOf(List<Path> classPath) throws IOException {
+        List<URL> urls = new ArrayList<>();
+        for (Path entry : classPath) {
+            urls.add(entry.toUri().toURL());
+        }
+        try (URLClassLoader build = new URLClassLoader(urls.toArray(URL[]::new), null);
+                InputStream file = build.getResourceAsStream("conf/rtm-locks.yaml")) {
+            return new String(
+                    Objects.requireNonNull(file, "not a build: " + classPath).readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     private static void putSecretIfAbsent(Map<String, String> variables, String name, String secret) {

@@ -91,7 +91,12 @@ class DevNodesTest {
         assertThat(easy.tokenLifeMaxSeconds()).isZero();
 
         AuthSettings strict = configOf(Map.of(
-                        "RTM_AUTH_MODE", "jwt", "RTM_AUTH_DEFAULT_ALLOW", "none", "RTM_AUTH_TOKEN_LIFE_MAX_SECONDS", "1m"))
+                        "RTM_AUTH_MODE",
+                        "jwt",
+                        "RTM_AUTH_DEFAULT_ALLOW",
+                        "none",
+                        "RTM_AUTH_TOKEN_LIFE_MAX_SECONDS",
+                        "1m"))
                 .auth();
         assertThat(strict.defaultRights()).isEqualTo(Rights.NONE);
         assertThat(strict.tokenLifeMaxSeconds()).isEqualTo(60);

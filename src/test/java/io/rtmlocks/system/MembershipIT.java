@@ -7,6 +7,7 @@ import io.rtmlocks.cli.Commands;
 import io.rtmlocks.harness.RealTime;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.harness.TestSettings;
 import io.vertx.core.json.JsonObject;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -67,6 +68,8 @@ class MembershipIT {
                 "nodes",
                 "remove",
                 "n" + node,
+                "--token",
+                TestSettings.MANAGEMENT_TOKEN,
                 "--url",
                 "http://127.0.0.1:" + cluster.managementPort(3));
         assertThat(status).as(printed.toString()).isZero();

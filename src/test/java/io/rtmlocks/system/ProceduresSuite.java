@@ -8,6 +8,7 @@ import io.rtmlocks.cli.Commands;
 import io.rtmlocks.harness.RealTime;
 import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.node.ops.Scrape;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -127,7 +128,7 @@ class ProceduresSuite {
 
     private void shrink() throws Exception {
         int leaving = nodes.remove(0);
-        run("nodes", "remove", "n" + leaving, "--url", urlOf(nodes.get(0)));
+        run("nodes", "remove", "n" + leaving, "--url", urlOf(nodes.get(0)), "--token", TestSettings.MANAGEMENT_TOKEN);
         stop(leaving);
     }
 
@@ -135,7 +136,7 @@ class ProceduresSuite {
         int dead = nodes.remove(0);
         cluster.kill(dead);
         grow();
-        run("nodes", "remove", "n" + dead, "--url", urlOf(nodes.get(0)));
+        run("nodes", "remove", "n" + dead, "--url", urlOf(nodes.get(0)), "--token", TestSettings.MANAGEMENT_TOKEN);
     }
 
     private void loseTwoDisks() throws IOException {

@@ -141,7 +141,7 @@ final class ProcessCluster implements AutoCloseable {
                 .putAll(
                         jar.isEmpty()
                                 ? TestSettings.variables(data, environments.get(node))
-                                : TestSettings.variablesOfEarlierRelease(data, environments.get(node)));
+                                : TestSettings.variablesOfBuild(List.of(Path.of(jar)), data, environments.get(node)));
         return builder.start();
     }
 

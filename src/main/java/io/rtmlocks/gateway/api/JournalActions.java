@@ -45,7 +45,9 @@ final class JournalActions {
                 channel, lockName, period, cursorOf(call), (int) call.fields().number(LIMIT));
         if (!call.access().rights().allowsJournal(channel.name())) {
             throw new Problem(
-                    ErrorCode.FORBIDDEN, "your token does not grant the required rights for this channel: journal" + call.access().rights().advice());
+                    ErrorCode.FORBIDDEN,
+                    "your token does not grant the required rights for this channel: journal"
+                            + call.access().rights().advice());
         }
         return call.read(query).map(reply -> responseTo((JournalPage) reply));
     }

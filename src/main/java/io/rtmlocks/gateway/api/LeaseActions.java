@@ -51,7 +51,9 @@ final class LeaseActions {
     private static void checkDelegation(ApiCall call, ChannelKey channel, List<String> lockNames) {
         if (!call.access().rights().allowsDelegation(channel.name(), lockNames)) {
             throw new Problem(
-                    ErrorCode.FORBIDDEN, "your token does not grant the right to act for another user here: delegate" + call.access().rights().advice());
+                    ErrorCode.FORBIDDEN,
+                    "your token does not grant the right to act for another user here: delegate"
+                            + call.access().rights().advice());
         }
     }
 

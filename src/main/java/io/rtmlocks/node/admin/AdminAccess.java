@@ -69,7 +69,8 @@ final class AdminAccess {
     String authorizeRequest(HttpServerRequest request, AdminRoute route) {
         if (hasToken && !hasValidToken(request)) {
             throw new AdminException(
-                    401, "send the header Authorization: Bearer TOKEN with the node's management.token or, if that is not set, with the content"
+                    401,
+                    "send the header Authorization: Bearer TOKEN with the node's management.token or, if that is not set, with the content"
                             + " of the file " + ManagementTokenFile.NAME + " in this node's data folder");
         }
         if (route.changesState()) {
