@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.config;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.SYNC;
-import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.rtmlocks.support.text.TextFile;
+import io.rtmlocks.support.text.UnreadableFileException;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.Channels;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -33,8 +30,8 @@ public record ManagementTokenFile(Path dataFolder) {
     /** Empty if the file is missing, unreadable for this user, or damaged. */
     public Optional<String> read() {
         try {
-            return Optional.of(Files.readString(path()).strip()).filter(token -> token.matches("[!-~]{32,}"));
-        } catch (IOException e) {
+            return Optional.of(TextFile.read(path()).text().strip()).filter(token -> token.matches("[!-~]{32,}"));
+        } catch (UnreadableFileException e) {
             return Optional.empty();
         }
     }
@@ -55,10 +52,7 @@ public record ManagementTokenFile(Path dataFolder) {
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(OWNER_ALONE)}
                 : new FileAttribute<?>[0];
         Files.deleteIfExists(path());
-        try (OutputStream file =
-                Channels.newOutputStream(Files.newByteChannel(path(), Set.of(CREATE_NEW, WRITE, SYNC), attributes))) {
-            file.write((token + "\n").getBytes(StandardCharsets.US_ASCII));
-        }
+        Files.writeString(Files.createFile(path(), attributes), token + "\n", SYNC);
         return token;
     }
 }
