@@ -1,4 +1,6 @@
 # The configuration of a node. This file lists every setting with its default value; you can delete the ones that you do not change.
+# The command serve needs two of them: data.dir, and a key for login tokens such as auth.hmacSecret. The command dev reads no file, and has
+# easier defaults.
 #
 # Environment variables override this file: http.allowedOrigins becomes RTM_HTTP_ALLOWED_ORIGINS, and so on. In a variable, separate the
 # elements of a list with commas. The name of a setting ends with its unit, but a duration can also be written with an explicit unit, such
@@ -31,25 +33,16 @@ node:
 
 # Persistence across restarts.
 data:
-  # A folder on a local disk, used by this node only. It is created if it does not exist. With a data folder, locks, queues, storage and
-  # sessions survive restarts and power failures. Set it on all nodes of a cluster or on none. If it is empty, the state is kept in memory
-  # and is lost when a majority of the nodes stop at the same time.
-  # Fencing tokens, event numbers, revisions and cached replies survive too. Do not change node.name, cluster.name or cluster.shards while
-  # you use a folder. Its file `reserve` holds 32 MiB, which the node frees when the disk is full. If other programs use up that space too,
-  # or a snapshot of ZFS or btrfs retains it, all changes can wait until there is space. Its subfolder `set-aside` gets a backup before a
-  # shard continues from another state; you can restore or delete that. Without room for this backup, the node logs shards-not-hosted and
-  # those replicas wait. Without a data folder, the node records the longest ttl in a file in java.io.tmpdir.
-  # In a cluster of more than three nodes without data folders, a shard is erased only if two of its three replicas stop at once. It starts
-  # again, empty, 10 s after all nodes are back. A session that had a lock in an erased shard also loses its locks in all other shards.
-  # The time during which all nodes are down does not count towards maximum hold times or the timeouts of waiters.
+  # A folder on a local disk, used by this node only. It is created if it does not exist. Locks, queues, storage, sessions and cached
+  # replies are kept there, and survive restarts and power failures. Do not change node.name, cluster.name or cluster.shards while you use a
+  # folder. A node with an empty folder joins its cluster, or else serves nobody until you run the command init.
+  # The file `reserve` in the folder holds 32 MiB, which the node frees when the disk is full. If other programs use up that space too, or a
+  # snapshot of ZFS or btrfs retains it, all changes can wait until there is space.
   dir: ""
-  # When the service may have forgotten grants, it grants no lock until their ttl has passed: after a restart without a data folder, and
-  # after a cluster has lost most of its disks. A lease or a kept lock lasts longer than a ttl, so it can then get a second owner. To rule
-  # that out, set this to the longest lease, keepSeconds or minHoldSeconds that your apps use. No lock at all is granted for that long.
-  # If a lock does get a second owner, that owner has a higher fencing token, and the first owner gets HTTP 410 (gone) when it tries to
-  # extend or commit its lease.
-  # The setting does not apply to data restore, after which you choose when to start the nodes.
-  # Use the same value on all nodes.
+  # After a restore other than with --copy, and after init without --new, earlier owners may still trust grants that the service does not
+  # know. It therefore grants no lock for lock.ttlMaxSeconds, or for this time if that is longer. A lease or a kept lock that outlasts the
+  # pause can get a second owner, who has a higher fencing token. To rule that out, set this to the longest lease, keepSeconds or
+  # minHoldSeconds that your apps use. Use the same value on all nodes.
   waitAfterLossSeconds: 0
 
 # The log, which is written to standard error.
@@ -67,7 +60,7 @@ log:
 
 # The port that clients connect to.
 http:
-  # The address to listen on, or 0.0.0.0 for all addresses of this machine. Any address other than loopback requires auth.mode jwt.
+  # The address to listen on, or 0.0.0.0 for all addresses of this machine.
   host: 127.0.0.1
   # 0 picks a free port, which the node prints in its `ready` line.
   port: 8080
@@ -101,7 +94,6 @@ http:
   # connection can make the node buffer this much memory.
   frameBytesMax: 65536
   # Whether this port serves the demo page and the manual. The SDK, the APIs and the health checks are served either way.
-  # Neither page gives access to locks without a login token.
   demo: false
 
 # The port for health checks and metrics, which need no authentication, and for administration at /admin. Do not expose it to clients.
@@ -111,8 +103,9 @@ management:
   # 0 picks a free port.
   port: 9080
   # The token for the administration API, at least 32 bytes long. Whoever has it can see everything, revoke and remove locks, disconnect
-  # clients and drain nodes. Without a token, /admin is available only from this machine, and is disabled if host is not a loopback address.
-  # The token is never printed. Prefer RTM_MANAGEMENT_TOKEN_FILE, which the node reloads after a change, to writing it in this file.
+  # clients and drain nodes. It is never printed. Prefer RTM_MANAGEMENT_TOKEN_FILE, which the node reloads after a change, to writing it in
+  # this file. If it is empty, the node generates a token of its own and keeps it in the file .management-token in data.dir, where commands
+  # on the same machine find it. Set it to use one token for all nodes.
   token: ""
 
 # Clustering. A single node needs none of these settings.
@@ -138,14 +131,12 @@ cluster:
   # its addresses, and the list may include this node. Leave it empty for a single node.
   # Put an IPv6 address in brackets only when a port follows: ["[fd00::11]:5701"].
   members: []
-  # The number of nodes that form a new cluster: it starts once this many are up. 1 means the number of cluster.members or, if that is
-  # one name, of its addresses. The nodes must also have more than half of the addresses behind a name that they share. A node whose only
-  # entry does not include itself simply joins. The setting has no effect on an existing cluster, unless all its nodes stop and have no
-  # data.dir.
+  # The number of nodes that the command init needs to begin a cluster. 1 means the number of cluster.members or, if that is one name, of
+  # its addresses. The setting has no effect on a cluster that has begun.
   size: 1
   # For a platform without a shell: until this time, nodes with empty data folders begin a new cluster, as the command `init --new` does.
   # This applies to a single node too. Write a time with a zone that is at most an hour ahead, such as 2027-01-05T12:00:00Z. A time that has
-  # passed has no effect, so you can leave it in place.
+  # passed has no effect, so you can leave it in place. Until then, a node whose volume is missing begins a new cluster too.
   initBefore: ""
   # How long a node can be down before its replicas are moved to other nodes, in seconds or with a unit, such as 10m. The node rejoins when
   # it comes back.
@@ -163,9 +154,9 @@ cluster:
   # secret apart if `members` is wrong.
   name: rtm-locks
   # The secret that authenticates the nodes and encrypts the messages between them. Use at least 32 random bytes (openssl rand -hex 32). A
-  # node with a different secret cannot join, and logs the reason. Nodes on a single machine do not need a secret, but without one any local
-  # process can join. Set it in every production cluster, because it also signs tickets and the tokens with which sessions resume. The
-  # secret is never printed. Prefer RTM_CLUSTER_SECRET to writing it in this file.
+  # node with a different secret cannot join, and logs the reason. It also signs tickets and the tokens with which sessions resume. Every
+  # cluster needs one, except a cluster on loopback with auth.mode none. The secret is never printed. Prefer RTM_CLUSTER_SECRET_FILE to
+  # writing it in this file.
   secret: ""
   # A second secret that other nodes can also join with, for rotating the secret of a running cluster. The manual has the steps, under
   # "Rotate the cluster secret" in operating/security.md.
@@ -183,9 +174,10 @@ cluster:
 
 # Client authentication.
 auth:
-  # none: a client can log in with any user id. This is allowed only if http.host is a loopback address.
   # jwt: a client logs in with a signed JSON Web Token. `sub` is the user, `exp` is required, `nbf` is honoured, and `allow` lists the
   # rights. A clock skew of 5 s is tolerated. `token create` creates a token, and `token check` explains why one is refused.
+  # none: a client can log in with any user id, and has all rights. This needs a loopback address in http.host, or insecure.anonymous. No
+  # other setting in this section may then be changed, except ticketKeysFile.
   mode: jwt
   # The accepted signature algorithms: any of HS256, RS256, RS384, RS512, PS256, PS384, PS512, ES256, ES384, ES512 and EdDSA.
   # To accept your backend's own tokens beside those of an identity provider, add HS256 and set hmacSecret. Give those tokens the same
@@ -217,8 +209,8 @@ auth:
   keysRefreshSeconds: 300
   # The file of private keys that sign the tickets of lock owners: P-256 keys in PEM format, the same on all nodes. The first key signs, and
   # /.well-known/jwks.json publishes the public keys of all of them. The node reloads the file within seconds of a change. Without a file, a
-  # cluster derives the key from cluster.secret; a single node stores one in data.dir, or generates a new one at each start. Do not use
-  # these keys for anything else: if their public keys were in keysFile, a ticket would be accepted as a login token.
+  # cluster derives the key from cluster.secret, and a single node stores one in data.dir. Do not use these keys for anything else: if
+  # their public keys were in keysFile, a ticket would be accepted as a login token.
   #   openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 >> ticket-keys.pem
   ticketKeysFile: ""
   # The `iss` claim that a token must have, or a list of accepted ones. If it is empty, any issuer is accepted. Two issuers may give the
@@ -246,17 +238,15 @@ auth:
   # an object, as in realm_access.roles=editor. Every application in a tenant of Microsoft Entra can get a token that has neither a scope
   # nor a role, so such a token is always refused unless it has an `allow` claim.
   requiredClaims: []
-  # The longest accepted life of a token, from its `iat` (or from now, if it has none) to its `exp`. 0 means no limit.
-  # It applies to the tokens of scripts that use exec too. It is also how long the block of a signed-out user lasts. With 0, a block lasts
-  # for seven days, or for the life of the tokens that the user's sessions had if that is longer. Without login tokens, it lasts for ten
-  # minutes.
-  # If a block is shorter than the lifetime of a token, that token works again when the block ends. If the list of blocked users is full,
-  # unblock some users, or shorten this setting so that new blocks end sooner. Keep the nodes' clocks synchronised, because a sign-out at
-  # a node whose clock is ahead ends other users' blocks that much earlier.
+  # The longest accepted life of a token, from its `iat` (or from now, if it has none) to its `exp`; by default seven days. It applies to
+  # the tokens of scripts that use exec too. A sign-out is remembered for just as long, so no earlier token outlasts it. Without login
+  # tokens, it is remembered for ten minutes. If the list of blocked users is full, unblock some users, or shorten this setting. Keep the
+  # nodes' clocks synchronised, because a sign-out at a node whose clock is ahead ends other users' blocks that much earlier.
+  # 0 means no limit. A sign-out is then remembered for seven days, or for the life of the tokens that the user's sessions had if that is
+  # longer, after which a token that has not expired works again.
   tokenLifeMaxSeconds: 604800
   # The rights of a token without an `allow` claim: rules as in that claim, such as ["documents=subscribe,get,create,acquire,release"],
-  # or ["*=*"] for all rights, or the word none. If it is empty, such a token has all rights, and the node warns at every start.
-  # In YAML, put quotes around a rule that begins with *.
+  # or ["*=*"] for all rights. An empty list, or the word none, grants no rights. In YAML, put quotes around a rule that begins with *.
   defaultAllow: []
   # The claim of a token that holds the user's display name, usually `name`. Everybody who can see an owner or a waiter then also sees
   # this name. If it is empty, no name is shown. That is the default, because tokens often contain personal data that other users should
@@ -284,6 +274,7 @@ outbound:
 # Only for a network that you trust.
 insecure:
   # true allows auth.mode none on any address, so anyone who can reach the node can log in as any user. The node warns at every start.
+  # It has no effect with auth.mode jwt.
   anonymous: false
   # true allows an http URL on another machine as auth.keysUrl. Anyone who can change the response can then log in as any user.
   keysOverHttp: false
@@ -303,8 +294,8 @@ session:
   leaveGraceMs: 2000
   # How long a client can resume its session after its connection has ended, and how long a free lock that acquireLock created is kept. It
   # must be at least lock.ttlMaxSeconds. A client that returns later starts a new session. A longer time uses more memory for sessions and
-  # locks that nobody will use again. With data.dir and a value below 30000, clients lose locks with a short ttl when the node restarts,
-  # and the node logs times-do-not-fit.
+  # locks that nobody will use again. With a value below 30000, clients lose locks with a short ttl when the node restarts, and the node
+  # logs times-do-not-fit.
   rememberedMs: 300000
   # How long a new connection has to log in. If it is too short, clients on slow networks are disconnected. If it is too long, idle
   # connections use up limits.connections.

@@ -1,7 +1,10 @@
 # syntax=docker/dockerfile:1
 # The image for a node. Build it from the root of the repository:  docker build -f conf/docker/Dockerfile -t rtm-locks .
-# Configure it with RTM_… variables; conf/rtm-locks.yaml documents each setting. To keep locks across restarts, mount a volume:
-#   docker run -v rtm-locks:/var/lib/rtm-locks -e RTM_DATA_DIR=/var/lib/rtm-locks …
+# Configure it with RTM_… variables; conf/rtm-locks.yaml documents each setting. A single node needs a volume and the login secret:
+#   docker run -d --name rtm-locks -p 8080:8080 -v rtm-locks:/var/lib/rtm-locks -e RTM_AUTH_HMAC_SECRET rtm-locks
+# After the first start, and only then, run:
+#   docker exec rtm-locks rtm-locks init --new
+# If you mount your own settings file, set data.dir in it, or RTM_DATA_DIR.
 
 # The image embeds the JDK of the first base image. To get its security fixes, build again with --pull.
 # To use other base images, pass --build-arg. The first needs a JDK and Maven, and the second the system libraries of that JDK.
@@ -17,6 +20,8 @@ COPY conf conf
 COPY web-demo web-demo
 COPY LICENSE NOTICE package.json ./
 RUN mvn --batch-mode --no-transfer-progress -DskipTests -Parchive verify
+# The default data folder is in the image's settings file. A variable would override the data.dir of an operator's own file.
+RUN sed -i 's,^  dir: ""$,  dir: /var/lib/rtm-locks,' target/rtm-locks/conf/rtm-locks.yaml
 
 FROM $BASE_IMAGE
 RUN useradd --system --uid 10001 --no-create-home --shell /usr/sbin/nologin rtm-locks \
@@ -32,7 +37,8 @@ ENV RTM_HTTP_HOST=0.0.0.0 \
     PATH=/opt/rtm-locks/bin:/opt/rtm-locks/runtime/bin:$PATH
 EXPOSE 8080
 
-# Checks liveness rather than readiness, which is the command's default, because Swarm restarts an unhealthy container.
+# Checks liveness rather than readiness, which is the command's default, because Swarm restarts an unhealthy container. A node that waits
+# for other nodes or for `init` is therefore healthy.
 # Each check starts a JVM, so the interval is long. Kubernetes uses HTTP probes instead.
 # The check gets an empty environment, because the node's Java options may start an agent or open a port for JMX.
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s --retries=3 \

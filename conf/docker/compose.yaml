@@ -1,7 +1,10 @@
 # A cluster of three nodes on this machine. Run these commands from the root of the repository:
 #
 #   mkdir -p -m 700 secrets && openssl rand -hex 32 > secrets/cluster && openssl rand -hex 32 > secrets/hmac
-#   docker compose -f conf/docker/compose.yaml --project-directory . up --build
+#   docker compose -f conf/docker/compose.yaml --project-directory . up --build -d
+#
+# New nodes serve nobody until you begin the cluster. Do that only after the first start:
+#   until docker compose … exec node-a rtm-locks init --new; do sleep 1; done
 #
 # Git and the image's build both ignore the folder secrets.
 # The settings are in conf/production.yaml: put your app's origin there.

@@ -1,7 +1,7 @@
 # Opens the management ports of the nodes in compose.yaml to this machine, for Prometheus and the admin page:
 #
 #   openssl rand -hex 32 > secrets/management
-#   docker compose -f conf/docker/compose.yaml -f conf/docker/monitoring.yaml --project-directory . up --build
+#   docker compose -f conf/docker/compose.yaml -f conf/docker/monitoring.yaml --project-directory . up --build -d
 #
 # Give both files to every later command. If the cluster is already running, apply this file to one node at a time, with `up -d node-a` and
 # so on, and wait between the nodes as for a restart in compose.yaml.

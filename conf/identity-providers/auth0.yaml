@@ -5,7 +5,6 @@
 # or Auth0 issues an opaque token, which the nodes cannot verify. Auth0 puts the client ID into either `azp` or `client_id`, depending on
 # the API's settings, so requiredClaims accepts both.
 auth:
-  mode: jwt
   algorithms: [RS256]
   keysUrl: https://DOMAIN/.well-known/jwks.json
   issuer: https://DOMAIN/

@@ -7,7 +7,6 @@
 #
 # REGION is the primary region of the pool. To change a pool's issuer type, see auth.trustUserClaim in conf/rtm-locks.yaml.
 auth:
-  mode: jwt
   algorithms: [RS256]
   keysUrl: https://issuer-cognito-idp.REGION.amazonaws.com/POOL/.well-known/jwks.json
   issuer: https://issuer-cognito-idp.REGION.amazonaws.com/POOL

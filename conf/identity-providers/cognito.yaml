@@ -4,7 +4,6 @@
 # Log in with Cognito's access token. If the `iss` claim of your tokens begins with https://issuer-cognito-idp, use
 # cognito-updated-issuer.yaml instead of this file.
 auth:
-  mode: jwt
   algorithms: [RS256]
   keysUrl: https://cognito-idp.REGION.amazonaws.com/POOL/.well-known/jwks.json
   issuer: https://cognito-idp.REGION.amazonaws.com/POOL

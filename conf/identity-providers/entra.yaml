@@ -8,7 +8,6 @@
 #
 # To admit several Entra tenants, replace TENANT with `common` in keysUrl, and list the issuer of each tenant.
 auth:
-  mode: jwt
   algorithms: [RS256]
   keysUrl: https://login.microsoftonline.com/TENANT/discovery/v2.0/keys
   issuer: https://login.microsoftonline.com/TENANT/v2.0

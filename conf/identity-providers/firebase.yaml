@@ -2,7 +2,6 @@
 #
 # Log in with Firebase's ID token. Leave out requiredClaims if anonymous users may hold locks.
 auth:
-  mode: jwt
   algorithms: [RS256]
   keysUrl: https://www.googleapis.com/robot/v1/metadata/x509/securetoken@system.gserviceaccount.com
   issuer: https://securetoken.google.com/PROJECT

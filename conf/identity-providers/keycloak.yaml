@@ -10,7 +10,6 @@
 #
 # A user ID is the token's `sub`, which in Keycloak is a UUID, also for a service account. Webhooks and the journal show that UUID.
 auth:
-  mode: jwt
   algorithms: [RS256]
   keysUrl: https://HOST/realms/REALM/protocol/openid-connect/certs
   issuer: https://HOST/realms/REALM

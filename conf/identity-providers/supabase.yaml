@@ -4,7 +4,6 @@
 # refuses anonymous users. `client_id=` refuses any token with a `client_id`, which Supabase issues to other applications that sign in
 # through your project.
 auth:
-  mode: jwt
   algorithms: [ES256, RS256]
   keysUrl: https://PROJECT.supabase.co/auth/v1/.well-known/jwks.json
   issuer: https://PROJECT.supabase.co/auth/v1

@@ -3,12 +3,15 @@
 # Put your app's origin into conf/production.yaml and your image into this file, and apply both. It is safe to repeat that:
 #   kubectl create configmap rtm-locks-settings --from-file=conf/production.yaml --dry-run=client -o yaml | kubectl apply -f -
 #   kubectl apply -f conf/kubernetes/rtm-locks.yaml
+# New pods run, but are not ready until you begin the cluster. Do that only after the first start:
+#   until kubectl exec rtm-locks-0 -- rtm-locks init --new; do sleep 2; done
 # Changed settings take effect with  kubectl rollout restart statefulset rtm-locks
 #
-# To try it on one machine with kind or minikube, replace the last command, so that the pods share the machine and request less of it:
+# To try it on one machine with kind or minikube, apply this file as follows, so that the pods share the machine and request less of it:
 #   docker build -f conf/docker/Dockerfile -t rtm-locks .
 #   kind load docker-image rtm-locks        (or: minikube image load rtm-locks)
 #   sed -e '/several machines/d' -e 's/cpu: 500m, memory: 1Gi/memory: 256Mi/' conf/kubernetes/rtm-locks.yaml | kubectl apply -f -
+#   until kubectl exec rtm-locks-0 -- rtm-locks init --new; do sleep 2; done
 #   kubectl rollout status statefulset rtm-locks
 #   kubectl port-forward service/rtm-locks 8080        (clients connect to ws://localhost:8080/rtm)
 #
@@ -63,7 +66,7 @@ spec:
   ports:
     - {name: clients, port: 8080, targetPort: clients}
 ---
-# Nodes find each other here. It includes nodes that are not ready, because the cluster becomes ready only when all nodes are up.
+# Nodes find each other here. It includes nodes that are not ready, because a new cluster begins only when all nodes answer.
 apiVersion: v1
 kind: Service
 metadata:
@@ -116,7 +119,7 @@ metadata:
 spec:
   serviceName: rtm-locks-nodes
   replicas: 3
-  # Starts all pods together, because the cluster waits for all nodes. Updates still restart one pod at a time.
+  # Starts all pods together, because none is ready before `init`, which needs all. Updates still restart one pod at a time.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
   selector:
@@ -164,7 +167,8 @@ spec:
             - {name: clients, containerPort: 8080}
             - {name: management, containerPort: 9080}
             - {name: cluster, containerPort: 5701}
-          # Allows ten minutes for the node to become ready for the first time, because the other nodes may start late.
+          # Allows ten minutes for the node to become ready for the first time, because the other nodes may start late. A node that
+          # waits for an operator passes this probe and the liveness probe, so it is not restarted, and gets no clients.
           # This probe paces a rolling update: it passes when the other nodes have confirmed the replicas of this one.
           startupProbe:
             httpGet: {path: /health/started, port: management}
@@ -211,8 +215,6 @@ spec:
           configMap: {name: rtm-locks-settings}
         - name: tmp
           emptyDir: {sizeLimit: 64Mi}
-  # Kubernetes cannot add volumes to a StatefulSet. If yours has none, delete it first, and leave its pods running:
-  #   kubectl delete statefulset rtm-locks --cascade=orphan
   volumeClaimTemplates:
     - metadata:
         name: data

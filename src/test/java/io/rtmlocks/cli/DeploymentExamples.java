@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cli;
 
+import static org.assertj.core.api.Assertions.contentOf;
+
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigException;
 import io.rtmlocks.config.Purpose;
 import io.rtmlocks.config.ResolvedSettings;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.StreamSupport;
 import org.yaml.snakeyaml.Yaml;
 import picocli.CommandLine;
@@ -63,13 +69,26 @@ final class DeploymentExamples {
         expect(lines.contains("STOPSIGNAL SIGTERM"), "the node drains only on SIGTERM");
         checkCommands(lines);
         expect(!environment.containsKey("RTM_DATA_DIR"), "the image overrides the data.dir of a settings file");
-        environment.put("RTM_DATA_DIR", "/var/lib/rtm-locks");
+        String folder = defaultFolderOfImage(text);
+        expect(
+                text.contains("install -d -m 700 -o 10001 " + folder + "\n"),
+                "the node may not write to its default data.dir");
+        environment.put("RTM_DATA_DIR", folder);
         environment.put("RTM_AUTH_HMAC_SECRET_FILE", "/run/secrets/hmac");
         loadConfig(environment)
                 .forEach(config -> expect(
                         lines.contains("EXPOSE " + config.http().port()),
                         "the port for clients, " + config.http().port() + ", is not exposed"));
         return this;
+    }
+
+    /** The {@code data.dir} of the shipped settings file, after the Dockerfile has edited it. */
+    private static String defaultFolderOfImage(String dockerfile) {
+        Matcher sed = Pattern.compile("RUN sed -i 's,(.*),(.*),' target/rtm-locks/conf/rtm-locks.yaml")
+                .matcher(dockerfile);
+        String settings = contentOf(new File("conf/rtm-locks.yaml"), StandardCharsets.UTF_8);
+        String edited = sed.find() ? settings.replaceAll("(?m)" + sed.group(1), sed.group(2)) : settings;
+        return new YamlNode(new Yaml().load(edited)).get("data", "dir").text();
     }
 
     private void checkCommands(List<String> lines) {

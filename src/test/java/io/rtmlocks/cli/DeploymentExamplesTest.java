@@ -69,6 +69,10 @@ class DeploymentExamplesTest {
     @ParameterizedTest
     @CsvSource({
         "docker/Dockerfile, RTM_HTTP_HOST, RTM_HTPP_HOST, not a setting",
+        "docker/Dockerfile, ENV RTM_HTTP, ENV RTM_DATA_DIR=/var/lib/rtm-locks RTM_HTTP, overrides the data.dir",
+        "docker/Dockerfile, ^  dir:, ^  folder:, needs a folder",
+        "docker/compose.yaml, RTM_DATA_DIR: /var/lib/rtm-locks, '', needs a folder",
+        "docker/compose.yaml, 'RTM_CLUSTER_SIZE: \"3\"', 'RTM_CLUSTER_INIT_BEFORE: \"\"', begins a cluster",
         "docker/Dockerfile, EXPOSE 8080, EXPOSE 80, not exposed",
         "docker/Dockerfile, USER 10001, USER root, root",
         "docker/Dockerfile, '\"serve\"', '\"start\"', is not serve",

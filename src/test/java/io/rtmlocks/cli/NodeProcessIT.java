@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.rtmlocks.config.ManagementTokenFile;
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.FreePorts;
 import io.rtmlocks.harness.NodeShape;
@@ -16,6 +17,7 @@ import io.rtmlocks.node.LaterRelease;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringWriter;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,6 +34,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -166,6 +169,56 @@ class NodeProcessIT {
     }
 
     @Test
+    void serveWithoutAManagementToken_keepsOneInItsFolder_whereCommandsFindIt() throws Exception {
+        Path data = directory.resolve("data");
+        Map<String, String> settings = Map.of(
+                "RTM_HTTP_PORT",
+                "0",
+                "RTM_MANAGEMENT_PORT",
+                String.valueOf(FreePorts.one()),
+                "RTM_MANAGEMENT_TOKEN",
+                "",
+                "RTM_DATA_DIR",
+                data.toString());
+        Process node = start(settings, "serve");
+        String management = awaitReady(node).group(2).replace("health/ready", "");
+        Path file = data.resolve(ManagementTokenFile.NAME);
+        String token = Files.readString(file);
+        StringWriter printed = new StringWriter();
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+        assertThat(get(management + "admin/api/v1/nodes").statusCode()).isEqualTo(401);
+        assertThat(Commands.run(settings, System.in, printed, printed, "nodes", "list"))
+                .as(printed::toString)
+                .isEqualTo(ExitStatus.OK);
+        Map<String, String> otherFolder = Map.of("RTM_DATA_DIR", directory.toString());
+        assertThat(Commands.run(otherFolder, System.in, printed, printed, "nodes", "list", "--url", management))
+                .isEqualTo(ExitStatus.FAILED);
+        assertThat(printed.toString()).contains("The node requires a token", "RTM_DATA_DIR");
+
+        Path backup = directory.resolve("backup");
+        assertThat(Commands.run(printed, printed, "data", "backup", "" + data, "" + backup))
+                .isEqualTo(ExitStatus.OK);
+        assertThat(backup.resolve(ManagementTokenFile.NAME)).doesNotExist();
+        sendSignal(node, "TERM");
+        assertThat(node.waitFor()).isEqualTo(ExitStatus.OK);
+        assertThat(Files.readString(logFile()) + printed).doesNotContain(token.strip());
+
+        // A folder with nothing but the token is empty.
+        try (Stream<Path> files = Files.list(data)) {
+            for (Path each : files.filter(each -> !each.equals(file)).toList()) {
+                Files.delete(each);
+            }
+        }
+        assertThat(Commands.run(printed, printed, "data", "restore", "" + backup, "--to", "" + data))
+                .as(printed::toString)
+                .isEqualTo(ExitStatus.OK);
+        awaitReady(start(settings, "serve"));
+        assertThat(file).hasContent(token);
+    }
+
+    @Test
     void serveWithoutATerminal_ignoresSighup() throws Exception {
         prefix = List.of("setsid", "env", "--default-signal");
         Process node = start(Map.of("RTM_HTTP_PORT", "0", "RTM_MANAGEMENT_PORT", "0"), "serve");
@@ -186,8 +239,17 @@ class NodeProcessIT {
         prefix = List.of("sh", "-c", command.replace("java -jar rtm-locks.jar", "\"$0\" \"$@\""));
         int port = FreePorts.one();
 
-        Process node =
-                start(Map.of("PORT", "" + port, "RTM_AUTH_HMAC_SECRET", ApiClient.SECRET, "RTM_MANAGEMENT_PORT", "0"));
+        Process node = start(Map.of(
+                "PORT",
+                "" + port,
+                "RTM_DATA_DIR",
+                directory.resolve("volume").toString(),
+                "RTM_AUTH_HMAC_SECRET",
+                ApiClient.SECRET,
+                "RTM_CLUSTER_INIT_BEFORE",
+                Instant.now().plusSeconds(600).toString(),
+                "RTM_MANAGEMENT_PORT",
+                "0"));
 
         assertThat(node.inputReader(StandardCharsets.UTF_8).readLine()).startsWith("ready");
         assertThat(get("http://127.0.0.2:" + port + "/health/serving").statusCode())
@@ -384,7 +446,8 @@ class NodeProcessIT {
                 .redirectError(logFile().toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("RTM_"));
         builder.environment().put("RTM_HTTP_THREADS", NodeShape.THREADS);
-        boolean isForServe = List.of(arguments).contains("serve") || List.of(arguments).contains("config");
+        boolean isForServe =
+                List.of(arguments).contains("serve") || List.of(arguments).contains("config");
         builder.environment()
                 .putAll(isForServe ? TestSettings.variables(directory.resolve("data"), environment) : environment);
         Process process = builder.start();

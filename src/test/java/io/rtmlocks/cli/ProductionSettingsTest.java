@@ -17,6 +17,7 @@ import io.rtmlocks.auth.FakeProvider;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Purpose;
 import io.rtmlocks.config.ResolvedSettings;
+import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.node.Node;
@@ -51,8 +52,12 @@ class ProductionSettingsTest {
         JWSSigner signer = new MACSigner(SECRET);
         Map<String, Object> rights = Map.of("allow", List.of("documents=*"));
         try (RunningNode node = start(way, DeploymentExamples.PRODUCTION)) {
-            assertThat(lease(node, "documents", token(JWSAlgorithm.HS256, signer, 1, Map.of())))
-                    .isEqualTo(403);
+            String withoutRights = token(JWSAlgorithm.HS256, signer, 1, Map.of());
+            assertThat(lease(node, "documents", withoutRights)).isEqualTo(403);
+            assertThat(new ApiClient(node.port(), withoutRights)
+                            .get("channels/documents/locks")
+                            .body())
+                    .contains("claim allow", "auth.defaultAllow");
             assertThat(lease(node, "documents", token(JWSAlgorithm.HS256, signer, 7 * 24 + 1, rights)))
                     .isEqualTo(401);
             assertThat(lease(node, "documents", token(JWSAlgorithm.HS256, signer, 1, rights)))

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.contentOf;
+import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.gateway.api.ApiClient;
 import io.rtmlocks.harness.FreePorts;
@@ -14,6 +15,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -58,11 +60,16 @@ class ImageSuite {
         String container = createContainer();
         // As Docker does, a new volume gets the owner and the mode of the folder in the image.
         Programs.run("cp", "-a", buildah("mount", container) + DATA, volume().toString());
-        String token = Programs.run(inside(container, List.of("rtm-locks", "token", "create", "-u", "alice")));
+        String token = Programs.run(
+                inside(container, List.of("rtm-locks", "token", "create", "-u", "alice", "--allow", "c=*")));
         ApiClient alice = new ApiClient(8080, token.strip());
 
         Process node = startNode(container);
-        Programs.run(inside(container, healthCheck));
+        await().atMost(Duration.ofMinutes(2))
+                .ignoreExceptions()
+                .untilAsserted(() -> Programs.run(inside(container, healthCheck)));
+        Programs.run(inside(container, List.of("rtm-locks", "init", "--new")));
+        awaitReady(node);
         assertThat(Programs.run("curl", "--silent", "http://127.0.0.1:8080/sdk/dist/react.min.js"))
                 .contains("\"use client\";");
         JsonObject request = JsonObject.of("lockName", "l", "create", true, "seconds", 3_600);
@@ -72,6 +79,7 @@ class ImageSuite {
         assertThatThrownBy(() -> Programs.run(inside(container, healthCheck))).hasMessageContaining("status 1");
 
         node = startNode(createContainer());
+        awaitReady(node);
         assertThat(alice.get(LEASES + "/" + lease.getString("id")).status()).isEqualTo(200);
         assertThat(alice.send("POST", LEASES, request).status()).isEqualTo(409);
         stopNode(node);
@@ -127,8 +135,6 @@ class ImageSuite {
         String container = buildah("from", "--pull-never", IMAGE);
         buildah(
                 "config",
-                "--env=RTM_DATA_DIR=" + DATA,
-                "--env=RTM_AUTH_MODE=jwt",
                 "--env=RTM_AUTH_HMAC_SECRET=" + secret,
                 "--env=JAVA_OPTS=" + ArchiveIT.jmxOptions(FreePorts.one()),
                 container);
@@ -140,8 +146,11 @@ class ImageSuite {
                 .toList();
         Process node = inside(container, command).start();
         nodes.add(node);
-        assertThat(node.inputReader(UTF_8).readLine()).as(this::log).startsWith("ready ");
         return node;
+    }
+
+    private void awaitReady(Process node) throws IOException {
+        assertThat(node.inputReader(UTF_8).readLine()).as(this::log).startsWith("ready ");
     }
 
     private void stopNode(Process node) throws Exception {

@@ -127,6 +127,7 @@ final class OperatorRun {
                     text -> text.replace(NODE_A, node).replace("RTM_CLUSTER_HOST=10.0.0.11", address));
         }
         onEach(CLUSTER, "go-live", "daemon-reload");
+        on(NODE_A, "go-live", "init --new");
         expect(on(NODE_A, "go-live", "smoke=*"), "it works");
         if (proxies.isEmpty()) {
             List<String> nodes =
@@ -210,6 +211,7 @@ final class OperatorRun {
         }
         on(SINGLE, "go-live", "cat >", text -> text.replaceAll("RTM_CLUSTER_.*\n", ""));
         on(SINGLE, "go-live", "daemon-reload");
+        on(SINGLE, "go-live", "init --new");
         expect(on(SINGLE, "go-live", "smoke=*"), "it works");
         String saved = backUpAndChange(SINGLE);
         on(SINGLE, "backup", "--to \"$new\"");
