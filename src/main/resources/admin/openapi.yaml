@@ -9,8 +9,8 @@ info:
     If a shard or node does not answer, a list or a count has what the others know, with the status 200 and `complete: false`. **Check
     `complete` before you conclude that something does not exist.** A request about one lock, and an action, fail with 503 or 504 instead.
 
-    If `management.token` is set, every request needs the header `Authorization: Bearer TOKEN`. Without a token, the API is available only
-    if `management.host` is a loopback address, and only under the names 127.0.0.1, [::1] and localhost.
+    Every request needs the header `Authorization: Bearer TOKEN`, with `management.token` or, if that is not set, the content of the file
+    `.management-token` in the node's data folder. A node of `dev` needs no token under the names 127.0.0.1, [::1] and localhost.
 
     Requests that change something are POSTs with `Content-Type: application/json`, so pages of other origins cannot send them. The node
     that receives such a request logs it, and `GET /actions` lists it.

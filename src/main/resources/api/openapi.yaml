@@ -38,8 +38,8 @@ info:
     call it with the token of a page. A token with hundreds of groups has to fit into `limits.headBytes` and the header limit of your
     proxy.
 
-    Three rights exist only in this API. A token must name them, as in `hall=acquire,release,delegate`, except that a token with `*=*` or
-    without any restriction has the first two.
+    Three rights exist only in this API. A token must name them, as in `hall=acquire,release,delegate`, except that a token with `*=*`
+    has the first two.
 
     - `delegate` allows a lease `for` another user, and any request for a lease that another user has taken.
     - `journal` allows reading the journal of a channel. Grant it for the whole channel, as in `documents=journal`.
