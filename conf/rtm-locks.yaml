@@ -481,7 +481,7 @@ limits:
   subscriptionsPerUser: 1000
   # The number of replies cached per session in a shard, as far as stateBytes has room. A retried request gets the cached reply and is not
   # executed again. The default covers twice requestBurst plus 60 seconds at both rates, so raise it when you raise those. If it is too low,
-  # a retried request may be executed twice.
+  # a retried request may fail with "outcome unknown".
   answersPerSession: 4000
   # The minimum time for which a reply is cached. If it is too short, a request that is retried after a long network outage may be executed
   # twice.

@@ -656,7 +656,7 @@ components:
             TOO_MUCH_WORK, TOO_MANY_SESSIONS,
             TOO_MANY_CHANNELS, TOO_MANY_SUBSCRIPTIONS, TOO_MANY_IN_FLIGHT, NO_SUCH_KEY, TOO_MANY_HELD, TOO_MANY_WAITS, OTHER_MODE,
             PARTLY_OWNED, NOT_WAITING, DEADLINE, TOO_MANY_IN_CHANNEL, INTERNAL_ERROR, TOO_MANY_BYTES, DISK_FULL, UPGRADING, OUTDATED_LOGIN,
-            COMMITTED, STATE_FULL, SHARE_FULL, TOO_MANY_PLACES, OVERLOADED]
+            COMMITTED, STATE_FULL, SHARE_FULL, KEYS_FULL, TOO_MANY_PLACES, OVERLOADED]
         owner: {$ref: "#/components/schemas/UserIdOrNobody"}
         since: {$ref: "#/components/schemas/UtcMillis"}
         waiters: {$ref: "#/components/schemas/Count"}
@@ -1887,7 +1887,7 @@ components:
 
         A shard caches at most `answersPerSession` replies per session. A storage write counts as one reply, plus one for each key.
 
-        A shard that is short of memory evicts the oldest cached replies of the busiest sessions early. Suppose that it has evicted a
+        Beyond that, or when it is short of memory, the shard evicts a session's oldest replies early. Suppose that it has evicted a
         session's replies up to `id` 40, and request 38 arrives. The shard cannot tell whether it has already executed that request. Until
         the evicted replies would have expired, it therefore refuses every `id` up to 40 with -14002 or -12018 (outcome unknown). There are
         three exceptions:

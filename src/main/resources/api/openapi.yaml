@@ -62,12 +62,14 @@ info:
     remembers a key for five minutes after the response. The key of a lease lasts as long as the lease, and for five minutes after its
     end.
 
-    When memory is short, keys are forgotten early, and a late retry is then executed a second time. The metric
-    `rtm_idempotency_key_seconds` shows how long keys are remembered. If your backends retry for longer than that, raise the heap. With
-    512 MiB of heap and few locks or other data, the service can remember each key for five minutes at 800 requests a second.
+    When the memory for keys is used up, the callers with the most keys get 503 with the cause `KEYS_FULL` for new leases and writes,
+    until older keys expire. With 512 MiB of heap and few locks or other data, there is room for 800 keys a second. An extension, commit or
+    release of a lease is never refused for this reason. If a caller's extensions alone exceed that memory, their keys are remembered for
+    only ten seconds, and a later retry extends the lease from the time of the retry.
 
-    A retry gets the first response again, even if that was a 404 or a 409. A 401, 403, 429 or 5xx is not remembered. If the first
-    response granted a lease, the retry gets the lease as it is now, or 410. The same key with another body gets 422.
+    A retry gets the first response again, even if that was a 404 or a 409. A 401, 403, 429 or 5xx is not remembered, and while the memory
+    for keys is used up, no failure is. If the first response granted a lease, the retry gets the lease as it is now, or 410. The same key
+    with another body gets 422.
 
     All attempts with one key share one place in the queue, and get the same response. Up to eight can wait at once; a further one
     displaces the oldest, which gets 504. If the last attempt disconnects, the request keeps its place for the lock's ttl, but is skipped

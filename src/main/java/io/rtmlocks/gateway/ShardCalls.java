@@ -264,7 +264,10 @@ final class ShardCalls {
         Rejection.Cause cause = rejection == null || rejection.detail() == null
                 ? null
                 : rejection.detail().cause();
-        if (rejection != null && (cause == Rejection.Cause.STATE_FULL || cause == Rejection.Cause.SHARE_FULL)) {
+        boolean isForMemory = cause == Rejection.Cause.STATE_FULL
+                || cause == Rejection.Cause.SHARE_FULL
+                || cause == Rejection.Cause.KEYS_FULL;
+        if (rejection != null && cause != null && isForMemory) {
             onNotApplied(effect.sessionId(), effect.requestId(), rejection.reason(), ErrorCause.of(cause));
             return;
         }

@@ -245,7 +245,7 @@ final class ApplyContext {
             callEnds.finish();
         }
         journal.dropExcess(moment.utcMillis(), ledger.quota());
-        callRecords.dropExcess(moment.monotonicMillis());
+        callRecords.dropExcess(moment.monotonicMillis(), !knows(FormatVersion.RETRIES_ONCE));
     }
 
     /** @return the deadline, postponed if necessary so that it is due no sooner than {@code millisMin} from now */

@@ -9,6 +9,7 @@ import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.StampedReply;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,8 +48,9 @@ final class CallEnds {
         gateways.forEach(gateway -> context.send(gateway, session, requestId, stamped));
         context.sessions.goOffline(session, context);
         if (session.ownedLocks.isEmpty()) {
-            boolean hasKey = session.callRetentionMillis > Call.WITHOUT_KEY_MILLIS;
-            record(session, requestId, hasKey ? senderId : "", CallOutcome.of(reply));
+            boolean isExtension = reply instanceof Lease.View;
+            boolean isBrief = !hasKey(session) || (isExtension && isBudgeted() && !context.callRecords.hasMarginFor(senderId));
+            record(session, requestId, isBrief ? "" : senderId, CallOutcome.of(reply));
             changed.add(session);
         }
     }
@@ -73,7 +75,9 @@ final class CallEnds {
     void finish() {
         endedGrants.forEach((session, grant) -> {
             if (session.presentGrants().isEmpty()) {
-                record(session, grant.requestId, grant.lease.takenBy(), endOf(session, grant));
+                String senderId = grant.lease.takenBy();
+                boolean isBrief = !hasKey(session) && isBudgeted() && !context.callRecords.hasSpareRoomFor(senderId);
+                record(session, grant.requestId, isBrief ? "" : senderId, endOf(session, grant));
             }
         });
         for (Session session : changed) {
@@ -81,6 +85,15 @@ final class CallEnds {
                 context.sessions.remove(session, context);
             }
         }
+    }
+
+    private static boolean hasKey(Session session) {
+        return session.callRetentionMillis > Call.WITHOUT_KEY_MILLIS;
+    }
+
+    /** Whether the table limits new records, as {@link CallRecords} describes, instead of evicting old ones. */
+    private boolean isBudgeted() {
+        return context.knows(FormatVersion.RETRIES_ONCE);
     }
 
     private CallOutcome endOf(Session session, EndedGrant grant) {
@@ -92,6 +105,7 @@ final class CallEnds {
                 loss == null ? null : loss.cause());
     }
 
+    /** @param userId empty for a record that is kept only briefly */
     private void record(Session session, long requestId, String userId, CallOutcome outcome) {
         context.callRecords.add(
                 new CallRecord(session.id, requestId, userId, context.moment.monotonicMillis(), outcome));

@@ -4,6 +4,8 @@ package io.rtmlocks.lock;
 import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.lock.model.CallOutcome;
 import io.rtmlocks.lock.model.CallRecord;
+import io.rtmlocks.lock.model.Operation;
+import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.StateQuota;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -14,27 +16,28 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the outcomes of finished HTTP API calls, so that a retry is answered without being executed again. These {@link CallRecord}s have
- * their own memory budget, outside the {@link StateLedger}, so they never cause a request to be refused.
+ * their own memory budget, outside the {@link StateLedger}. A record stays until it expires, so the budget is kept by admitting fewer new
+ * ones. That affects only <em>heavy</em> users, whose records take at least an eighth as much as those of the heaviest user, unless the
+ * table is full.
  *
  * <pre>
- * at the end of a command        | what is dropped
- * -------------------------------+---------------------------------------------------------------------------
- * a record has expired           | that record
- * the records exceed the budget  | the oldest record of the user whose records take the most memory
- * they still exceed the budget   | refused calls get no record; they had no effect, so a retry may run them
+ * the records take     | what changes
+ * ---------------------+---------------------------------------------------------------------------------------------
+ * half of the budget   | if a heavy user's lease had no idempotency key, its end is remembered only briefly
+ * the budget           | a heavy user's new leases and writes are refused if they have a key; rejected calls of all
+ *                      |   users get no record, because they had no effect
+ * an eighth more       | so are revocations and removals; an extension is executed, but remembered only briefly
  * </pre>
  *
- * <p>A user who floods the service therefore shortens only the lifetime of their own idempotency keys.
+ * <p>A request for an existing lease is never refused. A lease can be committed or released only once, so those records are bounded by the
+ * leases that were admitted. Extensions are not, and a repeated one only ensures again that the lease has the requested time left.
  *
- * <p>Evicting a record does less harm than refusing a request: clients rarely retry a call minutes later, whereas a refused commit is
- * always a failure for the application.
- *
- * <p>The records may take three quarters of the unused memory for state ({@code limits.stateBytes}), and always at least a sixteenth of
- * that limit. No record is evicted in its first ten seconds, in which a gateway may still resend the request.
+ * <p>"Briefly" means the ten seconds in which a gateway may resend a request, as for every call without a key.
  */
 public final class CallRecords {
 
@@ -43,6 +46,9 @@ public final class CallRecords {
      * another tick.
      */
     private static final int DROPS_PER_COMMAND_MAX = 2_000;
+
+    private static final int HEAVY_DIVISOR = 8;
+    private static final int MARGIN_DIVISOR = 8;
 
     private static final Comparator<Account> BY_SIZE =
             Comparator.comparingLong((Account account) -> account.bytes).thenComparing(account -> account.userId);
@@ -59,11 +65,6 @@ public final class CallRecords {
     private final StateLedger ledger;
     private long bytes;
 
-    // For counts(): the age of the last record that was evicted early, and when that record would have expired. Not
-    // stored in snapshots.
-    private long shortenedToMillis;
-    private long shortenedUntilMillis = Long.MIN_VALUE;
-
     /** One user's records of calls that had an idempotency key. */
     private static final class Account {
         private final String userId;
@@ -73,11 +74,6 @@ public final class CallRecords {
         Account(String userId) {
             this.userId = userId;
         }
-    }
-
-    /** @param keptMillis how long idempotency keys are currently remembered, which is less than usual after an early eviction */
-    public record Counts(long bytes, long keptMillis) {
-        public static final Counts NONE = new Counts(0, Call.WITH_KEY_MILLIS);
     }
 
     CallRecords(TableClock clock, StateLedger ledger) {
@@ -90,9 +86,13 @@ public final class CallRecords {
         return bytes;
     }
 
-    public Counts counts(long nowMillis) {
-        return new Counts(
-                bytes, clock.toTable(nowMillis) < shortenedUntilMillis ? shortenedToMillis : Call.WITH_KEY_MILLIS);
+    Map<String, Long> bytesByUser() {
+        return accounts.values().stream().collect(Collectors.toMap(each -> each.userId, each -> each.bytes));
+    }
+
+    private long bytesOf(String userId) {
+        Account account = accounts.get(userId);
+        return account == null ? 0 : account.bytes;
     }
 
     int size() {
@@ -160,13 +160,49 @@ public final class CallRecords {
         }
     }
 
-    private boolean isOverBudget() {
-        StateQuota quota = ledger.quota();
-        return quota != null && quota.callRecordBytesMax() > 0 && bytes > quota.callRecordBytesMax();
+    /** Whether there is room for the record of a new call that has an idempotency key. */
+    boolean admits(Request request, String senderId) {
+        if (request instanceof Request.OfLease) {
+            return true;
+        }
+        boolean freesLock = request.operation() == Operation.REVOKE_LOCK || request.operation() == Operation.REMOVE_LOCK;
+        return freesLock ? hasMarginFor(senderId) : hasRoom(senderId, bytes);
     }
 
-    /** Drops the records that have expired or exceed the budget. This is the last step of each command. */
-    void dropExcess(long nowMillis) {
+    /** Whether there is room for a record of this user in the margin above the budget. */
+    boolean hasMarginFor(String userId) {
+        return hasRoom(userId, bytes - bytesMax() / MARGIN_DIVISOR);
+    }
+
+    /** Whether there is room for a record that only explains how a lease has ended. */
+    boolean hasSpareRoomFor(String userId) {
+        return hasRoom(userId, 2 * bytes);
+    }
+
+    private boolean hasRoom(String userId, long countedBytes) {
+        return countedBytes <= bytesMax() || !(isHeavy(userId) || ledger.isFull());
+    }
+
+    private boolean isHeavy(String userId) {
+        return !accountsBySize.isEmpty() && HEAVY_DIVISOR * bytesOf(userId) >= accountsBySize.last().bytes;
+    }
+
+    private long bytesMax() {
+        StateQuota quota = ledger.quota();
+        return quota == null || quota.callRecordBytesMax() == 0 ? Long.MAX_VALUE : quota.callRecordBytesMax();
+    }
+
+    private boolean isOverBudget() {
+        return bytes > bytesMax();
+    }
+
+    /**
+     * Drops the records that have expired. This is the last step of each command.
+     *
+     * @param evicts whether to drop the heaviest user's oldest records while the budget is exceeded, as the commands of formats before
+     *     {@code FormatVersion.RETRIES_ONCE} do
+     */
+    void dropExcess(long nowMillis, boolean evicts) {
         long tableMillis = clock.toTable(nowMillis);
         for (int left = DROPS_PER_COMMAND_MAX; left > 0; left--) {
             CallRecord next = nextToEnd();
@@ -174,12 +210,10 @@ public final class CallRecords {
                 remove(next);
                 continue;
             }
-            next = nextToGiveWay();
+            next = evicts ? nextToGiveWay() : null;
             if (next == null || next.madeMillis() + Call.WITHOUT_KEY_MILLIS > tableMillis) {
                 return;
             }
-            shortenedToMillis = tableMillis - next.madeMillis();
-            shortenedUntilMillis = next.endMillis();
             remove(next);
         }
     }
@@ -196,13 +230,16 @@ public final class CallRecords {
                 : null;
     }
 
-    /** @return the earliest time at which a command would drop a record, {@code Long.MAX_VALUE} for never */
-    long nextDropMillis() {
+    /**
+     * @param evicts as for {@link #dropExcess}
+     * @return the earliest time at which a command would drop a record, {@code Long.MAX_VALUE} for never
+     */
+    long nextDropMillis(boolean evicts) {
         CallRecord ending = nextToEnd();
         if (ending == null) {
             return Long.MAX_VALUE;
         }
-        CallRecord givingWay = nextToGiveWay();
+        CallRecord givingWay = evicts ? nextToGiveWay() : null;
         return clock.toLeader(
                 givingWay == null
                         ? ending.endMillis()

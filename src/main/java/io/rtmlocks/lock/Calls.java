@@ -12,6 +12,7 @@ import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Subject;
+import io.rtmlocks.lock.version.FormatVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * -----------+---------------------------------+-----------+--------------------------------------------------
  * any        | a read                          | the same  | reply
  * unknown    | table full, or user signed out  | unknown   | rejected
+ * unknown    | no room for its key             | unknown   | rejected
  * unknown    | an acquire that is granted      | LEASED    | reply
  * unknown    | an acquire that has to wait     | WAITING   |
  * unknown    | any other request               | RECORDED  | reply, and the effects of the request
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * LEASED     | another attempt                 | LEASED    | reply with the current state of the lease
  * LEASED     | it loses its last lock          | RECORDED  |
  * RECORDED   | another attempt                 | RECORDED  | the same reply; for a lease, its current state
- * RECORDED   | its record is dropped           | unknown   |
+ * RECORDED   | its record expires              | unknown   |
  * known      | same key, but different content | the same  | rejected: id reused
  * WAITING,   | logout of its latest attempt    | RECORDED  | its wait or its lease ends
  *   LEASED   |                                 |           |
@@ -141,7 +143,15 @@ final class Calls {
         if (context.blocks.bans(senderOf(request, visitor), utcMillis)) {
             return Rejection.of(Rejection.Kind.FORBIDDEN, "the user who takes this lease has been banned");
         }
-        return StateAdmission.check(request, visitor, context);
+        Rejection noRoom = StateAdmission.check(request, visitor, context);
+        return noRoom == null && !hasRoomForKey(visitor) ? Rejection.keysFull() : noRoom;
+    }
+
+    private boolean hasRoomForKey(Session visitor) {
+        boolean hasKey = call.retentionMillis() > Call.WITHOUT_KEY_MILLIS;
+        return !hasKey
+                || !context.knows(FormatVersion.RETRIES_ONCE)
+                || context.callRecords.admits(request, senderOf(request, visitor));
     }
 
     /** The user who sent the request. That is not the session's user if a backend takes a lease on behalf of somebody else. */

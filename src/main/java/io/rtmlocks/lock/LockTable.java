@@ -222,8 +222,9 @@ public final class LockTable {
      * @return {@code Long.MAX_VALUE} for never
      */
     public long nextTickMillis() {
+        long recordMillis = callRecords.nextDropMillis(version < FormatVersion.RETRIES_ONCE);
         long dropMillis = Math.max(
-                journal.isOverBudget(ledger.quota()) ? lastMonotonicMillis : callRecords.nextDropMillis(),
+                journal.isOverBudget(ledger.quota()) ? lastMonotonicMillis : recordMillis,
                 lastMonotonicMillis + DROP_PERIOD_MILLIS);
         long dueMillis = deadlines.nextDueMillis();
         if (dueMillis == Long.MAX_VALUE) {

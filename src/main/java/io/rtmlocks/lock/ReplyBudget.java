@@ -2,6 +2,7 @@
 package io.rtmlocks.lock;
 
 import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,7 +45,11 @@ final class ReplyBudget {
 
     void put(Session session, Snapshot.CachedReply reply, ApplyContext context) {
         long bytesBefore = session.replyCache.bytes();
-        session.replyCache.put(reply, context.limits);
+        if (context.knows(FormatVersion.RETRIES_ONCE)) {
+            session.replyCache.put(reply, context.limits).forEach(dropped -> passToGrant(dropped, session, context));
+        } else {
+            session.replyCache.putWithoutMarker(reply, context.limits);
+        }
         count(session, bytesBefore);
         trim(session.userId, context);
     }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplyCache {
 
     private static final int ROWS_MIN = 4;
+    private static final int MARKER_WEIGHT = 1;
     private static final int SHRINK_DIVISOR = 4;
     private static final long[] NO_NUMBERS = {};
     private static final Object[] NO_REFERENCES = {};
@@ -93,8 +94,32 @@ final class ReplyCache {
         this.clock = clock;
     }
 
-    /** @param cached a reply whose request id is not in the cache yet */
-    void put(Snapshot.CachedReply cached, TableLimits limits) {
+    /**
+     * Caches a reply, and drops those that have expired. If the cache is then too heavy, its oldest replies are replaced by a
+     * {@linkplain #forgetOlderHalf marker}.
+     *
+     * @param cached a reply whose request id is not in the cache yet
+     * @return the replies that the marker has replaced
+     */
+    List<Snapshot.CachedReply> put(Snapshot.CachedReply cached, TableLimits limits) {
+        add(cached);
+        long retainedFromMillis = cached.repliedAtMillis() - limits.replyRetentionMillis();
+        while (size > 1 && repliedAtMillis(oldestRow) < retainedFromMillis) {
+            evictOldest();
+        }
+        if (size == 1 || weight <= limits.cachedRepliesPerSessionMax()) {
+            return List.of();
+        }
+        List<Snapshot.CachedReply> dropped = new ArrayList<>(2);
+        while (size > 1 && weight + MARKER_WEIGHT > limits.cachedRepliesPerSessionMax()) {
+            dropped.add(removeOldest());
+        }
+        addMarkerFor(dropped);
+        return dropped;
+    }
+
+    /** Like {@link #put}, but leaves no marker. The commands of formats before {@code FormatVersion.RETRIES_ONCE} need this. */
+    void putWithoutMarker(Snapshot.CachedReply cached, TableLimits limits) {
         add(cached);
         long retainedFromMillis = cached.repliedAtMillis() - limits.replyRetentionMillis();
         while (size > 1
@@ -104,8 +129,8 @@ final class ReplyCache {
     }
 
     /**
-     * @return the cached reply to this request. If that reply may have been evicted to save memory, returns the placeholder that
-     *     {@link #forgetOlderHalf} has left. Otherwise null
+     * @return the cached reply to this request. If that reply may have been evicted before its time, returns the
+     *     {@linkplain #forgetOlderHalf marker}. Otherwise null
      */
     Snapshot.@Nullable CachedReply get(long requestId) {
         if (requestId > highestRequestId) {
@@ -133,17 +158,37 @@ final class ReplyCache {
     List<Snapshot.CachedReply> forgetOlderHalf() {
         long bytesMax = bytes / 2;
         List<Snapshot.CachedReply> dropped = new ArrayList<>();
-        long highestId = Long.MIN_VALUE;
         while (bytes > bytesMax) {
-            dropped.add(readRow(oldestRow));
-            highestId = Math.max(highestId, number(oldestRow, REQUEST_ID));
-            evictOldest();
+            dropped.add(removeOldest());
         }
-        List<Snapshot.CachedReply> kept = entries();
-        reset(capacity);
-        add(dropped.get(dropped.size() - 1).toMarker(highestId));
-        restore(kept);
+        addMarkerFor(dropped);
         return dropped;
+    }
+
+    private Snapshot.CachedReply removeOldest() {
+        Snapshot.CachedReply oldest = readRow(oldestRow);
+        evictOldest();
+        return oldest;
+    }
+
+    /** @param dropped the replies that were just evicted, so the row before the oldest is free */
+    private void addMarkerFor(List<Snapshot.CachedReply> dropped) {
+        long highestId = Long.MIN_VALUE;
+        for (Snapshot.CachedReply each : dropped) {
+            highestId = Math.max(highestId, each.requestId());
+        }
+        if (rowsById == null && size > 0 && highestId >= number(oldestRow, REQUEST_ID)) {
+            rowsById = indexRows();
+        }
+        oldestRow = row(-1);
+        size++;
+        writeRow(oldestRow, dropped.get(dropped.size() - 1).toMarker(highestId));
+        if (rowsById != null) {
+            rowsById.putIfAbsent(highestId, oldestRow);
+        }
+        highestRequestId = Math.max(highestRequestId, highestId);
+        weight += MARKER_WEIGHT;
+        bytes += number(oldestRow, BYTES);
     }
 
     /** @return the highest request id with a cached reply, 0 for none */

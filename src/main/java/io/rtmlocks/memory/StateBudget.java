@@ -41,6 +41,7 @@ public final class StateBudget {
     private final Map<String, Long> bytesByUser = new HashMap<>();
 
     private volatile long usedBytes;
+    private volatile long callRecordBytes;
     private volatile int replicas;
     private final AtomicLong reports = new AtomicLong();
 
@@ -73,6 +74,7 @@ public final class StateBudget {
     private void replace(@Nullable Usage formerOrNull, Usage usage) {
         Usage former = formerOrNull == null ? Usage.NONE : formerOrNull;
         usedBytes = usedBytes + usage.bytes - former.bytes;
+        callRecordBytes = callRecordBytes + usage.callRecordBytes - former.callRecordBytes;
         replicas = usageByShard.size();
         if (!usage.largeUsers.equals(former.largeUsers)) {
             usage.largeUsers.forEach((userId, bytes) -> bytesByUser.merge(userId, bytes, Long::sum));
@@ -120,9 +122,19 @@ public final class StateBudget {
         return fairPart(shard, roomBytes, Usage::journalBytes);
     }
 
-    /** A shard's fair share of the bytes that are available for the records of HTTP calls. */
-    public long callRecordBytesMax(int shard, long roomBytes) {
-        return fairPart(shard, roomBytes, Usage::callRecordBytes);
+    /** The size of the records of HTTP calls in all shards, which is not part of {@link #usedBytes}. */
+    public long callRecordBytes() {
+        return callRecordBytes;
+    }
+
+    /**
+     * A shard's fair share of the bytes that are available for the records of HTTP calls. Records cannot be evicted, so the shard gets
+     * less while others are above their share. It always has some room to grow, which lowers their limits in turn.
+     */
+    public synchronized long callRecordBytesMax(int shard, long roomBytes) {
+        long othersBytes = callRecordBytes - usageByShard.getOrDefault(shard, Usage.NONE).callRecordBytes;
+        long leftBytes = roomBytes + roomBytes / RESERVE_DIVISOR - othersBytes;
+        return Math.min(leftBytes, fairPart(shard, roomBytes, Usage::callRecordBytes));
     }
 
     /** Divides the bytes evenly, except that shards which use less leave the rest to the others until they grow. */

@@ -6,7 +6,6 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.gateway.GatewayVerticle.Counts;
 import io.rtmlocks.lock.OperatorView.UserBytes;
-import io.rtmlocks.lock.model.Call;
 import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.memory.StateBudget;
 import io.rtmlocks.shard.ShardCounts;
@@ -102,12 +101,7 @@ final class NodeGauges {
         sumOfShards(Metric.REPLICAS_BEHIND, shard -> shard.logStatus().replicasBehind());
         sumOfShards(Metric.REPLICA_RESTARTS, shard -> shard.logStatus().failures());
         sumOfShards(Metric.MESSAGES_DROPPED, shard -> shard.logStatus().droppedMessages(), Label.REPLICA);
-        sumOfShards(Metric.IDEMPOTENCY_KEY_BYTES, shard -> shard.callRecords().bytes());
-        meters.observe(
-                Metric.IDEMPOTENCY_KEY_SECONDS,
-                () -> TimeUnit.MILLISECONDS.toSeconds(shardCounts.stream()
-                        .mapToLong(shard -> shard.callRecords().keptMillis())
-                        .reduce(Call.WITH_KEY_MILLIS, Math::min)));
+        sumOfShards(Metric.IDEMPOTENCY_KEY_BYTES, ShardCounts::callRecordBytes);
         sumOfShards(Metric.JOURNAL_BYTES, shard -> shard.journal().bytes());
         sumOfShards(Metric.WEBHOOK_BACKLOG, shard -> shard.journal().backlog());
         maxOfShards(

@@ -55,7 +55,7 @@ final class QuotaKeeper {
 
     /**
      * The records that make HTTP calls idempotent have their own allowance on top of the budget: the budget divided by this number, or
-     * three quarters of the free space if that is more.
+     * three quarters of the free space if that is more. The tables cannot grow into the space that records have borrowed.
      */
     private static final int CALL_RECORD_DIVISOR = 16;
 
@@ -148,9 +148,10 @@ final class QuotaKeeper {
         reportsSeen = budget.reports();
         StateLedger ledger = lockTable.ledger();
         long usedBytes = budget.usedBytes();
-        Limit table = StateBudget.isFull(usedBytes, bytesMax)
+        long occupiedBytes = usedBytes + borrowedByCallRecords();
+        Limit table = StateBudget.isFull(occupiedBytes, bytesMax)
                 ? new Limit(0, 0)
-                : new Limit(ledger.bytes(), 2 * (bytesMax - usedBytes) / Math.max(SHARDS_MIN, budget.replicas()));
+                : new Limit(ledger.bytes(), 2 * (bytesMax - occupiedBytes) / Math.max(SHARDS_MIN, budget.replicas()));
         Limit user = StateBudget.isNearlyFull(usedBytes, bytesMax)
                 ? new Limit(budget.reservedUserBytes(), 0)
                 : userLimit(ledger);
@@ -185,6 +186,11 @@ final class QuotaKeeper {
                         shardShareBytes,
                         journalBytes,
                         recordBytes);
+    }
+
+    private long borrowedByCallRecords() {
+        long allowanceBytes = Math.max(bytesMax / CALL_RECORD_DIVISOR, budget.replicas() * CALL_RECORD_BYTES_MIN);
+        return Math.max(0, budget.callRecordBytes() - allowanceBytes);
     }
 
     private long callRecordBytesMax(long freeBytes) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.shard;
 
-import io.rtmlocks.lock.CallRecords;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.journal.Journal;
 import io.rtmlocks.shard.log.ShardLog;
@@ -13,7 +12,7 @@ import io.rtmlocks.shard.log.ShardLog;
  * @param isLeader whether it leads its shard
  * @param table the size of the table, 0 on a follower
  * @param journal the size of the journal, 0 on a follower
- * @param callRecords the size of the records of HTTP calls, 0 on a follower
+ * @param callRecordBytes the size of the records of HTTP calls, 0 on a follower
  * @param queuedCommands the number of commands that are not appended to the log yet
  */
 public record ShardCounts(
@@ -21,6 +20,6 @@ public record ShardCounts(
         boolean isLeader,
         LockTable.Counts table,
         Journal.Counts journal,
-        CallRecords.Counts callRecords,
+        long callRecordBytes,
         int queuedCommands,
         ShardLog.LogStatus logStatus) {}

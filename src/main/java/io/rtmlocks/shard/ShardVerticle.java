@@ -6,7 +6,6 @@ import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.EffectBatch;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.bus.ShardMessage.ShardEndpoint;
-import io.rtmlocks.lock.CallRecords;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.OperatorView;
 import io.rtmlocks.lock.SnapshotScan;
@@ -354,7 +353,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                         false,
                         LockTable.Counts.NONE,
                         Journal.Counts.NONE,
-                        CallRecords.Counts.NONE,
+                        0,
                         0,
                         log.status())
                 : new ShardCounts(
@@ -362,7 +361,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                         true,
                         table().counts(),
                         table().journal().counts(clock.now().utcMillis()),
-                        table().callRecords().counts(clock.millis()),
+                        table().callRecords().bytes(),
                         leader.queuedCommandCount(),
                         log.status());
     }

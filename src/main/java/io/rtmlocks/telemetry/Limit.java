@@ -39,7 +39,8 @@ public enum Limit {
     LOGIN_QUEUE(null),
     DISK_SPACE(null),
     CLOSED_SESSION_BYTES("limits.closedSessionBytes"),
-    CONNECTION_MEMORY(null);
+    CONNECTION_MEMORY(null),
+    IDEMPOTENCY_KEYS("limits.stateBytes");
 
     private final @Nullable String setting;
 
@@ -71,6 +72,7 @@ public enum Limit {
             case TOO_MANY_PLACES -> PLACES_PER_USER;
             case STATE_FULL -> STATE_BYTES;
             case SHARE_FULL -> STATE_PER_USER;
+            case KEYS_FULL -> IDEMPOTENCY_KEYS;
             case BUSY,
                     DEADLINE,
                     TIMEOUT,

@@ -99,10 +99,6 @@ public enum Metric {
             Kind.GAUGE,
             "rtm_idempotency_key_bytes",
             "Estimated size of the remembered HTTP requests of the shards that this node leads"),
-    IDEMPOTENCY_KEY_SECONDS(
-            Kind.GAUGE,
-            "rtm_idempotency_key_seconds",
-            "For how long those shards remember idempotency keys: 300, or less while memory is short"),
     JOURNAL_BYTES(Kind.GAUGE, "rtm_journal_bytes", "Estimated size of the journals of the shards that this node leads"),
     WEBHOOK_DELIVERIES(Kind.COUNTER, "rtm_webhook_deliveries_total", "Webhook requests that their receiver accepted"),
     WEBHOOK_FAILURES(Kind.COUNTER, "rtm_webhook_failures_total", "Webhook requests that failed and will be retried"),

@@ -127,6 +127,13 @@ public enum ErrorCause {
      */
     SHARE_FULL,
     /**
+     * Only in the [HTTP API](../../main/resources/api/openapi.yaml): there is no memory for another idempotency key of this user. Repeat
+     * the request later, with the same key. Leases can still be extended, committed and released.
+     *
+     * <p>{@link ErrorCode#UNAVAILABLE}
+     */
+    KEYS_FULL,
+    /**
      * The user owns the maximum number of locks in this shard.
      *
      * <p>{@link ErrorCode#FAILED}

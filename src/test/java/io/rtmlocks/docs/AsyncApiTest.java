@@ -146,9 +146,9 @@ class AsyncApiTest {
                 .filter(Objects::nonNull)
                 .collect(Collectors.toSet());
         Set<String> causes = describedCauses();
-        // Only leases of the HTTP API end with COMMITTED.
+        // Only the HTTP API has COMMITTED and KEYS_FULL.
         causes.removeAll(
-                Set.of("COMMITTED", "LOGOUT", "OFFLINE", "DISK_FULL", "OVERLOADED", "INTERNAL_ERROR", "UPGRADING"));
+                Set.of("COMMITTED", "KEYS_FULL", "LOGOUT", "OFFLINE", "DISK_FULL", "OVERLOADED", "INTERNAL_ERROR", "UPGRADING"));
 
         assertThat(shown).isEqualTo(causes);
         assertThat(exampleValues("heartbeat", "quorum")).isEqualTo(Set.of("true", "false"));

@@ -12,7 +12,6 @@ import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Rejection;
 import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.StampedReply;
-import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.oracle.Oracle;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.ArrayList;
@@ -132,6 +131,7 @@ final class RandomRun {
                 table.ledger.bytes(),
                 config.sessions().stream().map(config::userOf).distinct(),
                 table.ledger::bytesOf);
+        oracle.measureCalls(table.callRecords().bytes(), table.callRecords().bytesByUser());
         long forgottenBefore = table.sessions.replies.forgottenReplies();
         List<Effect> effects = apply(table, step);
         List<Effect> filteredEffects = effectFilter.apply(effects);
@@ -143,10 +143,7 @@ final class RandomRun {
             if (table.sessions.replies.forgottenReplies() > forgottenBefore) {
                 table.sessions.all().forEach(session -> oracle.keepOnly(session.id, session.replyCache.entries()));
             }
-            StateQuota quota = table.ledger.quota();
-            if (quota != null && quota.callRecordBytesMax() < Long.MAX_VALUE) {
-                oracle.keepOnlyCalls(id -> table.callRecords().get(id, table.lastMonotonicMillis) != null);
-            }
+            oracle.keepOnlyCalls(id -> table.callRecords().get(id, table.lastMonotonicMillis) != null);
         }
         if (checks.contains(Check.RESTORED_TABLE)) {
             expectSame("a table from a snapshot", apply(restored, step), effects);

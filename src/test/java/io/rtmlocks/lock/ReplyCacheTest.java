@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,19 @@ class ReplyCacheTest {
         }
     }
 
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("requestIds")
+    void fullCache_recognizesEveryRequestUntilItsReplyExpires(String name, LongUnaryOperator requestIds) {
+        for (int step = 1; step <= 10 * REPLIES_MAX; step++) {
+            StampedReply reply = new StampedReply(0, reply(step));
+            var unused = cache.put(
+                    new Snapshot.CachedReply(requestIds.applyAsLong(step), Operation.SET_LOCK, "l", 0, reply), LIMITS);
+
+            assertThat(cache.entries()).hasSizeLessThanOrEqualTo(REPLIES_MAX);
+            assertThat(LongStream.rangeClosed(1, step).map(requestIds)).allMatch(id -> cache.get(id) != null);
+        }
+    }
+
     @Test
     void clearedCache_isAsNew() {
         for (int id = REPLIES_MAX; id > 0; id--) {
@@ -140,7 +154,7 @@ class ReplyCacheTest {
         StampedReply stampedReply = new StampedReply(nowMillis, reply(token));
         Operation operation = Operation.values()[(int) (token % 2)];
         Snapshot.CachedReply cached = new Snapshot.CachedReply(id, operation, "l", nowMillis, stampedReply);
-        cache.put(cached, LIMITS);
+        cache.putWithoutMarker(cached, LIMITS);
         expected.put(id, cached);
         var oldestFirst = expected.values().iterator();
         while (expected.size() > 1) {

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * leader -3h                      a new leader, whose clock is three hours behind
  * leader 0s locksPerChannelMax=2  a new leader with other limits
  * settings locksPerChannelMax=2   other limits under the same leader
- * quota bytes=0 atShare=bob       another part of the state budget; also userBytes and spareReplyBytes
+ * quota bytes=0 atShare=bob       another part of the state budget; also userBytes, spareReplyBytes and keyBytes
  * tick                            runs the timers that are due
  * restore                         replaces the table by one restored from its snapshot
  * backup                          the same, as from a backup
@@ -151,7 +151,7 @@ final class ScriptPlayer {
                 bytes.applyAsLong("spareReplyBytes"),
                 Long.MAX_VALUE,
                 0,
-                0);
+                bytes.applyAsLong("keyBytes"));
     }
 
     private void restore() {

@@ -34,6 +34,7 @@ class QuotaKeeperTest {
     private static final int SHARDS = 16;
     private static final long BUDGET = 16 << 20;
     private static final long SHARE = BUDGET * 40 / 100;
+    private static final long ALLOWANCE_OF_KEYS = SHARDS * 256 * 1024;
     private static final String VALUE = "x".repeat(2_000);
 
     private final StateBudget budget = new StateBudget(BUDGET, 40);
@@ -133,6 +134,29 @@ class QuotaKeeperTest {
 
         List.of("alice", "bob", "carol").forEach(user -> fill(user, i -> 0));
         assertThat(room.getAsLong()).isBetween(BUDGET / 16, BUDGET / 8);
+    }
+
+    /** Sends calls with new keys until one is refused. */
+    private void fillRecords(String user, Shard shard) {
+        Request write = TableFiller.write("keys", 1, "v");
+        for (int i = 0; shard.filler.call(user, user + i, write).rejection() == null; i++) {
+            if (i % 100 == 0) {
+                shard.reporter.report(shard.filler.table, true);
+                shard.renew();
+            }
+        }
+        shard.reporter.report(shard.filler.table, true);
+    }
+
+    @Test
+    void floodOfKeysInOneShardAfterAnother_leavesRoomForOthers_andStateDoesNotGrowIntoIt() {
+        shards.forEach(shard -> fillRecords("mallory", shard));
+        assertThat(budget.callRecordBytes()).isBetween(BUDGET * 3 / 4, BUDGET * 7 / 8 + ALLOWANCE_OF_KEYS);
+        assertThat(shards.get(0).send("alice", TableFiller.setLock("c", "lock"))).isNull();
+
+        List.of("alice", "bob", "carol").forEach(user -> fill(user, i -> 0));
+
+        assertThat(budget.usedBytes() + budget.callRecordBytes()).isLessThanOrEqualTo(BUDGET + ALLOWANCE_OF_KEYS);
     }
 
     @Test

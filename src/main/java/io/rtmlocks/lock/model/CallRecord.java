@@ -6,7 +6,7 @@ package io.rtmlocks.lock.model;
  *
  * @param id the call's session id, which is derived from its idempotency key
  * @param requestId a hash of the content of the call's request
- * @param userId the sender; empty if the call had no idempotency key, in which case only a gateway can retry it
+ * @param userId the sender; empty if the record is kept only for a gateway's retries, as that of a call without an idempotency key
  * @param madeMillis the monotonic time at which the record was made
  */
 public record CallRecord(String id, long requestId, String userId, long madeMillis, CallOutcome outcome) {

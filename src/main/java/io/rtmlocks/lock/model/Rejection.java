@@ -71,7 +71,9 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         @Since(15)
         TOO_MANY_PLACES,
         @Since(16)
-        COMMITTED
+        COMMITTED,
+        @Since(22)
+        KEYS_FULL
     }
 
     /**
@@ -184,6 +186,12 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
         String reason = "your locks, storage and sessions take all the memory that one user may have at present"
                 + " (limits.statePercentPerUser and limits.stateBytes): remove some first";
         return of(Kind.FAILED, Cause.SHARE_FULL, reason);
+    }
+
+    public static Rejection keysFull() {
+        String reason = "your idempotency keys take all the memory that is left for them (limits.stateBytes): retry later,"
+                + " when older keys have expired";
+        return of(Kind.FAILED, Cause.KEYS_FULL, reason);
     }
 
     public static Rejection replyForgotten() {

@@ -116,6 +116,12 @@ public final class FormatVersion {
     /** From this version on, two clusters that meet compare their stored voters, and not the nodes that are up. */
     public static final int STORED_VOTERS_DECIDE = 21;
 
+    /**
+     * From this version on, a retry is not executed again because its record or reply had to make room. A table refuses new calls instead
+     * of evicting idempotency keys, and a full reply cache leaves a marker for the replies that it evicts.
+     */
+    public static final int RETRIES_ONCE = 22;
+
     private FormatVersion() {}
 
     /**

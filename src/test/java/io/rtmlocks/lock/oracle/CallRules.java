@@ -52,6 +52,8 @@ final class CallRules {
             oracle.replies.reject(here, request, Rejection.Kind.FORBIDDEN, null, null);
         } else if (noRoom != null) {
             oracle.replies.reject(here, request, Rejection.Kind.FAILED, noRoom, null);
+        } else if (call.retentionMillis() > 10_000 && !hasRoomForKey(request, call)) {
+            oracle.replies.reject(here, request, Rejection.Kind.FAILED, Rejection.Cause.KEYS_FULL, null);
         } else {
             here.epoch = model.caller().epoch();
             here.callRequestId = id;
@@ -60,6 +62,17 @@ final class CallRules {
             action.run(here);
         }
         model.cachedReplies.removeIf(each -> each.session() == here);
+    }
+
+    private boolean hasRoomForKey(Request request, Call call) {
+        if (request instanceof Request.OfLease) {
+            return true;
+        }
+        String sender = request instanceof Request.AcquireLock acquire
+                ? acquire.terms().lease().takenBy()
+                : call.userId();
+        boolean frees = request instanceof Request.RevokeLock || request instanceof Request.RemoveLock;
+        return model.budget.hasRoomForKey(sender, frees);
     }
 
     private boolean isCallBlocked(Call call) {
@@ -146,9 +159,23 @@ final class CallRules {
                 requestId,
                 model.moment.monotonicMillis(),
                 millis,
+                promisedMillis(session, millis, reply),
                 reply,
                 session.lease,
                 session == model.committed));
+    }
+
+    /** A gateway may repeat a call for ten seconds, which harms unless it was refused. */
+    private long promisedMillis(ModelSession session, long millis, @Nullable Reply reply) {
+        if (!model.budget.limitsCalls()) {
+            return millis;
+        }
+        if (reply != null && reply.rejection() != null) {
+            return 0;
+        }
+        boolean isExtensionInFlood = reply instanceof Lease.View && !model.budget.hasRoomForKey(session.userId, true);
+        boolean hasKey = session.callRetentionMillis > 10_000;
+        return hasKey && !isExtensionInFlood ? millis : 10_000;
     }
 
     private @Nullable ModelCall findCall(String id) {
@@ -162,11 +189,10 @@ final class CallRules {
         return call.madeMillis() + call.keptMillis() <= model.moment.monotonicMillis();
     }
 
-    /** The table has forgotten calls for room. A gateway may still repeat one for ten seconds, which harms unless it was refused. */
+    /** Drops the calls that the table has forgotten, which must be past their promised time. */
     void keepOnlyCalls(Predicate<String> isKept) {
         for (ModelCall call : model.finishedCalls) {
-            boolean wasRefused = call.reply() != null && call.reply().rejection() != null;
-            if (!isKept.test(call.id()) && !wasRefused && model.moment.monotonicMillis() - call.madeMillis() < 10_000) {
+            if (!isKept.test(call.id()) && model.moment.monotonicMillis() - call.madeMillis() < call.promisedMillis()) {
                 throw new IllegalStateException(call + " is forgotten too early");
             }
         }

@@ -12,6 +12,7 @@ import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -196,6 +197,11 @@ public final class Oracle implements Command.Visitor {
     /** Notes the bytes of the table and of these users before a command. */
     public void measure(long bytes, Stream<String> users, ToLongFunction<String> bytesOfUser) {
         model.budget.measure(bytes, users, bytesOfUser);
+    }
+
+    /** Notes the bytes of the table's records of calls before a command. */
+    public void measureCalls(long bytes, Map<String, Long> bytesByUser) {
+        model.budget.measureCalls(bytes, bytesByUser);
     }
 
     /** See {@link ReplyCacheRules#keepOnly}. */

@@ -26,16 +26,46 @@ final class ReplyCacheRules {
         };
     }
 
-    /** The oldest go when a new one comes and they are too old, or too many. */
+    /** The oldest go when a new one comes and they are too old. If they are too many, a marker takes their place. */
     void cacheReply(ModelSession session, long id, Operation operation, String lock, StampedReply stampedReply) {
         Reply reply = stampedReply.reply();
         String name = reply.lockName().isEmpty() ? lock : reply.lockName();
         model.cachedReplies.add(new CachedReply(
                 session, id, operation, reply.channel(), name, model.moment.monotonicMillis(), stampedReply));
-        while (cachedRepliesOf(session).size() > 1
-                && shouldEvict(session, cachedRepliesOf(session).get(0))) {
+        while (cachedRepliesOf(session).size() > 1 && isExpired(cachedRepliesOf(session).get(0))) {
             model.cachedReplies.remove(cachedRepliesOf(session).get(0));
         }
+        List<CachedReply> known = cachedRepliesOf(session);
+        int weightMax = model.limits.cachedRepliesPerSessionMax();
+        if (known.size() > 1 && weightOf(known) > weightMax) {
+            int count = 1;
+            while (count < known.size() - 1 && 1 + weightOf(known.subList(count, known.size())) > weightMax) {
+                count++;
+            }
+            replaceWithMarker(session, known.subList(0, count));
+        }
+    }
+
+    private void replaceWithMarker(ModelSession session, List<CachedReply> dropped) {
+        drop(session, dropped);
+        CachedReply last = dropped.get(dropped.size() - 1);
+        long highestId =
+                dropped.stream().mapToLong(CachedReply::requestId).max().orElseThrow();
+        StampedReply marker = unknownOutcome(last.operation(), last.channel(), "");
+        model.cachedReplies.add(
+                0,
+                new CachedReply(
+                        session, highestId, last.operation(), last.channel(), "", last.repliedAtMillis(), marker));
+    }
+
+    private void drop(ModelSession session, List<CachedReply> dropped) {
+        for (CachedReply each : dropped) {
+            ModelHolder own = model.findHolder(model.findLock(each.channel(), each.lockName()), session);
+            if (own != null && own.acquireId == each.requestId()) {
+                own.droppedReply = each;
+            }
+        }
+        model.cachedReplies.removeAll(dropped);
     }
 
     List<CachedReply> cachedRepliesOf(ModelSession session) {
@@ -44,10 +74,12 @@ final class ReplyCacheRules {
                 .toList();
     }
 
-    private boolean shouldEvict(ModelSession session, CachedReply oldest) {
-        int weight = cachedRepliesOf(session).stream().mapToInt(this::weight).sum();
-        return weight > model.limits.cachedRepliesPerSessionMax()
-                || model.moment.monotonicMillis() - oldest.repliedAtMillis() > model.limits.replyRetentionMillis();
+    private boolean isExpired(CachedReply cachedReply) {
+        return model.moment.monotonicMillis() - cachedReply.repliedAtMillis() > model.limits.replyRetentionMillis();
+    }
+
+    private int weightOf(List<CachedReply> cachedReplies) {
+        return cachedReplies.stream().mapToInt(this::weight).sum();
     }
 
     private int weight(CachedReply cachedReply) {
@@ -64,13 +96,7 @@ final class ReplyCacheRules {
         List<CachedReply> known = cachedRepliesOf(session);
         Snapshot.CachedReply marker = !kept.isEmpty() && isMarker(kept.get(0).stampedReply()) ? kept.get(0) : null;
         List<CachedReply> dropped = known.subList(0, known.size() - kept.size() + (marker == null ? 0 : 1));
-        for (CachedReply each : dropped) {
-            ModelHolder own = model.findHolder(model.findLock(each.channel(), each.lockName()), session);
-            if (own != null && own.acquireId == each.requestId()) {
-                own.droppedReply = each;
-            }
-        }
-        model.cachedReplies.removeAll(dropped);
+        drop(session, dropped);
         if (marker != null) {
             if (dropped.stream().anyMatch(each -> each.requestId() > marker.requestId())) {
                 throw new IllegalStateException(marker + " does not cover " + dropped);

@@ -8,7 +8,9 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.rtmlocks.harness.MetadataItems;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.lock.TableFiller;
 import io.rtmlocks.sim.client.Frames;
+import io.rtmlocks.sim.client.Worker;
 import io.rtmlocks.sim.runtime.SimulatedConnection;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
@@ -38,6 +40,7 @@ class LocksUnderPressureTest {
     private enum Pressure {
         FULL_DISK("DISK_FULL", 1, "data.dir", "simulated"),
         FULL_STATE("STATE_FULL", 1, "limits.stateBytes", "1000000", "limits.statePercentPerUser", "100"),
+        FULL_KEYS("KEYS_FULL", 1, "limits.stateBytes", "1000000"),
         OVERLOADED_SHARD("OVERLOADED", 3),
         SPENT_ALLOWANCE("TOO_MUCH_WORK", 1, "limits.workPerSecond", "1", "limits.requestBurst", "50");
 
@@ -54,10 +57,13 @@ class LocksUnderPressureTest {
 
     private SimulatedCluster cluster;
     private int node;
+    private boolean usesKeys;
+    private int calls;
 
     private void start(Pressure pressure) {
         String[] settings = Stream.concat(Stream.of("cluster.shards", "1"), pressure.settings.stream())
                 .toArray(String[]::new);
+        usesKeys = pressure == Pressure.FULL_KEYS;
         cluster = SimulatedCluster.of(pressure.nodes, settings);
         node = IntStream.range(0, pressure.nodes)
                 .filter(number -> cluster.metric("rtm_shards_led", number) == 1)
@@ -72,6 +78,7 @@ class LocksUnderPressureTest {
                 writeUntilRefused(number -> "one");
             }
             case FULL_STATE -> writeUntilRefused(number -> "channel" + number);
+            case FULL_KEYS -> useKeysUntilRefused();
             case OVERLOADED_SHARD -> fillBacklog();
             case SPENT_ALLOWANCE -> {
                 TestClient client = cluster.login(node, USER);
@@ -90,6 +97,13 @@ class LocksUnderPressureTest {
                 return;
             }
         }
+    }
+
+    private void useKeysUntilRefused() {
+        JsonObject response;
+        do {
+            response = cluster.resultOf(api("PATCH", "storage", "data", MetadataItems.of("k", "v")));
+        } while (response.getInteger("httpStatus") == 200);
     }
 
     /** The leader cannot commit for less time than it takes to lose its office. No user exceeds a rate or an allowance. */
@@ -111,7 +125,7 @@ class LocksUnderPressureTest {
         for (int i = 0; i < fields.length; i += 2) {
             body.put((String) fields[i], fields[i + 1]);
         }
-        return cluster.startApiCall(node, method, "c", path, body);
+        return cluster.startApiCall(node, new Worker.Job("key" + ++calls, method, path, TableFiller.channel("c"), body, usesKeys));
     }
 
     private Future<JsonObject> startLease(String lockName) {

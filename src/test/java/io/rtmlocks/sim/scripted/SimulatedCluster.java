@@ -345,8 +345,11 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
      * @return completes with the body, and the status in its field {@code httpStatus}
      */
     Future<JsonObject> startApiCall(int number, String method, String channel, String path, JsonObject body) {
+        return startApiCall(number, new Worker.Job("", method, path, new ChannelKey(ChannelType.MESSAGE, channel), body, false));
+    }
+
+    Future<JsonObject> startApiCall(int number, Worker.Job job) {
         Promise<JsonObject> response = Promise.promise();
-        Worker.Job job = new Worker.Job("", method, path, new ChannelKey(ChannelType.MESSAGE, channel), body, false);
         SimulatedCall call =
                 new SimulatedCall(job, "", (status, fields) -> response.complete(fields.put("httpStatus", status)));
         SimulatedNode node = nodes.get(number);
