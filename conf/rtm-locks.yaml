@@ -319,9 +319,9 @@ lock:
 # have different settings here, everything that any of them asks for is recorded and kept.
 journal:
   # The channels to record, such as ["documents", "hall-*"], where * stands for any text. The channels of webhooks are recorded as well.
-  # Starting without any channel here or in a webhook deletes the journal.
+  # If you remove a channel, its events stay readable until they age out. Without any channel, the journal keeps the limits that it had.
   channels: []
-  # For how long an event is kept, such as 30d.
+  # For how long an event is kept, such as 30d. To lower this limit or the next, set it on all nodes: a default never lowers it.
   keepSeconds: 604800
   # The memory that the events of one shard may take, at about 1,500 bytes for each hold. Beyond it, the oldest are dropped, even if a
   # webhook has not delivered them. The journals of all shards together also take no more than a quarter of limits.stateBytes.
@@ -331,7 +331,8 @@ journal:
 
 # The URLs to which the events of the journal are posted. Each has a name of lower-case letters and digits, which is also part of its
 # variables: RTM_WEBHOOKS_SHOP_URL, RTM_WEBHOOKS_SHOP_SECRET_FILE, and so on. Configure the same webhooks on all nodes. A node can have 16
-# webhooks, each with up to four secrets. To send them through a proxy, see the `outbound` settings.
+# webhooks, each with up to four secrets. To send them through a proxy, see the `outbound` settings. If you remove a webhook, its
+# undelivered events wait for its return until they age out.
 webhooks:
   # shop:
   #   # Redirects are not followed.

@@ -102,9 +102,9 @@ info:
     A webhook also receives two types of notice, whatever its `channels` and `events`. A notice concerns all channels of the shard whose
     number is in `data.shard`, and is not ordered with their events.
 
-    - `journal.started`: the shard has no events for this webhook from before `data.until`. Each shard sends it when the webhook is new,
-      when the shard has started over without its state, and after a restore from a backup. In the last two cases, holds have vanished
-      without a `hold.ended`.
+    - `journal.started`: the shard may lack events for this webhook from before `data.until`. Each shard sends it when the webhook is new or
+      returns to the configuration, when the shard has started over without its state, and after a restore from a backup. In the last two
+      cases, holds have vanished without a `hold.ended`. A webhook that returns still gets the events that were waiting for it.
     - `journal.gap`: the journal has dropped, or an operator has skipped, up to `data.dropped` undelivered events between `data.from` and
       `data.until`. `from` is absent if the gap includes a `journal.started`. While the gap grows, each notice includes the earlier ones.
 
@@ -605,7 +605,7 @@ components:
             since: 1772528100000
             waiters: 0
     NoJournal:
-      description: The configuration does not name the channel. The cause is NO_JOURNAL.
+      description: The configuration does not name the channel, and its events have aged out. The cause is NO_JOURNAL.
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
     CursorGone:
       description: |
@@ -745,15 +745,17 @@ components:
         cursor: {type: string}
         hasMore: {type: boolean, description: Whether the next page can be read at once.}
         completeSince: {type: integer, format: int64, description: The journal has every event of the channel since this time.}
+        recordedUntil: {type: integer, format: int64, description: Present if the journal has stopped recording the channel at this time.}
     HoldPage:
       type: object
       required: [holds, complete, cursor, hasMore, completeSince]
       properties:
         holds: {type: array, items: {$ref: "#/components/schemas/Hold"}}
-        complete: {type: boolean, description: Whether the journal reaches back to `from`.}
+        complete: {type: boolean, description: Whether the journal reaches back to `from` and still records the channel.}
         cursor: {type: string}
         hasMore: {type: boolean, description: Whether the next page can be read at once.}
         completeSince: {type: integer, format: int64, description: The journal has every event of the channel since this time.}
+        recordedUntil: {type: integer, format: int64, description: Present if the journal has stopped recording the channel at this time.}
     HoldEvent:
       type: object
       description: |

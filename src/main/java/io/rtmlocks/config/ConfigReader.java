@@ -143,7 +143,17 @@ record ConfigReader(ResolvedSettings settings) {
         long keepMillis = TimeUnit.SECONDS.toMillis(number(ConfigKey.JOURNAL_KEEP_SECONDS));
         return channels.isEmpty()
                 ? null
-                : new JournalSettings(channels, keepMillis, number(ConfigKey.JOURNAL_BYTES_PER_SHARD), webhooks);
+                : new JournalSettings(
+                        channels,
+                        keepMillis,
+                        number(ConfigKey.JOURNAL_BYTES_PER_SHARD),
+                        webhooks,
+                        isDefault(ConfigKey.JOURNAL_KEEP_SECONDS),
+                        isDefault(ConfigKey.JOURNAL_BYTES_PER_SHARD));
+    }
+
+    private boolean isDefault(ConfigKey key) {
+        return settings.sourceOf(key).equals("default");
     }
 
     private TableLimits lockTable() {

@@ -49,7 +49,8 @@ final class CallEnds {
         context.sessions.goOffline(session, context);
         if (session.ownedLocks.isEmpty()) {
             boolean isExtension = reply instanceof Lease.View;
-            boolean isBrief = !hasKey(session) || (isExtension && isBudgeted() && !context.callRecords.hasMarginFor(senderId));
+            boolean isBrief =
+                    !hasKey(session) || (isExtension && isBudgeted() && !context.callRecords.hasMarginFor(senderId));
             record(session, requestId, isBrief ? "" : senderId, CallOutcome.of(reply));
             changed.add(session);
         }

@@ -165,7 +165,8 @@ public final class CallRecords {
         if (request instanceof Request.OfLease) {
             return true;
         }
-        boolean freesLock = request.operation() == Operation.REVOKE_LOCK || request.operation() == Operation.REMOVE_LOCK;
+        boolean freesLock =
+                request.operation() == Operation.REVOKE_LOCK || request.operation() == Operation.REMOVE_LOCK;
         return freesLock ? hasMarginFor(senderId) : hasRoom(senderId, bytes);
     }
 

@@ -236,8 +236,9 @@ final class CommandHandler implements Command.Visitor {
     }
 
     private void setLimits(TableLimits newLimits) {
-        table.limits = newLimits.forVersion(table.version());
-        table.journal().configure(table.limits.journal(), context.index, context.moment.utcMillis());
+        table.limits = table.limitsAfter(newLimits);
+        boolean retains = context.knows(FormatVersion.RETAINED_JOURNAL);
+        table.journal().configure(table.limits.journal(), context.index, context.moment.utcMillis(), retains);
         table.channels.evictExcessEmpty(newLimits);
     }
 

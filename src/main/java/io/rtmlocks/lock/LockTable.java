@@ -277,6 +277,12 @@ public final class LockTable {
         return limits;
     }
 
+    /** The limits that would be in force after a command with these. They differ in what the journal {@linkplain Journal#retaining retains}. */
+    public TableLimits limitsAfter(TableLimits wanted) {
+        TableLimits known = wanted.forVersion(version);
+        return version < FormatVersion.RETAINED_JOURNAL ? known : known.withJournal(journal.retaining(known.journal()));
+    }
+
     /** @throws IllegalStateException if the cluster or the stored data uses a format that is newer than this release */
     void raiseVersion(int newVersion) {
         if (newVersion > FormatVersion.CURRENT) {

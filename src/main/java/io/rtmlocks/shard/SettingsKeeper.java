@@ -4,7 +4,9 @@ package io.rtmlocks.shard;
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.lock.version.FormatVersion;
 import java.util.function.Consumer;
 
 /** Keeps the format version and the limits of a leader's table in step with the cluster's nodes. Confined to the shard's context. */
@@ -62,9 +64,14 @@ final class SettingsKeeper {
     }
 
     private void changeLimits(TableLimits limits) {
-        TableLimits known = limits.forVersion(table.version());
-        if (!known.equals(table.limits())) {
-            log.accept(new Command.LimitsChanged(known));
+        TableLimits wanted = limits;
+        if (table.version() < FormatVersion.RETAINED_JOURNAL) {
+            // Such a table would delete whatever the journal's settings leave out.
+            wanted = limits.withJournal(
+                    JournalSettings.union(limits.journal(), table.limits().journal()));
+        }
+        if (!table.limitsAfter(wanted).equals(table.limits())) {
+            log.accept(new Command.LimitsChanged(wanted.forVersion(table.version())));
         }
     }
 }

@@ -348,14 +348,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
     public ShardCounts counts() {
         return leader == null
-                ? new ShardCounts(
-                        log.isMember(),
-                        false,
-                        LockTable.Counts.NONE,
-                        Journal.Counts.NONE,
-                        0,
-                        0,
-                        log.status())
+                ? new ShardCounts(log.isMember(), false, LockTable.Counts.NONE, Journal.Counts.NONE, 0, 0, log.status())
                 : new ShardCounts(
                         true,
                         true,

@@ -57,7 +57,9 @@ class WebhookSettingsTest {
                         16_777_216,
                         List.of(
                                 new JournalSettings.Webhook("shop", List.of(halls), false, true),
-                                new JournalSettings.Webhook("audit", List.of(documents), true, true))));
+                                new JournalSettings.Webhook("audit", List.of(documents), true, true)),
+                        false,
+                        true));
         assertThat(config.webhooks())
                 .map(target -> target.url() + target.url().pathAndQuery())
                 .containsExactly("http://audit_log:8000/", "https://shop.example.com/hooks?key=hidden");

@@ -147,8 +147,15 @@ class AsyncApiTest {
                 .collect(Collectors.toSet());
         Set<String> causes = describedCauses();
         // Only the HTTP API has COMMITTED and KEYS_FULL.
-        causes.removeAll(
-                Set.of("COMMITTED", "KEYS_FULL", "LOGOUT", "OFFLINE", "DISK_FULL", "OVERLOADED", "INTERNAL_ERROR", "UPGRADING"));
+        causes.removeAll(Set.of(
+                "COMMITTED",
+                "KEYS_FULL",
+                "LOGOUT",
+                "OFFLINE",
+                "DISK_FULL",
+                "OVERLOADED",
+                "INTERNAL_ERROR",
+                "UPGRADING"));
 
         assertThat(shown).isEqualTo(causes);
         assertThat(exampleValues("heartbeat", "quorum")).isEqualTo(Set.of("true", "false"));

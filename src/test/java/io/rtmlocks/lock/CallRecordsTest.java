@@ -6,15 +6,15 @@ import static io.rtmlocks.lock.TableFiller.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.lock.model.Call;
-import io.rtmlocks.lock.model.Command;
-import io.rtmlocks.lock.model.Reply;
-import io.rtmlocks.lock.model.Request;
-import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.Caller;
+import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Lease;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Rejection;
+import io.rtmlocks.lock.model.Reply;
+import io.rtmlocks.lock.model.Request;
+import io.rtmlocks.lock.model.StateQuota;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.version.FormatVersion;
 import java.util.List;
@@ -144,7 +144,10 @@ class CallRecordsTest {
         LockTable table = new LockTable(TableLimits.STANDARD);
         table.raiseVersion(FormatVersion.RETRIES_ONCE - 1);
         long none = Long.MAX_VALUE;
-        table.apply(1, new Moment(0, 0), new Command.QuotaChanged(new StateQuota(none, none, List.of(), none, none, none, 1)));
+        table.apply(
+                1,
+                new Moment(0, 0),
+                new Command.QuotaChanged(new StateQuota(none, none, List.of(), none, none, none, 1)));
         Call call = new Call("shop", "g", Call.WITH_KEY_MILLIS, 0);
 
         table.apply(2, new Moment(0, 0), new Command.ClientRequest(new Caller("one", 1, 1), WRITE, call));

@@ -76,8 +76,15 @@ final class JournalCommands {
                 .map(name ->
                         new JournalSettings.Webhook(name.replace(":ends", ""), channels, !name.endsWith(":ends"), true))
                 .toList();
+        String keep = line.optionOrNull("keep");
+        String bytes = line.optionOrNull("bytes");
         return new JournalSettings(
-                channels, ScriptLine.millis(line.option("keep", "24h")), line.number("bytes", 1_000_000), webhooks);
+                channels,
+                ScriptLine.millis(keep == null ? "24h" : keep),
+                bytes == null ? 1_000_000 : Long.parseLong(bytes),
+                webhooks,
+                keep == null,
+                bytes == null);
     }
 
     private JournalQuery query(String verb, ScriptLine line) {
@@ -104,8 +111,10 @@ final class JournalCommands {
                 .forEach(hold -> lines.add(
                         line(page.period() != null ? "hold" : hold.end() == null ? "started" : "ended", hold)));
         long completeMillis = page.completeSinceUtcMillis();
+        long untilMillis = page.recordedUntilUtcMillis();
         lines.add("cursor " + (char) ('A' + cursors.size()) + (page.hasMore() ? ", more" : "") + ", complete since "
-                + names.formatMoment(completeMillis));
+                + names.formatMoment(completeMillis)
+                + (untilMillis == 0 ? "" : " until " + names.formatMoment(untilMillis)));
         cursors.add(page.cursor());
         return lines;
     }

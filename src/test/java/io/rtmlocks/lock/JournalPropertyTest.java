@@ -55,7 +55,9 @@ class JournalPropertyTest {
         });
 
         if (Seeds.ARE_FIXED) {
-            assertThat(seen).contains((Object[]) JournalPage.Outcome.values()).contains("gap", "events", "holds");
+            assertThat(seen)
+                    .contains((Object[]) JournalPage.Outcome.values())
+                    .contains("gap", "events", "holds", "stopped", "switched off", "paused");
         }
     }
 
@@ -72,6 +74,7 @@ class JournalPropertyTest {
         private final String lockName;
         private final Queue<Change> unread = new ArrayDeque<>();
         private JournalQuery.@Nullable Cursor cursor;
+        private boolean hasMissedChanges;
 
         Follower(ChannelKey channel, String lockName) {
             this.channel = channel;
@@ -110,7 +113,12 @@ class JournalPropertyTest {
             nowUtcMillis = step.moment().utcMillis();
             Map<String, List<Hold>> backlogs = new HashMap<>();
             RandomJournals.WEBHOOKS.forEach(name -> backlogs.put(name, backlogOf(name, step.command())));
+            JournalSettings former = table.limits().journal();
+            List<JournalEntry> formerEntries = entries();
             List<Effect> effects = table.apply(table.lastIndex() + 1, step.moment(), step.command());
+            if (former != null && step.command() instanceof Command.LimitsChanged changed) {
+                checkRetained(former, formerEntries, changed.limits().journal());
+            }
             commands.learnFrom(effects);
             if (random.nextInt(50) == 0) {
                 Snapshot snapshot = table.snapshot();
@@ -121,10 +129,20 @@ class JournalPropertyTest {
             JournalSettings settings = table.limits().journal();
             changes.forEach(hold -> followers.stream()
                     .filter(each -> each.follows(hold))
-                    .forEach(each -> each.unread.add(Change.of(hold))));
+                    .forEach(each -> {
+                        if (settings != null && settings.covers(hold.channel())) {
+                            each.unread.add(Change.of(hold));
+                        } else {
+                            each.hasMissedChanges = true;
+                        }
+                    }));
             changes.stream().filter(hold -> hold.end() != null).forEach(recordedEnds::add);
             recordedEnds.removeIf(hold -> settings == null || !settings.covers(hold.channel()));
             assertThat(table.journal().bytes()).isLessThanOrEqualTo(settings == null ? 0 : settings.bytesMax());
+            backlogs.forEach((name, backlog) -> assertThat(
+                            backlog.isEmpty() || table.journal().backlogOf(name) != null)
+                    .as("seed %d: the backlog of %s is kept", config.seed(), name)
+                    .isTrue());
             if (settings != null) {
                 changes.removeIf(hold -> !settings.covers(hold.channel()));
                 settings.webhooks()
@@ -135,6 +153,28 @@ class JournalPropertyTest {
             if (random.nextInt(3) == 0) {
                 follow(follower);
                 checkPeriod(follower);
+            }
+        }
+
+        private List<JournalEntry> entries() {
+            List<JournalEntry> entries = new ArrayList<>();
+            table.journal().entries().forEach(entries::add);
+            return entries;
+        }
+
+        /** New settings delete entries only by a limit that they name. */
+        private void checkRetained(
+                JournalSettings former, List<JournalEntry> formerEntries, @Nullable JournalSettings wanted) {
+            boolean lowersBytes = wanted != null && !wanted.isBytesDefault() && wanted.bytesMax() < former.bytesMax();
+            long keepMillis = wanted == null || wanted.isKeepDefault() ? former.keepMillis() : wanted.keepMillis();
+            if (!lowersBytes) {
+                List<JournalEntry> young = formerEntries.stream()
+                        .filter(entry -> entry.utcMillis() >= nowUtcMillis - keepMillis)
+                        .toList();
+                assertThat(entries()).filteredOn(young::contains).isEqualTo(young);
+                if (wanted == null && !young.isEmpty()) {
+                    seen.add("switched off");
+                }
             }
         }
 
@@ -175,8 +215,11 @@ class JournalPropertyTest {
                     .collect(Collectors.toSet());
             WebhookBacklog.Gap gap = Objects.requireNonNull(table.journal().backlogOf(webhook.name()))
                     .gap();
-            Stream.concat(formerBacklog.stream(), changes.stream())
-                    .filter(hold -> webhook.wants(hold) && !backlog.contains(Change.of(hold)))
+            if (webhook.isPaused() && !backlog.isEmpty()) {
+                seen.add("paused");
+            }
+            Stream.concat(formerBacklog.stream(), changes.stream().filter(webhook::wants))
+                    .filter(hold -> !backlog.contains(Change.of(hold)))
                     .forEach(lost -> {
                         seen.add("gap");
                         assertThat(gap)
@@ -206,7 +249,12 @@ class JournalPropertyTest {
             follower.cursor = page.cursor();
             if (isStarting || page.cursor() == null) {
                 follower.unread.clear();
+                follower.hasMissedChanges = false;
                 return;
+            }
+            if (follower.hasMissedChanges) {
+                seen.add("stopped");
+                assertThat(page.recordedUntilUtcMillis()).isPositive();
             }
             for (Hold hold : page.holds()) {
                 seen.add("events");
@@ -228,7 +276,7 @@ class JournalPropertyTest {
                     && hold.start().utcMillis() <= period.toUtcMillis()
                     && (hold.end() == null || hold.end().utcMillis() >= fromMillis);
             assertThat(found).doesNotHaveDuplicates().allMatch(isWanted);
-            if (page.cursor() != null && fromMillis >= page.completeSinceUtcMillis()) {
+            if (page.cursor() != null && page.covers(period)) {
                 Stream.concat(recordedEnds.stream(), lasting()).filter(isWanted).forEach(hold -> {
                     seen.add("holds");
                     assertThat(found).contains(hold);

@@ -71,7 +71,6 @@ final class RandomJournals {
 
     TableLimits withJournal(TableLimits limits) {
         if (random.nextInt(12) == 0) {
-            lastSeq = 0;
             return limits;
         }
         List<JournalSettings.Webhook> webhooks = WEBHOOKS.stream()
@@ -83,7 +82,9 @@ final class RandomJournals {
                 patterns(),
                 random.nextBoolean() ? 120_000 : 36_000_000,
                 random.nextBoolean() ? 6_000 : 60_000,
-                webhooks));
+                webhooks,
+                random.nextInt(4) == 0,
+                random.nextInt(4) == 0));
     }
 
     private List<Glob> patterns() {

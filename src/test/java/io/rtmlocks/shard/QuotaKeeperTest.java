@@ -152,7 +152,8 @@ class QuotaKeeperTest {
     void floodOfKeysInOneShardAfterAnother_leavesRoomForOthers_andStateDoesNotGrowIntoIt() {
         shards.forEach(shard -> fillRecords("mallory", shard));
         assertThat(budget.callRecordBytes()).isBetween(BUDGET * 3 / 4, BUDGET * 7 / 8 + ALLOWANCE_OF_KEYS);
-        assertThat(shards.get(0).send("alice", TableFiller.setLock("c", "lock"))).isNull();
+        assertThat(shards.get(0).send("alice", TableFiller.setLock("c", "lock")))
+                .isNull();
 
         List.of("alice", "bob", "carol").forEach(user -> fill(user, i -> 0));
 

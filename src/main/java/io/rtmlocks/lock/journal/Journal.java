@@ -7,6 +7,7 @@ import io.rtmlocks.lock.model.Glob;
 import io.rtmlocks.lock.model.Hold;
 import io.rtmlocks.lock.model.JournalSettings;
 import io.rtmlocks.lock.model.StateQuota;
+import io.rtmlocks.lock.version.Since;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,8 +31,15 @@ import org.jspecify.annotations.Nullable;
  * settings with a new channel pattern    | are complete from now on     |
  * settings with a new webhook            |                              | has a gap until now
  * the first settings after a restore     | are complete from now on     | has a gap until now
- * the journal is switched off            | are gone                     | is gone
+ * settings without a channel pattern     | stay readable, and age out   |
+ * settings without a webhook             |                              | is paused, and keeps its backlog
+ * settings with a paused webhook again   |                              | has a gap until now
+ * settings that narrow a webhook         |                              | keeps its backlog
+ * the journal is switched off            | age out under former limits  | is paused
  * </pre>
+ *
+ * <p>So only a limit that the operator has lowered deletes entries. A paused webhook goes once its backlog is empty, and a journal that is
+ * switched off once it has no entries.
  *
  * <p>No timer removes old entries, so an idle shard writes nothing. {@link JournalReader} hides them until the next command drops them.
  */
@@ -59,8 +67,30 @@ public final class Journal {
 
     /**
      * The journal has recorded the channels that match {@code pattern} without interruption since the command with this log index and time.
+     *
+     * @param end null while they are being recorded
      */
-    public record Coverage(Glob pattern, long index, long utcMillis) {}
+    public record Coverage(
+            Glob pattern,
+            long index,
+            long utcMillis,
+            @Since(22) @Nullable End end) {
+
+        private long endIndex() {
+            return end == null ? Long.MAX_VALUE : end.index;
+        }
+
+        private Coverage endedBy(End newEnd) {
+            return end == null ? new Coverage(pattern, index, utcMillis, newEnd) : this;
+        }
+
+        private boolean hasEndedBefore(long limitUtcMillis) {
+            return end != null && end.utcMillis < limitUtcMillis;
+        }
+    }
+
+    /** The log index and the time of the command that ended a {@link Coverage}. */
+    public record End(long index, long utcMillis) {}
 
     /**
      * The journal in a snapshot, apart from its entries and its settings.
@@ -72,17 +102,17 @@ public final class Journal {
             List<Coverage> coverages, Position last, Position dropped, List<WebhookBacklog.State> backlogs) {
 
         /**
-         * The state after a restore from a backup. No channel counts as completely recorded, because the events since the backup are lost.
+         * The state after a restore from a backup. No channel counts as being recorded completely, because the events since the backup are lost.
          */
         public State afterRestore() {
-            return new State(List.of(), last, dropped, backlogs);
+            return new State(coverages.stream().filter(each -> each.end != null).toList(), last, dropped, backlogs);
         }
     }
 
     /**
      * The size of a journal.
      *
-     * @param backlog the undelivered entries of all webhooks
+     * @param backlog the undelivered entries of all webhooks that are not paused
      * @param delayMillis how long the oldest undelivered entry or gap has been waiting
      */
     public record Counts(long bytes, long backlog, long delayMillis) {
@@ -113,8 +143,10 @@ public final class Journal {
         long backlog = 0;
         long oldestUtcMillis = nowUtcMillis;
         for (WebhookBacklog each : backlogs.values()) {
-            backlog += each.size();
-            oldestUtcMillis = Math.min(oldestUtcMillis, each.waitingSinceUtcMillis());
+            if (!each.webhook().isPaused()) {
+                backlog += each.size();
+                oldestUtcMillis = Math.min(oldestUtcMillis, each.waitingSinceUtcMillis());
+            }
         }
         return new Counts(bytes(), backlog, nowUtcMillis - oldestUtcMillis);
     }
@@ -123,11 +155,17 @@ public final class Journal {
         return settings != null && settings.covers(channel);
     }
 
-    /** @return for each configured pattern that matches the channel, since when it has been recorded; the oldest first */
-    List<Coverage> coveragesOf(ChannelKey channel) {
-        return coverages.stream()
-                .filter(each -> each.pattern.matches(channel.name()))
+    /**
+     * @param keptFromMillis the time of the oldest entries that are still readable
+     * @return the coverages under which the channel is being recorded, or else was last recorded; the oldest first
+     */
+    List<Coverage> coveragesOf(ChannelKey channel, long keptFromMillis) {
+        List<Coverage> matching = coverages.stream()
+                .filter(each -> each.pattern.matches(channel.name()) && !each.hasEndedBefore(keptFromMillis))
                 .toList();
+        long lastEndIndex =
+                matching.stream().mapToLong(Coverage::endIndex).max().orElse(0);
+        return matching.stream().filter(each -> each.endIndex() == lastEndIndex).toList();
     }
 
     public JournalEntries entries() {
@@ -142,7 +180,30 @@ public final class Journal {
         return dropped;
     }
 
-    public void configure(@Nullable JournalSettings next, long index, long utcMillis) {
+    /**
+     * Completes the settings of the nodes with what the journal needs to keep its data.
+     *
+     * @param wanted null if the nodes have no journal
+     * @return null if there is nothing to record or keep
+     */
+    public @Nullable JournalSettings retaining(@Nullable JournalSettings wanted) {
+        if (settings == null || (wanted == null && entries.size() == 0)) {
+            return wanted == null ? null : wanted.withFixedLimits();
+        }
+        JournalSettings next = wanted == null ? settings.switchedOff() : wanted;
+        List<JournalSettings.Webhook> paused = backlogs.entrySet().stream()
+                .filter(each -> each.getValue().size() > 0 && !next.hasWebhook(each.getKey()))
+                .map(each -> JournalSettings.Webhook.paused(each.getKey()))
+                .toList();
+        return next.after(settings, paused);
+    }
+
+    /**
+     * @param next null deletes the journal
+     * @param retains whether channels stay readable, and backlogs stay whole, if the settings leave them out. False for the commands of
+     *     formats before {@code FormatVersion.RETAINED_JOURNAL}
+     */
+    public void configure(@Nullable JournalSettings next, long index, long utcMillis, boolean retains) {
         settings = next;
         if (next == null) {
             onBytesChanged.accept(-bytes());
@@ -152,29 +213,41 @@ public final class Journal {
             backlogs.clear();
             return;
         }
-        boolean isStarting = coverages.isEmpty();
-        Map<Glob, Coverage> byPattern = new LinkedHashMap<>();
-        coverages.forEach(coverage -> byPattern.put(coverage.pattern, coverage));
-        byPattern.keySet().retainAll(next.channels());
-        next.channels().forEach(pattern -> byPattern.putIfAbsent(pattern, new Coverage(pattern, index, utcMillis)));
-        coverages = List.copyOf(byPattern.values());
-        backlogs.keySet()
-                .retainAll(next.webhooks().stream()
-                        .map(JournalSettings.Webhook::name)
-                        .toList());
-        next.webhooks().forEach(webhook -> configure(webhook, isStarting, utcMillis));
+        boolean isStarting = coverages.stream().allMatch(each -> each.end != null);
+        coverages = coveragesUnder(next, new End(index, utcMillis), retains);
+        backlogs.keySet().removeIf(name -> !next.hasWebhook(name));
+        next.webhooks().forEach(webhook -> configure(webhook, isStarting, utcMillis, retains));
     }
 
-    private void configure(JournalSettings.Webhook webhook, boolean isStarting, long utcMillis) {
+    private List<Coverage> coveragesUnder(JournalSettings next, End now, boolean retains) {
+        Map<Glob, Coverage> byPattern = new LinkedHashMap<>();
+        for (Coverage coverage : coverages) {
+            if (next.channels().contains(coverage.pattern)) {
+                if (coverage.end == null) {
+                    byPattern.put(coverage.pattern, coverage);
+                }
+            } else if (retains && !coverage.hasEndedBefore(now.utcMillis - next.keepMillis())) {
+                byPattern.put(coverage.pattern, coverage.endedBy(now));
+            }
+        }
+        next.channels()
+                .forEach(pattern ->
+                        byPattern.putIfAbsent(pattern, new Coverage(pattern, now.index, now.utcMillis, null)));
+        return List.copyOf(byPattern.values());
+    }
+
+    private void configure(JournalSettings.Webhook webhook, boolean isStarting, long utcMillis, boolean retains) {
         WebhookBacklog former = backlogs.get(webhook.name());
         WebhookBacklog backlog = former;
         if (backlog == null) {
             backlog = new WebhookBacklog(
-                    webhook, new WebhookBacklog.State(webhook.name(), last.seq, null, List.of()), List.of());
+                    webhook, new WebhookBacklog.State(webhook.name(), last.seq, null, List.of(), List.of()), List.of());
         } else if (!backlog.webhook().equals(webhook)) {
-            backlog = new WebhookBacklog(webhook, backlog.state(last.seq), entries);
+            WebhookBacklog.State state = retains ? backlog.stateForNewFilter(last.seq) : backlog.state(last.seq);
+            backlog = new WebhookBacklog(webhook, state, entries);
         }
-        if (former == null || isStarting) {
+        boolean resumes = retains && former != null && former.webhook().isPaused() && !webhook.isPaused();
+        if (former == null || isStarting || resumes) {
             backlog.onStarted(advance(utcMillis).seq, utcMillis);
         }
         backlogs.put(webhook.name(), backlog);

@@ -45,11 +45,11 @@ public final class JournalReader {
 
     public JournalPage read(long nowUtcMillis) {
         JournalSettings settings = journal.settings();
-        List<Journal.Coverage> coverages = journal.coveragesOf(query.channel());
-        if (settings == null || coverages.isEmpty()) {
+        long keptFromMillis = settings == null ? 0 : nowUtcMillis - settings.keepMillis();
+        List<Journal.Coverage> coverages = journal.coveragesOf(query.channel(), keptFromMillis);
+        if (coverages.isEmpty()) {
             return JournalPage.refused(query, JournalPage.Outcome.NO_JOURNAL);
         }
-        long keptFromMillis = nowUtcMillis - settings.keepMillis();
         int firstKept = entries.positionAt(keptFromMillis);
         seq = firstKept == 0
                 ? journal.dropped().seq()
@@ -69,6 +69,7 @@ public final class JournalReader {
         JournalQuery.Period period = query.period();
         boolean hasMore = readEntries(period) || (period != null && readLasting(period));
         Journal.Coverage oldest = coverages.get(0);
+        Journal.End end = oldest.end();
         return new JournalPage(
                 query.channel(),
                 period,
@@ -78,7 +79,8 @@ public final class JournalReader {
                 hasMore,
                 Math.max(
                         oldest.utcMillis(),
-                        Math.max(keptFromMillis, journal.dropped().utcMillis() + 1)));
+                        Math.max(keptFromMillis, journal.dropped().utcMillis() + 1)),
+                end == null ? 0 : end.utcMillis());
     }
 
     private void add(Hold hold) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class WebhookBacklog {
 
     private final JournalSettings.Webhook webhook;
+    private final List<FormerFilter> formerFilters;
     private final EntryQueue entries = new EntryQueue();
     /** The entries that an operator has skipped. They stay in the queue until those before them are delivered. */
     private final NavigableSet<Long> skippedSeqs = new TreeSet<>();
@@ -51,10 +53,20 @@ public final class WebhookBacklog {
             String name,
             long deliveredSeq,
             @Nullable Gap gap,
-            @Since(16) List<Long> skippedSeqs) {}
+            @Since(16) List<Long> skippedSeqs,
+            @Since(22) List<FormerFilter> formerFilters) {}
+
+    /** The webhook's settings up to the entry with this number. The entries that they selected stay in the backlog. */
+    public record FormerFilter(JournalSettings.Webhook webhook, long untilSeq) {
+
+        private boolean selects(JournalEntry entry) {
+            return entry.seq() <= untilSeq && webhook.wants(entry.hold());
+        }
+    }
 
     WebhookBacklog(JournalSettings.Webhook webhook, State state, Iterable<JournalEntry> journal) {
         this.webhook = webhook;
+        this.formerFilters = state.formerFilters;
         this.gap = state.gap;
         skippedSeqs.addAll(state.skippedSeqs);
         for (JournalEntry entry : journal) {
@@ -69,8 +81,20 @@ public final class WebhookBacklog {
     }
 
     State state(long lastSeq) {
-        return new State(
-                webhook.name(), size() == 0 ? lastSeq : entries.get(0).seq() - 1, gap, List.copyOf(skippedSeqs));
+        return stateWith(formerFilters.stream(), lastSeq);
+    }
+
+    /** The state from which a webhook with other settings continues. */
+    State stateForNewFilter(long lastSeq) {
+        Stream<FormerFilter> others = formerFilters.stream().filter(former -> !former.webhook.equals(webhook));
+        return stateWith(Stream.concat(others, Stream.of(new FormerFilter(webhook, lastSeq))), lastSeq);
+    }
+
+    private State stateWith(Stream<FormerFilter> filters, long lastSeq) {
+        long deliveredSeq = size() == 0 ? lastSeq : entries.get(0).seq() - 1;
+        List<FormerFilter> needed =
+                filters.filter(former -> former.untilSeq > deliveredSeq).toList();
+        return new State(webhook.name(), deliveredSeq, gap, List.copyOf(skippedSeqs), needed);
     }
 
     /** How many entries are not known to be delivered. */
@@ -110,7 +134,7 @@ public final class WebhookBacklog {
     }
 
     void onAdded(JournalEntry entry) {
-        if (webhook.wants(entry.hold())) {
+        if (webhook.wants(entry.hold()) || formerFilters.stream().anyMatch(former -> former.selects(entry))) {
             entries.add(entry);
         }
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param cursor null unless the outcome is {@code FOUND}
  * @param hasMore whether there are more results, which can be read immediately
  * @param completeSinceUtcMillis the time since which the journal has the start and the end of every hold in the channel
+ * @param recordedUntilUtcMillis when the journal stopped recording the channel; 0 while it records
  */
 @Since(15)
 public record JournalPage(
@@ -22,12 +23,13 @@ public record JournalPage(
         List<Hold> holds,
         JournalQuery.@Nullable Cursor cursor,
         boolean hasMore,
-        long completeSinceUtcMillis)
+        long completeSinceUtcMillis,
+        @Since(22) long recordedUntilUtcMillis)
         implements Reply.OfJournal {
 
     public enum Outcome {
         FOUND,
-        /** The journal is not configured to record this channel. */
+        /** The journal does not record this channel, and keeps no entries of it. */
         NO_JOURNAL,
         /** Entries after the cursor have been dropped. */
         CURSOR_EXPIRED,
@@ -36,7 +38,7 @@ public record JournalPage(
     }
 
     public static JournalPage refused(JournalQuery query, Outcome outcome) {
-        return new JournalPage(query.channel(), query.period(), outcome, List.of(), null, false, 0);
+        return new JournalPage(query.channel(), query.period(), outcome, List.of(), null, false, 0, 0);
     }
 
     @Override
@@ -48,8 +50,16 @@ public record JournalPage(
         if (period == null) {
             out.list("events", holds.stream().map(Hold::asEvent).toList());
         } else {
-            out.list("holds", holds).flag("complete", period.fromUtcMillis() >= completeSinceUtcMillis);
+            out.list("holds", holds).flag("complete", covers(period));
         }
-        out.text("cursor", cursor.text()).flag("hasMore", hasMore).number("completeSince", completeSinceUtcMillis);
+        out.text("cursor", cursor.text())
+                .flag("hasMore", hasMore)
+                .number("completeSince", completeSinceUtcMillis)
+                .optionalNumber("recordedUntil", recordedUntilUtcMillis);
+    }
+
+    /** Whether the journal has every hold of the period. Once it has stopped, it lacks the holds that ended afterwards. */
+    public boolean covers(JournalQuery.Period wanted) {
+        return wanted.fromUtcMillis() >= completeSinceUtcMillis && recordedUntilUtcMillis == 0;
     }
 }

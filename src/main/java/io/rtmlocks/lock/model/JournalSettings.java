@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.lock.model;
 
+import io.rtmlocks.lock.version.Since;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -14,8 +15,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param channels patterns for the names of the recorded channels, which apply to both channel types
  * @param bytesMax the limit for {@code Journal.bytes}
+ * @param isKeepDefault whether {@code keepMillis} is only a default, which does not lower the limit that a journal has
+ * @param isBytesDefault the same for {@code bytesMax}
  */
-public record JournalSettings(List<Glob> channels, long keepMillis, long bytesMax, List<Webhook> webhooks) {
+public record JournalSettings(
+        List<Glob> channels,
+        long keepMillis,
+        long bytesMax,
+        List<Webhook> webhooks,
+        @Since(22) boolean isKeepDefault,
+        @Since(22) boolean isBytesDefault) {
+
+    public JournalSettings(List<Glob> channels, long keepMillis, long bytesMax, List<Webhook> webhooks) {
+        this(channels, keepMillis, bytesMax, webhooks, false, false);
+    }
 
     public JournalSettings {
         channels = sorted(channels.stream());
@@ -27,6 +40,15 @@ public record JournalSettings(List<Glob> channels, long keepMillis, long bytesMa
 
         public Webhook {
             channels = sorted(channels.stream());
+        }
+
+        /** A webhook that is not configured, and only keeps its backlog. */
+        public static Webhook paused(String name) {
+            return new Webhook(name, List.of(), false, false);
+        }
+
+        public boolean isPaused() {
+            return channels.isEmpty();
         }
 
         public boolean wants(Hold hold) {
@@ -55,7 +77,36 @@ public record JournalSettings(List<Glob> channels, long keepMillis, long bytesMa
                 concat(one.channels, other.channels),
                 Math.max(one.keepMillis, other.keepMillis),
                 Math.max(one.bytesMax, other.bytesMax),
-                List.copyOf(webhooks.values()));
+                List.copyOf(webhooks.values()),
+                one.isKeepDefault || other.isKeepDefault,
+                one.isBytesDefault || other.isBytesDefault);
+    }
+
+    /** The same settings, with limits that count as chosen. */
+    public JournalSettings withFixedLimits() {
+        return new JournalSettings(channels, keepMillis, bytesMax, webhooks);
+    }
+
+    /** The same limits, without anything to record. */
+    public JournalSettings switchedOff() {
+        return new JournalSettings(List.of(), keepMillis, bytesMax, List.of());
+    }
+
+    /**
+     * The settings that apply when these follow {@code former}.
+     *
+     * @param paused further webhooks, whose names these settings do not have
+     */
+    public JournalSettings after(JournalSettings former, List<Webhook> paused) {
+        return new JournalSettings(
+                channels,
+                isKeepDefault ? Math.max(keepMillis, former.keepMillis) : keepMillis,
+                isBytesDefault ? Math.max(bytesMax, former.bytesMax) : bytesMax,
+                concat(webhooks, paused));
+    }
+
+    public boolean hasWebhook(String name) {
+        return webhooks.stream().anyMatch(webhook -> webhook.name.equals(name));
     }
 
     public boolean covers(ChannelKey channel) {

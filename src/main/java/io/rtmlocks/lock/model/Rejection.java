@@ -189,8 +189,9 @@ public record Rejection(Kind kind, String reason, @Nullable Detail detail) {
     }
 
     public static Rejection keysFull() {
-        String reason = "your idempotency keys take all the memory that is left for them (limits.stateBytes): retry later,"
-                + " when older keys have expired";
+        String reason =
+                "your idempotency keys take all the memory that is left for them (limits.stateBytes): retry later,"
+                        + " when older keys have expired";
         return of(Kind.FAILED, Cause.KEYS_FULL, reason);
     }
 

@@ -86,7 +86,12 @@ public record TableLimits(
 
     /** Removes the limits that a table of this version does not know, so that all replicas apply the same ones. */
     public TableLimits forVersion(int version) {
-        return version >= FormatVersion.JOURNAL ? this : with(null, 0, 0);
+        if (version < FormatVersion.JOURNAL) {
+            return with(null, 0, 0);
+        }
+        return journal == null || version >= FormatVersion.RETAINED_JOURNAL
+                ? this
+                : withJournal(journal.withFixedLimits());
     }
 
     /** Takes the stricter value of each limit: the one that refuses requests sooner, deduplicates retries for longer, or records more. */

@@ -122,6 +122,9 @@ public final class FormatVersion {
      */
     public static final int RETRIES_ONCE = 22;
 
+    /** From this version on, a journal keeps its entries and its webhooks' backlogs when their settings go missing. */
+    public static final int RETAINED_JOURNAL = 22;
+
     private FormatVersion() {}
 
     /**

@@ -32,7 +32,8 @@ final class ReplyCacheRules {
         String name = reply.lockName().isEmpty() ? lock : reply.lockName();
         model.cachedReplies.add(new CachedReply(
                 session, id, operation, reply.channel(), name, model.moment.monotonicMillis(), stampedReply));
-        while (cachedRepliesOf(session).size() > 1 && isExpired(cachedRepliesOf(session).get(0))) {
+        while (cachedRepliesOf(session).size() > 1
+                && isExpired(cachedRepliesOf(session).get(0))) {
             model.cachedReplies.remove(cachedRepliesOf(session).get(0));
         }
         List<CachedReply> known = cachedRepliesOf(session);

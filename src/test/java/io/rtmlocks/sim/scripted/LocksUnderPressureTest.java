@@ -125,7 +125,8 @@ class LocksUnderPressureTest {
         for (int i = 0; i < fields.length; i += 2) {
             body.put((String) fields[i], fields[i + 1]);
         }
-        return cluster.startApiCall(node, new Worker.Job("key" + ++calls, method, path, TableFiller.channel("c"), body, usesKeys));
+        return cluster.startApiCall(
+                node, new Worker.Job("key" + ++calls, method, path, TableFiller.channel("c"), body, usesKeys));
     }
 
     private Future<JsonObject> startLease(String lockName) {

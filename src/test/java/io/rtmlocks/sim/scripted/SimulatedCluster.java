@@ -345,7 +345,8 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
      * @return completes with the body, and the status in its field {@code httpStatus}
      */
     Future<JsonObject> startApiCall(int number, String method, String channel, String path, JsonObject body) {
-        return startApiCall(number, new Worker.Job("", method, path, new ChannelKey(ChannelType.MESSAGE, channel), body, false));
+        return startApiCall(
+                number, new Worker.Job("", method, path, new ChannelKey(ChannelType.MESSAGE, channel), body, false));
     }
 
     Future<JsonObject> startApiCall(int number, Worker.Job job) {
