@@ -60,6 +60,27 @@ groups:
             go back to the previous release.
           runbook_url: manual/operating/runbook.md#a-node-is-not-ready
 
+      - alert: RtmDataLost
+        expr: rtm_condition{condition=~"no_cluster|data_lost"} == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} waits for an operator, because it or most replicas of a shard have no data"
+          description: >-
+            Mount the missing volumes, and restart their nodes. If the disks are lost, use data restore. Only a new installation needs init.
+          runbook_url: manual/operating/runbook.md#a-node-is-not-ready
+
+      - alert: RtmOtherCluster
+        expr: rtm_condition{condition=~"other_cluster|second_cluster|replaced"} == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has met another cluster with the same name and secret"
+          description: >-
+            /health/ready names the other nodes, and says whether this one still serves. Stop the cluster that you do not want, and keep its
+            data folders.
+          runbook_url: manual/operating/runbook.md#a-node-is-not-ready
+
       - alert: RtmGrantsHeld
         expr: rtm_condition{condition="grants_held"} == 1
         for: 1m
@@ -67,8 +88,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} grants no locks until those from before a loss of state have expired"
           description: >-
-            After a restart without data.dir or the loss of most disks, the service waits until the forgotten locks have expired.
-            /health/ready says when that ends. Restarting does not shorten the wait.
+            After a restore, or init without --new, the service waits until the forgotten locks have expired. /health/ready says when that
+            ends. Restarting does not shorten the wait, but rtm-locks resume-grants does.
           runbook_url: manual/operating/runbook.md#requests-fail
 
       - alert: RtmNodeMissing

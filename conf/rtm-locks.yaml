@@ -131,8 +131,8 @@ cluster:
   # its addresses, and the list may include this node. Leave it empty for a single node.
   # Put an IPv6 address in brackets only when a port follows: ["[fd00::11]:5701"].
   members: []
-  # The number of nodes that the command init needs to begin a cluster. 1 means the number of cluster.members or, if that is one name, of
-  # its addresses. The setting has no effect on a cluster that has begun.
+  # The number of nodes that the command init needs to begin a cluster. All addresses in `members` must answer as well, so set it if a name
+  # there may not have all its addresses yet. The setting has no effect on a cluster that has begun.
   size: 1
   # For a platform without a shell: until this time, nodes with empty data folders begin a new cluster, as the command `init --new` does.
   # This applies to a single node too. Write a time with a zone that is at most an hour ahead, such as 2027-01-05T12:00:00Z. A time that has

@@ -643,8 +643,7 @@ components:
           description: |
             errors.md explains each cause. The author of a client may need these details:
 
-            - `BUSY` has an empty `owner` if the lock is reserved for a request for several locks, or if the service has restarted and a
-              client may still trust an earlier grant.
+            - `BUSY` has an empty `owner` if the lock is reserved for a request for several locks.
             - `TIMEOUT` is measured by the shard, so the reply is delayed while there is no majority.
             - `OTHER_MODE` also answers a `changeWait` whose wait is for the shared mode or for a list, and a `commitLock` of a shared lock.
             - `NOT_WAITING` answers `askForLock` and `changeWait` if the session is not waiting, and `releaseLock` if the user in `to` is
@@ -656,7 +655,7 @@ components:
             TOO_MUCH_WORK, TOO_MANY_SESSIONS,
             TOO_MANY_CHANNELS, TOO_MANY_SUBSCRIPTIONS, TOO_MANY_IN_FLIGHT, NO_SUCH_KEY, TOO_MANY_HELD, TOO_MANY_WAITS, OTHER_MODE,
             PARTLY_OWNED, NOT_WAITING, DEADLINE, TOO_MANY_IN_CHANNEL, INTERNAL_ERROR, TOO_MANY_BYTES, DISK_FULL, UPGRADING, OUTDATED_LOGIN,
-            COMMITTED, STATE_FULL, SHARE_FULL, KEYS_FULL, TOO_MANY_PLACES, OVERLOADED]
+            GRANTS_PAUSED, COMMITTED, STATE_FULL, SHARE_FULL, KEYS_FULL, TOO_MANY_PLACES, OVERLOADED]
         owner: {$ref: "#/components/schemas/UserIdOrNobody"}
         since: {$ref: "#/components/schemas/UtcMillis"}
         waiters: {$ref: "#/components/schemas/Count"}

@@ -31,16 +31,16 @@ info:
     keeps sending them clients, who can use the remaining shards.
 
     With the status `ready`, the node serves clients and grants locks. The possible conditions are `under_replicated`, while a node is
-    missing, `disk_slow`, while its disk takes 250 ms or more for a sync, and `members_incomplete`, if `cluster.members` names none of the
-    other nodes.
+    missing, `disk_slow`, while its disk takes 250 ms or more for a sync, and `other_cluster`, while it reaches nodes of another
+    cluster.
 
     With the status `limited`, clients can connect, keep their locks and release them, but some or all acquires wait or are refused. The
     conditions are `grants_held`, `disk_full` and `state_full`. The node still answers 200, because the other nodes have the same problem,
     and owners would lose their locks if a load balancer took them all out.
 
     With the status `not ready`, `/health/ready` answers 503: the node cannot serve every channel, or the cluster cannot rely on it. The
-    conditions are `starting`, `draining`, `unresponsive`, `duplicate_name`, `second_cluster`, `disk_stalled`, `replica_stopped`,
-    `no_quorum`, `waiting_for_nodes`, `catching_up`, `no_leader`, `no_keys` and `link_broken`.
+    conditions are `starting`, `draining`, `unresponsive`, `duplicate_name`, `replaced`, `second_cluster`, `no_cluster`, `disk_stalled`,
+    `replica_stopped`, `data_lost`, `no_quorum`, `waiting_for_nodes`, `catching_up`, `no_leader`, `no_keys` and `link_broken`.
 servers:
   - url: http://127.0.0.1:9080/admin/api/v1
 security:
@@ -355,6 +355,37 @@ paths:
         "200":
           description: The nodes have been notified.
           content: { application/json: { schema: { $ref: "#/components/schemas/Leaving" } } }
+        default: { $ref: "#/components/responses/Refused" }
+  /init:
+    post:
+      summary: Begin a cluster, or a single node, whose data folders are empty
+      description: >-
+        If the node has a cluster already, nothing changes. Otherwise it waits up to 7 s for all members to agree, and then fails with 409
+        and the obstacle.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                new: { type: boolean, default: false, description: "Grant locks at once, because no client can have an earlier one." }
+                ignoreMissing: { type: boolean, default: false, description: Begin although addresses in `cluster.members` do not answer. }
+      responses:
+        "200":
+          description: The node belongs to a cluster.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Begun" } } }
+        default: { $ref: "#/components/responses/Refused" }
+  /resume-grants:
+    post:
+      summary: End the pause of grants that follows a restore
+      description: The other nodes follow within a second. Use it only if no client can still rely on a lock of the earlier cluster.
+      requestBody:
+        content: { application/json: { schema: { type: object, additionalProperties: false } } }
+      responses:
+        "200":
+          description: Grants are not paused.
+          content: { application/json: { schema: { $ref: "#/components/schemas/Resumed" } } }
         default: { $ref: "#/components/responses/Refused" }
   /actions:
     get:
@@ -909,6 +940,20 @@ components:
         complete: { $ref: "#/components/schemas/Complete" }
         missingShards: { $ref: "#/components/schemas/MissingShards" }
         silentNodes: { $ref: "#/components/schemas/SilentNodes" }
+    Begun:
+      type: object
+      additionalProperties: false
+      required: [changed, clusterId, grantsPausedMs]
+      properties:
+        changed: { type: boolean, description: False if the node had its cluster before the request. }
+        clusterId: { type: string, description: Empty while a cluster of an earlier release is being upgraded. }
+        grantsPausedMs: { type: integer, description: For how long the cluster grants no locks. }
+    Resumed:
+      type: object
+      additionalProperties: false
+      required: [changed]
+      properties:
+        changed: { type: boolean, description: False if there was no pause. }
     Actions:
       type: object
       additionalProperties: false
@@ -928,7 +973,8 @@ components:
               from: { type: string, description: "The address of the operator." }
               action:
                 type: string
-                enum: [revoke, remove, disconnect, sign_out, unblock, delete_storage, skip_event, resend_event, drain, remove_node]
+                enum: [revoke, remove, disconnect, sign_out, unblock, delete_storage, skip_event, resend_event, drain, remove_node,
+                  init, resume_grants]
               target: { type: string }
               result: { type: string, description: "Either `done`, or the reason for the failure." }
               revokedBy: { type: string, description: "The name that the operator gave." }

@@ -183,7 +183,7 @@ export function actionsTable() {
 }
 
 /** The conditions of a ready node that need an operator. */
-const WARNINGS = ["disk_slow", "members_incomplete"];
+const WARNINGS = ["disk_slow", "other_cluster"];
 
 /** The problems of the cluster, the worst first. */
 function problems(nodes, shards) {

@@ -168,8 +168,8 @@ paths:
         - If a lock is revoked, removed or taken over, the lease loses that lock and keeps the others, and `intact` becomes false. An
           extension or a commit then gets 410, and `DELETE` releases the rest.
         - It ends when its owner, or the user who has taken it, is signed out.
-        - It survives a change of leader, and a restart of nodes with `data.dir`. Its deadline is then postponed by the time for which the
-          shard was down, and by up to a tenth of the time that was left. It is lost if nodes without `data.dir` all restart.
+        - It survives a change of leader, and a restart of nodes. Its deadline is then postponed by the time for which the shard was down,
+          and by up to a tenth of the time that was left.
       parameters:
         - $ref: "#/components/parameters/idempotencyKey"
       requestBody:

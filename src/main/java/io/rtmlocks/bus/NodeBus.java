@@ -150,11 +150,6 @@ public final class NodeBus {
         node.shards.put(shard, new Registration<>(context, endpoint));
     }
 
-    /** Call this when the node no longer has a replica of the shard. */
-    public void unregisterShard(int shard) {
-        node.shards.remove(shard);
-    }
-
     /** Registers the receiver of each {@link MemberMessage}. The bus calls the endpoint on the given context. */
     public void registerMember(Context context, Consumer<byte[]> endpoint) {
         node.member = new Registration<>(context, endpoint);

@@ -5,7 +5,6 @@ import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.memory.ConnectionMemory;
 import io.rtmlocks.memory.StateBudget;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -14,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class SharedNodeState {
 
     private final Map<Integer, String> bootstrapIds = new ConcurrentHashMap<>();
-    private final Set<Integer> shardsWithPausedGrants = ConcurrentHashMap.newKeySet();
     private final AtomicInteger usedVersion = new AtomicInteger();
+    private volatile boolean areGrantsPaused;
     private volatile @Nullable TableLimits limits;
     private volatile StateBudget stateBudget = new StateBudget(0, 0);
     private final ConnectionMemory connectionMemory = new ConnectionMemory(this::stateBudget);
@@ -34,20 +33,13 @@ public final class SharedNodeState {
         return bootstrapIds.getOrDefault(shard, "");
     }
 
-    /**
-     * Sets whether the gateways refuse all acquires for this shard. That is necessary after the shard has lost its state, while clients may
-     * still rely on grants that the shard no longer knows.
-     */
-    public void setGrantsPaused(int shard, boolean grantsPaused) {
-        if (grantsPaused) {
-            shardsWithPausedGrants.add(shard);
-        } else {
-            shardsWithPausedGrants.remove(shard);
-        }
+    /** Sets whether the shards that this node leads refuse new acquires, because clients may rely on grants that they do not know. */
+    public void setGrantsPaused(boolean isPaused) {
+        areGrantsPaused = isPaused;
     }
 
-    public boolean areGrantsPaused(int shard) {
-        return shardsWithPausedGrants.contains(shard);
+    public boolean areGrantsPaused() {
+        return areGrantsPaused;
     }
 
     /** Sets the limits with which this node is configured. */
@@ -76,12 +68,12 @@ public final class SharedNodeState {
         return rightsCopies;
     }
 
-    /** Records that a shard uses this format version, as its {@link LeaderAnnouncement} says. */
+    /** Records that the cluster uses this format version, so that all its nodes support it. */
     public void onVersionUsed(int version) {
         usedVersion.accumulateAndGet(version, Math::max);
     }
 
-    /** The highest version that any shard uses, as far as this node knows. */
+    /** The highest version that the cluster uses, as far as this node knows. */
     public int usedVersion() {
         return usedVersion.get();
     }

@@ -24,10 +24,6 @@ final class DataCommand extends ConsoleCommand implements Runnable {
     private static final String START_NODE =
             "Start the node: it will fetch the damaged data from the other nodes. If most copies of a shard are damaged,"
                     + " stop all nodes instead, and run 'data restore' on all their folders.";
-    private static final String WAIT_BEFORE_START =
-            "Locks that were granted after the backup are free, although their owners may still rely on them."
-                    + " To rule out two owners, keep all nodes stopped for the longest ttl, lease or keepSeconds that your apps use,"
-                    + " and for at least 30 s.";
     private static final String EMPTY_FOLDER =
             "Start the node with an empty folder: it will fetch all data from the other nodes.";
     private static final String USE_BACKUP = "Restore a backup: there is no other copy of the damaged data.";
@@ -75,7 +71,10 @@ final class DataCommand extends ConsoleCommand implements Runnable {
                         + " after the node; copy each folder to its node.",
                 "The new cluster may have more or fewer nodes than the old one. A volume with only lost+found or"
                         + " hidden files counts as empty.",
-                WAIT_BEFORE_START
+                "Choose --replace or --copy. Only a single node that is restored from its own backup needs neither, and is"
+                        + " replaced.",
+                "After --replace, the first start grants no locks for lock.ttlMaxSeconds, or data.waitAfterLossSeconds if"
+                        + " that is longer, because clients may still rely on locks that were granted after the backup."
             })
     void restore(
             @Parameters(
@@ -95,21 +94,44 @@ final class DataCommand extends ConsoleCommand implements Runnable {
             @Option(
                             names = "--nodes",
                             split = ",",
-                            paramLabel = "NAME",
+                            paramLabel = "NODE_NAME",
                             description = "The node.name of each node of the cluster.")
                     @Nullable
-                    List<String> nodes)
+                    List<String> nodes,
+            @Option(
+                            names = "--replace",
+                            description =
+                                    "The restored nodes take the place of the cluster that the backup comes from. Once they"
+                                            + " have had a quorum, old nodes that meet them stop serving for good.")
+                    boolean replaces,
+            @Option(
+                            names = "--copy",
+                            description =
+                                    "The restored nodes are a cluster of their own, as for a drill. They never stop the"
+                                            + " original, and grant locks at once.")
+                    boolean copies,
+            @Option(
+                            names = "--allow-empty-shards",
+                            description =
+                                    "Start a shard empty if no backup has an intact copy of it. Its locks and storage are lost.")
+                    boolean allowsEmptyShards)
             throws StorageException {
+        if ((replaces && copies) || (!replaces && !copies && nodes != null)) {
+            throw usageError(
+                    "Choose one: --replace if the restored nodes take the place of the original, or --copy if it goes on");
+        }
         if (nodes != null && Set.copyOf(nodes).size() < nodes.size()) {
             throw usageError("--nodes has a name twice: list each node once");
         }
-        DataRestore restore = new DataRestore(backups);
+        DataRestore restore = new DataRestore(backups, allowsEmptyShards);
+        DataRestore.Purpose purpose = copies ? DataRestore.Purpose.COPY : DataRestore.Purpose.REPLACE;
         if (nodes != null) {
-            restore.writeCluster(folder, nodes);
+            restore.writeCluster(folder, nodes, purpose);
         } else if (restore.isOfCluster()) {
-            throw usageError("This is a backup of a cluster: list its nodes with --nodes");
+            throw usageError(
+                    "This is a backup of a cluster: list its nodes with --nodes, and choose --replace or --copy");
         } else {
-            restore.writeSingleNode(folder);
+            restore.writeSingleNode(folder, purpose);
         }
         out().println("Restored: " + folder);
         restore.sources().forEach(source -> out().println(describe(source)));
@@ -118,7 +140,10 @@ final class DataCommand extends ConsoleCommand implements Runnable {
             out().println(
                             "They include any that were released or committed after the backup: check them with 'locks list'.");
         }
-        out().println(WAIT_BEFORE_START);
+        if (!copies) {
+            out().println("The first start grants no locks for lock.ttlMaxSeconds or data.waitAfterLossSeconds. "
+                    + ResumeGrantsCommand.HINT);
+        }
         restore.warnings().forEach(err()::println);
     }
 
@@ -138,6 +163,7 @@ final class DataCommand extends ConsoleCommand implements Runnable {
         if (node.isNodeKnown()) {
             out.println("shards    " + node.shardCount()
                     + (node.isClusterMember() ? " of a cluster" : " of a single node"));
+            out.println("cluster   " + node.clusterId().orElse("without an ID"));
             node.lastChange().ifPresent(time -> out.println("changed   " + time.truncatedTo(ChronoUnit.SECONDS)));
         } else {
             out.println("shards    unknown: the node's metadata is damaged");

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         description = {
             "Runs a node or a cluster for development.",
             "Only this machine can connect.",
-            "It keeps everything in memory unless you set RTM_DATA_DIR. Unlike serve, it grants locks at once after a restart in memory.",
+            "It keeps everything in memory unless you set RTM_DATA_DIR. Unlike serve, it needs no init.",
             "Clients do not need a login token unless you set RTM_AUTH_MODE=jwt, in which case the command prints how to create one.",
             "Does not read a configuration file. Use environment variables (RTM_…) to change settings; with"
                     + " --nodes, they cannot change the ports."
@@ -61,7 +61,7 @@ final class DevCommand extends ConsoleCommand implements Callable<Integer> {
                     + ", because the other ports are higher (see --help)");
         }
         DevNodes devNodes = new DevNodes(nodes, port, isForOtherDevices ? openEnvironment() : environment());
-        return new NodeProcess(devNodes.configs(), devNodes.demoNodes(), null, devNodes.hints(), this).run(() -> {});
+        return new NodeProcess(devNodes.configs(), devNodes.demoNodes(), devNodes.hints(), this).run(() -> {});
     }
 
     private Map<String, String> openEnvironment() {

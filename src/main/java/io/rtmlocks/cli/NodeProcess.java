@@ -26,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,13 +36,10 @@ import org.slf4j.LoggerFactory;
  *
  * @param configs the configuration of each node
  * @param demoNodes the nodes that the demo page lists
- * @param notes the folder in which a node without {@code data.dir} records how long its grants stay valid; null for none
  * @param hints lines that are printed when all nodes are ready
  */
-record NodeProcess(
-        List<Config> configs, DemoNodes demoNodes, @Nullable Path notes, List<String> hints, ConsoleCommand command) {
+record NodeProcess(List<Config> configs, DemoNodes demoNodes, List<String> hints, ConsoleCommand command) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
-    private static final int START_TIMEOUT_SECONDS = 60;
     private static final int DRAIN_TIMEOUT_SECONDS = 15;
     private static final int CLOSE_TIMEOUT_SECONDS = 5;
 
@@ -91,17 +87,17 @@ record NodeProcess(
 
     private int serve(List<Future<Node>> startingNodes, ProcessExit exit) throws InterruptedException {
         try {
-            configs.forEach(config -> startingNodes.add(Node.start(vertxOptions(config), config, demoNodes, notes)));
-            List<Node> nodes =
-                    await(Future.all(startingNodes), startTimeoutSeconds()).list();
+            configs.forEach(config -> startingNodes.add(Node.start(vertxOptions(config), config, demoNodes)));
+            List<Node> nodes = Future.all(startingNodes)
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get()
+                    .list();
             announceReady(nodes, exit);
             awaitFailure(nodes);
             return ExitStatus.FAILED;
         } catch (ExecutionException e) {
             return reportStartFailure(e);
-        } catch (TimeoutException e) {
-            command.err().println("The node did not start within " + START_TIMEOUT_SECONDS + " s. See the log.");
-            return ExitStatus.FAILED;
         } catch (RuntimeException | Error e) {
             // Handle an Error first, with a call that needs no free memory, because the heap may be exhausted.
             Failures.endProcessIfError(e);
@@ -149,11 +145,6 @@ record NodeProcess(
         }
         LogEvent.NODE_START_FAILED.on(LOG).setCause(failure).log();
         return ExitStatus.FAILED;
-    }
-
-    /** A member of a cluster waits for the other nodes without a limit. */
-    private int startTimeoutSeconds() {
-        return configs.get(0).cluster().isSingleNode() ? START_TIMEOUT_SECONDS : Integer.MAX_VALUE;
     }
 
     private void announceReady(List<Node> nodes, ProcessExit exit) {

@@ -46,6 +46,7 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(
             DevCommand.class,
             ServeCommand.class,
+            InitCommand.class,
             ConfigCommand.class,
             HealthCommand.class,
             TokenCommand.class,
@@ -57,6 +58,7 @@ public final class RootCommand extends ConsoleCommand implements Runnable {
             ExecCommand.class,
             CheckClientCommand.class,
             DataCommand.class,
+            ResumeGrantsCommand.class,
             Version.class);
 
     /** The commands that run another program. Options after their first parameter belong to that program. */

@@ -46,8 +46,7 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
         if (!ProcessSignals.isInForeground()) {
             ProcessSignals.onHangUp(() -> LogEvent.SIGHUP_IGNORED.log(LOG));
         }
-        Path notes = Path.of(System.getProperty("java.io.tmpdir"));
-        return new NodeProcess(List.of(withManagementToken(settings)), DemoNodes.NONE, notes, List.of(), this)
+        return new NodeProcess(List.of(withManagementToken(settings)), DemoNodes.NONE, List.of(), this)
                 .run(() -> logWarnings(resolved, settings));
     }
 

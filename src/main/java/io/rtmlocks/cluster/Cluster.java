@@ -12,6 +12,7 @@ import io.rtmlocks.support.time.AlignedTimers;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.LogEvent;
+import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.wire.binary.BadMessageException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -19,6 +20,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +28,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -35,13 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's view of the cluster: the members, and the bootstrap of each shard (the initial configuration of its Raft group). Each node
- * sends its view to the others in a periodic report. This verticle's state is confined to its context; the public methods can be called on
- * any context.
- *
- * <p>A node that has lost its state may have granted locks that clients still trust. Until that trust has run out, the node sends no
- * reports unless it has a replica again. Creating a new Raft group needs every node's report, so no shard starts empty and grants those
- * locks again.
+ * Runs this node's {@link ClusterState}: exchanges its periodic reports with the other nodes, and publishes the result. This verticle's state
+ * is confined to its context; the public methods can be called on any context.
  */
 public final class Cluster extends VerticleBase {
 
@@ -58,27 +54,31 @@ public final class Cluster extends VerticleBase {
     private static final long STOP_CHECK_MILLIS = 1_500;
 
     private final Member self;
-    private final int shardCount;
     private final boolean hasOwnCertificates;
     private final NodeClocks clocks;
     private final MemberSource membership;
     private final NodeBus bus;
     private final Supplier<Map<Integer, ReplicaStatus>> replicas;
-    private final LongSupplier trustedMillis;
     private final BiConsumer<ShardBootstrap, BitSet> bootstrapHandler;
     private final Supplier<Future<Boolean>> syncsFast;
     private final ClusterState state;
-    private final int beginSize;
     private final String loopbackProblem;
-    private final boolean mayOverlookOthers;
     private volatile Map<String, Member> membersByName = Map.of();
     private volatile ClusterMap map = ClusterMap.EMPTY;
     private volatile ClusterHealth health = ClusterHealth.UNKNOWN;
     private volatile int size = 1;
     private final AtomicLong droppedReports = new AtomicLong();
-    private final Map<Integer, ShardBootstrap> hostedBootstraps = new HashMap<>();
-    private List<Member> members = List.of();
-    private final DuplicateNames duplicateNames;
+    private final BitSet hostedShards = new BitSet();
+
+    /** All members that are up, whatever their cluster. */
+    private List<Member> present = List.of();
+
+    /** Those of them with which this node exchanges reports. */
+    private List<Member> contacts = List.of();
+
+    private volatile List<Member> activeMembers = List.of();
+    private List<Member> ownMembers = List.of();
+    private volatile Map<Condition, String> problems = Map.of();
     private volatile String networkProblem = "";
     private volatile boolean isNameTaken;
     private volatile List<String> olderNodes = List.of();
@@ -91,7 +91,6 @@ public final class Cluster extends VerticleBase {
      *
      * @param storedBootstraps the bootstraps on the disk of this node, by shard
      * @param replicas gives the replicas on this node, by shard
-     * @param trustedMillis for how long clients may still trust locks that this node granted before it lost its state
      * @param syncsFast syncs the disk, and tells whether that was fast. It may complete on any thread, or never
      * @param bootstrapHandler called on this context when shards get a bootstrap: with the bootstrap and the numbers of the shards
      */
@@ -103,34 +102,25 @@ public final class Cluster extends VerticleBase {
             NodeBus bus,
             Map<Integer, StoredBootstrap> storedBootstraps,
             Supplier<Map<Integer, ReplicaStatus>> replicas,
-            LongSupplier trustedMillis,
+            IdentityKeeper identity,
             Supplier<Future<Boolean>> syncsFast,
             BiConsumer<ShardBootstrap, BitSet> bootstrapHandler) {
         this.self = self;
-        this.shardCount = config.cluster().shards();
         this.hasOwnCertificates = config.cluster().tls().isSet();
         this.clocks = clocks;
         this.membership = membership;
         this.bus = bus;
         this.replicas = replicas;
-        this.trustedMillis = trustedMillis;
         this.syncsFast = syncsFast;
         this.bootstrapHandler = bootstrapHandler;
-        this.duplicateNames = new DuplicateNames(membership::addressOf);
-        MemberAddresses addresses = new MemberAddresses(config.cluster());
-        this.beginSize = addresses.beginSize();
-        this.mayOverlookOthers = beginSize == 1 && addresses.hasOpenName();
-        this.loopbackProblem = addresses.loopbackProblem();
-        this.state = new ClusterState(self, config, beginSize, storedBootstraps, () -> ShardBootstrap.newId(clocks));
+        this.loopbackProblem = new MemberAddresses(config.cluster()).loopbackProblem();
+        this.state = new ClusterState(self, config, clocks, identity, membership, storedBootstraps);
     }
 
     @Override
     public Future<?> start() {
         if (!loopbackProblem.isEmpty()) {
             LogEvent.LISTENS_ON_LOOPBACK.log(LOG, "why", loopbackProblem);
-        }
-        if (mayOverlookOthers) {
-            LogEvent.BEGINS_ALONE.log(LOG);
         }
         bus.registerMember(context, this::onReport);
         membership.listen(context, each -> bus.pulses().isPresent(NodeBus.addressOf(each.id())), this::onMembers);
@@ -192,31 +182,20 @@ public final class Cluster extends VerticleBase {
     }
 
     private Set<String> namesOf(Predicate<String> byAddress) {
-        return membersByName.values().stream()
+        return activeMembers.stream()
                 .filter(each -> byAddress.test(NodeBus.addressOf(each.id())))
                 .map(Member::name)
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The number of nodes in the cluster, present or not. Before the first bootstrap, at least the number needed to form it. */
+    /** The number of nodes in the cluster, present or not. While this node is empty, {@code cluster.size}. */
     public int size() {
         return size;
     }
 
-    /**
-     * Whether this node would form a second cluster if it started without its data: the cluster has other nodes, but this node's settings
-     * do not make it wait for them.
-     */
-    public boolean wouldBeginSecondCluster() {
-        return beginSize == 1 && size > 1;
-    }
-
-    /**
-     * The shards that were recovered from this node's copy, after which its disk was rolled back to a time before the recovery. Call it
-     * only from the {@code bootstrapHandler}, which runs on this verticle's context.
-     */
-    public BitSet outdatedCopies() {
-        return state.outdatedCopies();
+    /** What the operator has to know about this node's cluster, as of the last tick. */
+    public Map<Condition, String> problems() {
+        return problems;
     }
 
     /** The number of reports that could not be decoded. */
@@ -224,7 +203,7 @@ public final class Cluster extends VerticleBase {
         return droppedReports.get();
     }
 
-    /** The {@link Member#stateId} of each present node by its name, including this node. */
+    /** The {@link Member#stateId} of each present node of this cluster by its name, including this node. */
     public Map<String, String> stateIds() {
         Map<String, String> stateIds = new TreeMap<>();
         membersByName.forEach((name, member) -> stateIds.put(name, member.stateId()));
@@ -293,41 +272,48 @@ public final class Cluster extends VerticleBase {
         });
     }
 
-    private void onMembers(List<Member> allMembers) {
-        List<Member> activeMembers = duplicateNames.activeMembers(allMembers);
-        isNameTaken = allMembers.contains(self) && !activeMembers.contains(self);
-        olderNodes = activeMembers.stream()
+    private void onMembers(List<Member> members) {
+        present = members;
+        update();
+        broadcastReport();
+    }
+
+    /** Ignores the members that lack the cluster's format: they belong to another cluster, and must not mistake this one for theirs. */
+    private void updateContacts() {
+        int usedVersion = bus.shared().usedVersion();
+        List<Member> compatible = present.stream()
+                .filter(each -> each.equals(self) || membership.versionOf(each) >= usedVersion)
+                .toList();
+        olderNodes = compatible.stream()
                 .filter(each -> membership.versionOf(each) < FormatVersion.PREVIOUS)
                 .map(Member::name)
                 .sorted()
                 .toList();
-        boolean isInactive = isNameTaken || !olderNodes.isEmpty();
-        List<Member> currentMembers = isInactive ? List.of(self) : activeMembers;
-        logMembershipChanges(currentMembers);
-        members = currentMembers;
-        Map<String, Member> currentByName = new HashMap<>();
-        currentMembers.forEach(each -> currentByName.put(each.name(), each));
-        currentByName.put(self.name(), self);
-        membersByName = Map.copyOf(currentByName);
-        state.onMembers(isInactive ? List.of() : currentMembers);
-        state.setCommonVersion(
-                currentMembers.stream().map(membership::versionOf).reduce(FormatVersion.CURRENT, Math::min));
-        updateBootstraps();
-        broadcastReport();
+        contacts = olderNodes.isEmpty() ? compatible : List.of(self);
+        state.onMembers(contacts);
     }
 
-    private void updateLiveNodes() {
-        Map<String, Integer> versions =
-                members.stream().collect(Collectors.toMap(each -> NodeBus.addressOf(each.id()), membership::versionOf));
+    private void publishMembers() {
+        Affiliation affiliation = state.affiliation();
+        isNameTaken = affiliation.isNameTaken();
+        activeMembers = affiliation.activeMembers();
+        logMembershipChanges(affiliation.ownMembers());
+        ownMembers = affiliation.ownMembers();
+        Map<String, Member> byName = new HashMap<>();
+        ownMembers.forEach(each -> byName.put(each.name(), each));
+        byName.put(self.name(), self);
+        membersByName = Map.copyOf(byName);
+        Map<String, Integer> versions = activeMembers.stream()
+                .collect(Collectors.toMap(each -> NodeBus.addressOf(each.id()), membership::versionOf));
         size = state.size();
-        bus.setLiveNodes(new LiveNodes(versions, size / 2 + 1, members.size() >= size));
+        bus.setLiveNodes(new LiveNodes(versions, size / 2 + 1, state.isComplete()));
     }
 
     private void logMembershipChanges(List<Member> currentMembers) {
         currentMembers.stream()
-                .filter(each -> !members.contains(each) && !each.equals(self))
+                .filter(each -> !ownMembers.contains(each) && !each.equals(self))
                 .forEach(each -> LogEvent.NODE_JOINED.log(LOG, "node", each.name()));
-        members.stream()
+        ownMembers.stream()
                 .filter(each -> !currentMembers.contains(each))
                 .forEach(each -> LogEvent.NODE_LEFT.log(LOG, "node", each.name()));
     }
@@ -342,8 +328,14 @@ public final class Cluster extends VerticleBase {
             droppedReports.incrementAndGet();
             LogEvent.REPORT_UNREADABLE.on(LOG).setCause(e).log();
         }
-        if (map.bootstraps().size() < shardCount) {
-            updateBootstraps();
+        // A starting node does not wait for a tick, and neither do the others for its answer.
+        boolean hasNews = state.hasNews();
+        if (hasNews || map.bootstraps().isEmpty()) {
+            List<String> promise = state.affiliation().promise();
+            update();
+            if (hasNews || !promise.equals(state.affiliation().promise())) {
+                broadcastReport();
+            }
         }
         if (stopCheck != null && state.stopProblemAfterSyncs().isEmpty()) {
             endStopCheck();
@@ -366,13 +358,13 @@ public final class Cluster extends VerticleBase {
 
     private void tick() {
         membership.requireVersion(bus.shared().usedVersion());
-        updateBootstraps();
+        update();
         broadcastReport();
         networkProblem = findNetworkProblem();
     }
 
     private String findNetworkProblem() {
-        if (!loopbackProblem.isEmpty() && members.stream().noneMatch(state::hasReportOf)) {
+        if (!loopbackProblem.isEmpty() && contacts.stream().noneMatch(state::hasReportOf)) {
             return loopbackProblem;
         }
         Set<String> unreachableNodes = namesOf(bus.pulses()::hasOnlyPulses);
@@ -380,24 +372,17 @@ public final class Cluster extends VerticleBase {
             return new TreeSet<>(unreachableNodes) + " are running, but messages to or from them do not get through:"
                     + " check the firewalls for cluster.busPort, and the MTU of the network";
         }
-        List<String> silentNodes = members.stream()
+        List<String> silentNodes = activeMembers.stream()
                 .filter(each -> !each.equals(self) && !state.hasReportOf(each))
                 .map(Member::name)
                 .sorted()
                 .toList();
-        if (!silentNodes.isEmpty() && mayBegin()) {
+        if (!silentNodes.isEmpty()) {
             return "no message has arrived from " + silentNodes
                     + " yet: check that they can reach this node at its cluster.host and cluster.busPort"
                     + (hasOwnCertificates
                             ? ", and that no node uses an expired or untrusted cluster.tlsCertificate"
                             : "");
-        }
-        List<String> blocking = state.blockingAddresses();
-        if (!blocking.isEmpty() && members.size() >= size) {
-            return "half or more of the addresses behind the name in cluster.members do not answer, and a cluster may be running there: "
-                    + blocking
-                    + ". Start these nodes or open the firewall. If they are gone for good, or are second addresses of the"
-                    + " running nodes, as behind NAT, list the live addresses in cluster.members, one for each node";
         }
         long replyMillis = membership.replyMillis();
         return replyMillis <= REPLY_MILLIS_MAX
@@ -407,75 +392,44 @@ public final class Cluster extends VerticleBase {
                         + " ms";
     }
 
-    private boolean mayBegin() {
-        return trustedMillis.getAsLong() == 0
-                || replicas.get().values().stream().anyMatch(ReplicaStatus::isVoter);
-    }
-
-    private void updateOwnState() {
-        state.setFitness(ownFitness());
-        if (!state.hasBegun()) {
-            state.setAddresses(membership.addresses());
-        }
-    }
-
     private void broadcastReport() {
-        if (!mayBegin()) {
-            return;
-        }
-        updateOwnState();
-        for (Member member : members) {
-            if (!member.equals(self)) {
-                String address = NodeBus.addressOf(member.id());
-                int version = bus.liveNodes().versionFor(address);
-                bus.send(address, new MemberMessage(state.report(member.name(), version)));
+        state.setFitness(ownFitness());
+        for (Member member : contacts) {
+            String address = NodeBus.addressOf(member.id());
+            int version = bus.liveNodes().versionFor(address);
+            // The bus knows only the formats of the active members, so a foreign node of the previous release gets
+            // nothing.
+            if (!member.equals(self) && version <= membership.versionOf(member)) {
+                bus.send(address, new MemberMessage(state.report(member, version)));
             }
         }
     }
 
-    /**
-     * Updates the cluster map, and starts the shards that have a new bootstrap. Runs on each tick. While a shard has no bootstrap it also
-     * runs on each report, so that a starting node does not wait for a tick.
-     */
-    private void updateBootstraps() {
-        Set<Integer> previousShards = map.bootstraps().keySet();
-        updateOwnState();
-        map = state.onTick(clocks.monotonicMillis(), replicas.get(), mayBegin());
+    /** Updates the cluster map, and starts the shards that have got their bootstrap. */
+    private void update() {
+        updateContacts();
+        state.setFitness(ownFitness());
+        map = state.onTick(replicas.get());
         health = state.health();
-        updateLiveNodes();
-        logLostShards(previousShards);
-        Map<ShardBootstrap, BitSet> startedShards = new HashMap<>();
-        map.bootstraps().forEach((shard, bootstrap) -> {
-            if (!bootstrap.equals(hostedBootstraps.put(shard, bootstrap))) {
-                startedShards.computeIfAbsent(bootstrap, key -> new BitSet()).set(shard);
+        problems = state.problems();
+        publishMembers();
+        if (hostedShards.cardinality() < map.bootstraps().size()
+                && !state.affiliation().isRetired()) {
+            startShards();
+        }
+    }
+
+    private void startShards() {
+        Map<ShardBootstrap, BitSet> shardsByBootstrap = new LinkedHashMap<>();
+        new TreeMap<>(map.bootstraps()).forEach((shard, bootstrap) -> {
+            if (!hostedShards.get(shard)) {
+                hostedShards.set(shard);
+                shardsByBootstrap
+                        .computeIfAbsent(bootstrap, key -> new BitSet())
+                        .set(shard);
             }
         });
-        startedShards.forEach(this::startShards);
-    }
-
-    private void logLostShards(Set<Integer> previousShards) {
-        List<Integer> lostShards = previousShards.stream()
-                .filter(shard -> !map.bootstraps().containsKey(shard))
-                .sorted()
-                .toList();
-        if (!lostShards.isEmpty() && map.bootstraps().isEmpty()) {
-            LogEvent.CLUSTER_LOST.log(LOG);
-        } else if (!lostShards.isEmpty()) {
-            LogEvent.SHARDS_LOST.log(LOG, "shards", lostShards);
-        }
-    }
-
-    private void startShards(ShardBootstrap bootstrap, BitSet startedShards) {
-        List<Integer> shards = startedShards.stream().boxed().toList();
-        String nodes = bootstrap.initialMembers().stream().map(Member::name).collect(Collectors.joining(", "));
-        if (bootstrap.isRecovered()) {
-            LogEvent.SHARDS_RECOVERED.log(LOG, "shards", shards, "from", nodes);
-        } else if (shards.size() == shardCount) {
-            LogEvent.CLUSTER_BEGAN.log(LOG, "nodes", nodes);
-        } else {
-            LogEvent.SHARDS_BEGAN.log(LOG, "shards", shards, "nodes", nodes);
-        }
         broadcastReport();
-        bootstrapHandler.accept(bootstrap, startedShards);
+        shardsByBootstrap.forEach(bootstrapHandler);
     }
 }

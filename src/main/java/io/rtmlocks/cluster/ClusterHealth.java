@@ -13,6 +13,9 @@ public record ClusterHealth(int mostServedShards, boolean isConfirmed, String st
 
     public static final ClusterHealth SINGLE_NODE = new ClusterHealth(0, true, "this is the only node");
 
+    /** For a node that will never serve again. */
+    static final ClusterHealth RETIRED = new ClusterHealth(0, false, "");
+
     static final ClusterHealth UNKNOWN =
             new ClusterHealth(0, false, "this node does not know yet where the replicas are");
 }

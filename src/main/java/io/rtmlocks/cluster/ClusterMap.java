@@ -3,7 +3,6 @@ package io.rtmlocks.cluster;
 
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ShardLog;
-import io.rtmlocks.shard.log.Suspension;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -24,9 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param leaders the leader of each shard that has one
  * @param fitness by node; see {@link #fitnessOf}
  * @param laggingVoters by each node that has reported recently, the voters that lag in any shard that it leads
- * @param unconfirmedShards the shards that this node must not serve as their only voter yet, because its disk may have been rolled back to
- *     a time before other voters joined; see {@link ShardLog#setMayServeAlone}
- * @param suspensions the shards that this node must not serve because it has met a second cluster
+ * @param unconfirmedShards the shards that this node must not serve as their only voter, for example because its disk may have been
+ *     rolled back to a time before other voters joined; see {@link ShardLog#setMayServeAlone}
  */
 public record ClusterMap(
         List<ClusterNode> nodes,
@@ -36,8 +34,7 @@ public record ClusterMap(
         SortedMap<Integer, String> leaders,
         Map<String, Fitness> fitness,
         Map<String, List<String>> laggingVoters,
-        Set<Integer> unconfirmedShards,
-        Map<Integer, Suspension> suspensions) {
+        Set<Integer> unconfirmedShards) {
 
     /** Leadership moves to a voter that leads at least this many fewer shards. */
     private static final int LEADERS_DIFFERENCE = 2;
@@ -50,8 +47,7 @@ public record ClusterMap(
             Collections.emptySortedMap(),
             Map.of(),
             Map.of(),
-            Set.of(),
-            Map.of());
+            Set.of());
 
     /**
      * A node that belongs to the cluster, and can have replicas.
@@ -76,20 +72,13 @@ public record ClusterMap(
         return nextNodes.getOrDefault(shard, Set.of());
     }
 
-    /**
-     * Tells a shard's replica which nodes have a replica, and which should have one. Skips a replica of an earlier Raft group of the shard,
-     * which the node has yet to replace.
-     */
+    /** Tells a shard's replica which nodes have a replica, and which should have one. */
     public void passPlanTo(int shard, ShardLog replica) {
-        ShardBootstrap bootstrap = bootstraps.get(shard);
-        if (bootstrap != null && bootstrap.id().equals(replica.bootstrapId())) {
-            boolean isConfirmed = !unconfirmedShards.contains(shard);
-            // An only voter must keep the learners in its log, because they show that the cluster has other nodes.
-            boolean mayChange = isConfirmed || groupOf(shard).voters().size() > 1;
-            replica.setSuspension(suspensions.getOrDefault(shard, Suspension.NONE));
-            replica.setMayServeAlone(isConfirmed);
-            replica.onPlan(groupOf(shard), mayChange ? nextNodesOf(shard) : Set.of(), leaders.containsKey(shard));
-        }
+        boolean isConfirmed = !unconfirmedShards.contains(shard);
+        // An only voter must keep the learners in its log, because they show that the cluster has other nodes.
+        boolean mayChange = isConfirmed || groupOf(shard).voters().size() > 1;
+        replica.setMayServeAlone(isConfirmed);
+        replica.onPlan(groupOf(shard), mayChange ? nextNodesOf(shard) : Set.of(), leaders.containsKey(shard));
     }
 
     /** Whether the node is being removed from the cluster. */

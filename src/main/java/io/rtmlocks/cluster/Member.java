@@ -15,11 +15,6 @@ public record Member(String name, String incarnation) {
         return new Member(name, folderId + SEPARATOR + startId);
     }
 
-    /** Whether the node keeps its state in a folder. */
-    boolean hasFolder() {
-        return incarnation.indexOf(SEPARATOR) >= 0;
-    }
-
     /** Identifies the state of the node: the same while it keeps its data folder, otherwise unique for each start. */
     public String stateId() {
         int end = incarnation.indexOf(SEPARATOR);

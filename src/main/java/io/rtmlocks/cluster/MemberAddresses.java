@@ -9,11 +9,14 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -71,82 +74,46 @@ record MemberAddresses(
                 .toList();
     }
 
-    /**
-     * The number of nodes needed to form a new cluster. It is 0 if {@code cluster.members} has a single entry, which does not resolve to
-     * this node: such a node may only join, or it would form a second cluster while the others are down. If a name stands for several
-     * nodes, its IPv4 and IPv6 addresses are counted separately and the higher count is used, because a machine may have one of each.
-     */
-    int beginSize() {
-        if (cluster.size() > 1) {
-            return cluster.size();
-        }
-        List<InetSocketAddress> listed = cluster.members().stream()
-                .flatMap(member -> addressesOf(member).stream())
-                .distinct()
-                .toList();
-        int entries = cluster.members().size();
-        if (cluster.members().stream().noneMatch(this::isSharedWithOthers)) {
-            return entries > 1 || listed.stream().anyMatch(this::isOwn) ? entries : 0;
-        }
-        int ipv4Count = (int) listed.stream()
-                .filter(each -> each.getAddress() instanceof Inet4Address)
-                .count();
-        return Math.max(Math.max(2, entries), Math.max(ipv4Count, listed.size() - ipv4Count));
-    }
-
-    /**
-     * Whether an entry of {@code cluster.members} resolves to both this node and another one. Only then is it known that a name's addresses
-     * belong to different machines.
-     */
-    private boolean isSharedWithOthers(String member) {
-        List<InetSocketAddress> addresses = addressesOf(member);
-        boolean isOnlyEntry = cluster.members().size() == 1;
-        if (!isOnlyEntry && member.equals(HostAddress.withPort(cluster.host(), cluster.port()))) {
-            return false;
-        }
-        return addresses.stream().anyMatch(this::isOwn)
-                && addresses.stream()
-                        .filter(each -> !isOwn(each))
-                        .map(InetSocketAddress::getAddress)
-                        .anyMatch(each -> !isAlias(each) && (isOnlyEntry || !isOfThisMachine(each)));
-    }
-
     NodeAddresses toReport() {
-        boolean hasSharedName = cluster.members().stream().anyMatch(this::isSharedWithOthers);
-        List<String> shared = cluster.members().stream()
-                .map(this::addressesOf)
-                .filter(addresses -> hasSharedName && addresses.size() > 1)
-                .flatMap(List::stream)
-                .filter(each -> isOwn(each) || !isAlias(each.getAddress()))
-                .map(each -> textOf(each.getAddress(), each.getPort()))
-                .distinct()
-                .toList();
-        List<String> own = Stream.concat(addressesOfHost(), machine.get().stream())
+        Stream<InetAddress> ofHost = resolver.apply(cluster.host()).stream()
+                .filter(each -> isOwn(new InetSocketAddress(each, cluster.port())));
+        List<String> own = Stream.concat(ofHost, machine.get().stream())
                 .filter(each -> !each.isLinkLocalAddress())
                 .map(each -> textOf(each, cluster.port()))
                 .distinct()
                 .toList();
-        return new NodeAddresses(own, shared);
+        return new NodeAddresses(
+                own,
+                cluster.members().stream().flatMap(this::nodesOf).distinct().toList());
     }
 
-    /** If {@code cluster.host} is itself the name for all nodes, only some of its addresses are this node's. */
-    private Stream<InetAddress> addressesOfHost() {
-        String entry = HostAddress.withPort(cluster.host(), cluster.port());
-        boolean isShared = cluster.members().contains(entry) && isSharedWithOthers(entry);
-        return resolver.apply(cluster.host()).stream()
-                .filter(each -> !isShared || isOwn(new InetSocketAddress(each, cluster.port())));
+    /**
+     * One address for each node that an entry of {@code cluster.members} may stand for. A machine can have an IPv4, an IPv6 and a loopback
+     * address under one name, so only the most frequent kind counts, or else the kind of this node's own address.
+     */
+    private Stream<String> nodesOf(String member) {
+        List<Kind> ownKinds =
+                resolver.apply(cluster.host()).stream().map(Kind::of).limit(1).toList();
+        Map<Kind, List<InetSocketAddress>> byKind = addressesOf(member).stream()
+                .collect(Collectors.groupingBy(
+                        each -> Kind.of(each.getAddress()), LinkedHashMap::new, Collectors.toList()));
+        return byKind.entrySet().stream()
+                .max(Comparator.comparing((Map.Entry<Kind, List<InetSocketAddress>> kind) ->
+                                kind.getValue().size())
+                        .thenComparing(kind -> ownKinds.contains(kind.getKey())))
+                .map(kind -> kind.getValue().stream().map(each -> textOf(each.getAddress(), each.getPort())))
+                .orElseGet(() -> Stream.of(member));
+    }
+
+    private record Kind(boolean isIpv4, boolean isLoopback) {
+        static Kind of(InetAddress address) {
+            return new Kind(address instanceof Inet4Address, address.isLoopbackAddress());
+        }
     }
 
     /** Leaves out the scope of an IPv6 address, which a machine's own addresses have, and those from a name server lack. */
     private static String textOf(InetAddress address, int port) {
         return HostAddress.withPort(address.getHostAddress().replaceFirst("%.*", ""), port);
-    }
-
-    /** Whether {@code cluster.members} has a name that may later stand for more nodes. */
-    boolean hasOpenName() {
-        return cluster.members().stream()
-                .map(member -> member.substring(0, member.lastIndexOf(':')))
-                .anyMatch(host -> !HostAddress.isIpAddress(host) && !HostAddress.isLoopback(host));
     }
 
     /** Explains that the node listens on a loopback address although its settings suggest several machines; empty if it does not. */
@@ -179,17 +146,6 @@ record MemberAddresses(
                 .toList()
                 .indexOf(ip);
         return address.getPort() == cluster.port() && (position == 0 || (position > 0 && isOfThisMachine(ip)));
-    }
-
-    /**
-     * Whether the address is just another way to reach this machine: it is local, but differs from the node's addresses in IP version or in
-     * being a loopback address. An example is {@code ::1} for a node at {@code 127.0.0.1}.
-     */
-    private boolean isAlias(InetAddress address) {
-        return (address.isLoopbackAddress() || isOfThisMachine(address))
-                && resolver.apply(cluster.host()).stream()
-                        .noneMatch(own -> own.getClass() == address.getClass()
-                                && own.isLoopbackAddress() == address.isLoopbackAddress());
     }
 
     private boolean isOfThisMachine(InetAddress address) {

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shardStatuses always empty; components are encoded by position, so it cannot be removed
  * @param isDraining whether the member is not {@link Fitness#FAST}, for formats before 20
- * @param beginSize the number of nodes needed to form a new cluster, or 0 if the member only joins
+ * @param beginSize its {@code cluster.size}, for release 1.4.0
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are being removed
  * @param changes the shards whose status on the member has changed; null only in a format before 15
  * @param health what the other members need for their health checks; null in a format before 17
  * @param disk null in a format before 20
- * @param addresses null if the member has a bootstrap, or in a format before 21
+ * @param addresses null unless the receiver may be empty
+ * @param standing null in a format before 22
  */
 record MemberReport(
         Member member,
@@ -35,7 +36,8 @@ record MemberReport(
         @Since(15) @Nullable Changes changes,
         @Since(17) @Nullable Health health,
         @Since(20) @Nullable Disk disk,
-        @Since(21) @Nullable NodeAddresses addresses) {
+        @Since(21) @Nullable NodeAddresses addresses,
+        @Since(22) @Nullable Standing standing) {
 
     private static final BinaryCodec<MemberReport> CODEC = BinaryCodecs.of(MemberReport.class);
     private static final int KIND = 6;
@@ -51,6 +53,22 @@ record MemberReport(
         }
         return isDraining ? Fitness.UNFIT : Fitness.FAST;
     }
+
+    /**
+     * Which cluster the member belongs to, or wants to begin.
+     *
+     * @param millisSinceServing the age of {@link ClusterIdentity#servedUtcMillis}, because the clocks of two nodes may differ
+     * @param isSuspended whether an earlier release has suspended one of its replicas
+     * @param request null unless the member is empty, and wants to begin a cluster
+     * @param promise see {@link InitProtocol}; empty for none
+     */
+    @Since(22)
+    record Standing(
+            ClusterIdentity identity,
+            long millisSinceServing,
+            boolean isSuspended,
+            @Nullable InitRequest request,
+            List<String> promise) {}
 
     /** The member's fitness, and its part in the {@link SyncRequests}. */
     @Since(20)
@@ -72,8 +90,8 @@ record MemberReport(
      * @param isVoter whether the member has a voting replica of the shard
      * @param term the term in which the member leads the shard, 0 if it does not, or {@link #STOPPED}
      * @param group the latest membership of the shard's Raft group that the member knows, or null
-     * @param rival the {@link Suspension#rival}
-     * @param state the {@link Suspension#state}; null in a format before 21
+     * @param rival the {@link Suspension#rival}, which only release 1.4.0 reports
+     * @param state the {@link Suspension#state}, likewise
      */
     record ShardStatus(
             @Nullable ShardBootstrap bootstrap,
@@ -86,17 +104,15 @@ record MemberReport(
         /** Sent instead of a term when the replica has stopped. An older release reads it as a voter that does not lead. */
         static final int STOPPED = -1;
 
-        ShardStatus(
-                @Nullable ShardBootstrap bootstrap,
-                boolean isVoter,
-                int term,
-                @Nullable ReplicaGroup group,
-                Suspension suspension) {
-            this(bootstrap, isVoter, term, group, suspension.rival(), suspension.state());
+        /** The status on a node that does not have the shard's bootstrap. */
+        static final ShardStatus NONE = new ShardStatus(null, false, 0, null);
+
+        ShardStatus(@Nullable ShardBootstrap bootstrap, boolean isVoter, int term, @Nullable ReplicaGroup group) {
+            this(bootstrap, isVoter, term, group, "", Suspension.State.ACTIVE);
         }
 
-        Suspension suspension() {
-            return state == null ? Suspension.by(rival) : new Suspension(state, rival);
+        boolean canVote() {
+            return isVoter && !isStopped() && state == Suspension.State.ACTIVE;
         }
 
         boolean isStopped() {

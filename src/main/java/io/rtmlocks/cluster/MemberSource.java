@@ -17,7 +17,7 @@ public interface MemberSource {
      */
     void listen(Context context, Predicate<Member> hasPulse, Consumer<List<Member>> listener);
 
-    /** This node's addresses, and those behind its shared names, as they were looked up within the last few seconds of calls. */
+    /** This node's addresses, and those behind {@code cluster.members}, as they were looked up within the last few seconds of calls. */
     NodeAddresses addresses();
 
     /** The host and port of a member, for the log. */

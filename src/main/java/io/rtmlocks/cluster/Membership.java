@@ -90,8 +90,13 @@ public final class Membership implements MemberSource {
     public record JoinedNode(
             Vertx vertx, Membership membership, Context busContext, Context pulseContext, List<WatchedFile<?>> files) {}
 
-    /** Joins the other nodes, or starts without them; they join later. Closing the {@link Vertx} leaves the cluster. */
-    public static Future<JoinedNode> join(Member self, ClusterSettings settings, VertxOptions options) {
+    /**
+     * Joins the other nodes, or starts without them; they join later. Closing the {@link Vertx} leaves the cluster.
+     *
+     * @param requiredVersion see {@link #requireVersion}
+     */
+    public static Future<JoinedNode> join(
+            Member self, ClusterSettings settings, int requiredVersion, VertxOptions options) {
         String listenHost = listenHost(settings);
         int busPort;
         BusTls tls;
@@ -109,6 +114,7 @@ public final class Membership implements MemberSource {
                 .log();
         configureBus(options, listenHost, busPort);
         JoinAuthenticator authenticator = new JoinAuthenticator(settings);
+        authenticator.requireVersion(requiredVersion);
         AddressWatch addresses = new AddressWatch(
                 new MemberAddresses(settings), Membership::runOnNewThread, NodeClocks.SYSTEM::monotonicMillis);
         Config config = HazelcastConfig.of(self, settings, listenHost, busPort);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the other members informed of the status of this node's shards by sending them only what has changed, so that the reports of an
@@ -24,14 +25,12 @@ final class StatusExchange {
     private static final int UNANSWERED_REPORTS_MAX = 4;
 
     private final Map<Integer, Revised> ownByShard = new HashMap<>();
-    private final Map<String, Peer> peersByName = new HashMap<>();
+    private final Map<Member, Position> positions = new HashMap<>();
     private long revision;
 
     private record Revised(ShardStatus status, long revision) {}
 
-    private static final class Peer {
-        private final Member member;
-
+    private static final class Position {
         /** The peer's latest revision that this node has received. */
         private long received;
 
@@ -39,16 +38,12 @@ final class StatusExchange {
         private long acknowledged;
 
         private int unansweredReports;
-
-        Peer(Member member) {
-            this.member = member;
-        }
     }
 
     /** @param members the members that are up */
     void onMembers(List<Member> members) {
-        peersByName.values().removeIf(peer -> !members.contains(peer.member));
-        members.forEach(member -> peersByName.computeIfAbsent(member.name(), name -> new Peer(member)));
+        positions.keySet().retainAll(members);
+        members.forEach(member -> positions.computeIfAbsent(member, key -> new Position()));
     }
 
     /**
@@ -56,8 +51,8 @@ final class StatusExchange {
      *
      * @param statuses the current status of each shard on this node, in the order of the shards
      */
-    Changes changesFor(String receiver, List<ShardStatus> statuses) {
-        Peer peer = peersByName.get(receiver);
+    Changes changesFor(Member receiver, List<ShardStatus> statuses) {
+        Position peer = positions.get(receiver);
         long since = peer == null || ++peer.unansweredReports > UNANSWERED_REPORTS_MAX ? 0 : peer.acknowledged;
         List<ShardBootstrap> bootstraps = new ArrayList<>();
         List<ShardChange> changes = new ArrayList<>();
@@ -80,25 +75,27 @@ final class StatusExchange {
      * {@link #onChanges}.
      */
     boolean acknowledgesMore(Member sender, Changes changes) {
-        Peer peer = peersByName.get(sender.name());
-        return peer != null && peer.member.equals(sender) && changes.received() > peer.acknowledged;
+        Position peer = positions.get(sender);
+        return peer != null && changes.received() > peer.acknowledged;
     }
 
-    /** @return the new status of the sender's shards by their number; nothing if an earlier change is missing, or a later one is known */
+    /** @return the new status of the sender's shards by their number; null if an earlier change is missing, or a later one is known */
+    @Nullable
     Map<Integer, ShardStatus> onChanges(Member sender, Changes changes) throws BadMessageException {
-        Peer peer = peersByName.get(sender.name());
-        Map<Integer, ShardStatus> statuses = new HashMap<>();
-        if (peer == null || !peer.member.equals(sender)) {
-            return statuses;
+        Position peer = positions.get(sender);
+        if (peer == null) {
+            return null;
         }
         peer.unansweredReports = 0;
         peer.acknowledged = changes.received();
-        if (changes.since() <= peer.received && peer.received <= changes.revision()) {
-            for (ShardChange change : changes.shards()) {
-                statuses.put(change.shard(), change.toStatus(changes.bootstraps()));
-            }
-            peer.received = changes.revision();
+        if (changes.since() > peer.received || peer.received > changes.revision()) {
+            return null;
         }
+        Map<Integer, ShardStatus> statuses = new HashMap<>();
+        for (ShardChange change : changes.shards()) {
+            statuses.put(change.shard(), change.toStatus(changes.bootstraps()));
+        }
+        peer.received = changes.revision();
         return statuses;
     }
 }

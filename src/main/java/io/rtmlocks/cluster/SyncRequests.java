@@ -15,23 +15,23 @@ import org.jspecify.annotations.Nullable;
  * confirmed with a fast sync, so reports may be lost, duplicated or reordered. Pure; confined to one context.
  */
 final class SyncRequests {
-    private final Map<String, Peer> peersByName = new HashMap<>();
+    private final Map<String, Requests> peersByName = new HashMap<>();
     private long ownRequest;
 
-    private static final class Peer {
+    private static final class Requests {
         private final Member member;
         private long request;
         private long confirmedHere;
         private long confirmedThere;
 
-        Peer(Member member) {
+        Requests(Member member) {
             this.member = member;
         }
     }
 
     void onMembers(List<Member> members) {
         peersByName.values().removeIf(peer -> !members.contains(peer.member));
-        members.forEach(member -> peersByName.computeIfAbsent(member.name(), name -> new Peer(member)));
+        members.forEach(member -> peersByName.computeIfAbsent(member.name(), name -> new Requests(member)));
     }
 
     void request() {
@@ -40,12 +40,12 @@ final class SyncRequests {
 
     /** Whether the node has made a fast sync since the latest {@link #request}. */
     boolean hasConfirmed(String node) {
-        Peer peer = peersByName.get(node);
+        Requests peer = peersByName.get(node);
         return peer != null && peer.confirmedThere >= ownRequest;
     }
 
     Disk reportFor(String receiver, Fitness fitness) {
-        Peer peer = peersByName.get(receiver);
+        Requests peer = peersByName.get(receiver);
         return new Disk(fitness, ownRequest, peer == null ? 0 : peer.confirmedHere);
     }
 
@@ -55,7 +55,7 @@ final class SyncRequests {
      */
     @Nullable
     Runnable onReport(Member sender, @Nullable Disk disk) {
-        Peer peer = peersByName.get(sender.name());
+        Requests peer = peersByName.get(sender.name());
         if (peer == null || !peer.member.equals(sender)) {
             return null;
         }

@@ -40,6 +40,11 @@ public record Config(
         List<WebhookTarget> webhooks,
         List<SecretFile> secretFiles) {
 
+    /** For how long no lock is granted after the service may have forgotten grants. */
+    public int grantPauseSeconds() {
+        return Math.max(lockTable.ttlMaxSeconds(), data.waitAfterLossSeconds());
+    }
+
     /** The root URL of the port for clients, for an operator on another machine. Ends with a slash. */
     public String clientsUrl(int actualPort) {
         return HostAddress.url(http.scheme(), advertised(http.host()), actualPort);

@@ -39,9 +39,6 @@ record EffectHandler(
         SessionLocator locator,
         Admission admission) {
 
-    private static final String GRANTS_PAUSED_REASON =
-            "the service lost most of its disks and grants no locks until all earlier grants have expired: try again later";
-
     /** @param stream the stream in which the batch has arrived */
     void handle(EffectBatch batch, ShardStream stream) {
         replies.onBatchReceived();
@@ -152,16 +149,14 @@ record EffectHandler(
         }
     }
 
-    /** Refuses a request that was not sent, because its shard has paused its grants or does not support the request yet. */
-    void onNotSent(Command.ClientRequest command, ShardStream stream) {
-        boolean isPaused = stream.isPausedAcquire(command.request());
-        String reason = isPaused ? GRANTS_PAUSED_REASON : CommandBatch.NOT_KNOWN_REASON;
-        ErrorCause cause = isPaused ? null : ErrorCause.UPGRADING;
+    /** Refuses a request that was not sent, because its shard does not support it yet. */
+    void onNotSent(Command.ClientRequest command) {
         ClientSession session = sessions.byId(command.caller().sessionId());
         if (session == null) {
-            calls.onNotSent(command.caller(), reason, cause);
+            calls.onNotSent(command.caller(), CommandBatch.NOT_KNOWN_REASON, ErrorCause.UPGRADING);
         } else {
-            replies.onNotSent(session, command.caller().requestId(), reason, cause);
+            replies.onNotSent(
+                    session, command.caller().requestId(), CommandBatch.NOT_KNOWN_REASON, ErrorCause.UPGRADING);
         }
     }
 }

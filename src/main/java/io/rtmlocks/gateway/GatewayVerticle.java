@@ -258,8 +258,7 @@ public final class GatewayVerticle extends VerticleBase {
                 Slices.on(vertx),
                 clocks,
                 this::onStreamStarted,
-                command -> effects.onNotSent(
-                        command, shardSender.streamOf(command.request().channel())));
+                command -> effects.onNotSent(command));
         timeouts = new RequestTimeouts(shardSender, settings.deliveryTimeoutMs(), settings.replyTimeoutMs());
         GatewayLoad load = shared.load.addGateway();
         Exemptions exemptions = new Exemptions(shardSender, shared.exemptions);
@@ -519,7 +518,9 @@ public final class GatewayVerticle extends VerticleBase {
 
         @Override
         public void onLeaderAnnouncement(LeaderAnnouncement announcement) {
-            bus.shared().onVersionUsed(announcement.version());
+            if (announcement.bootstrapId().equals(bus.shared().bootstrapIdOf(announcement.shard()))) {
+                bus.shared().onVersionUsed(announcement.version());
+            }
             // Ignore a shard whose format is too old. A leader of the previous release announces itself even before it
             // has raised the format.
             if (announcement.version() >= FormatVersion.PREVIOUS) {

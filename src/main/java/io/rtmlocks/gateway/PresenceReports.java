@@ -25,11 +25,7 @@ record PresenceReports(
 
     void onResumed(ClientSession session, int shard, Effect.Resumed effect) {
         boolean isNewsToClient = session.shards().onResumed(shard, effect, session.epoch());
-        String bootstrapId = shardSender.stream(shard).bootstrapId();
-        if (session.grants().areLostIn(shard, bootstrapId, effect)) {
-            session.shards().onStateLost();
-        }
-        session.grants().onResumed(shard, bootstrapId, effect);
+        session.grants().onResumed(shard, effect);
         heartbeats.onGrantsChanged(session);
         ClientSocket socket = session.delivery().socket();
         if (session.pendingLogin() != null) {

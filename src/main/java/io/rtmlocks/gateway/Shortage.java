@@ -22,7 +22,12 @@ enum Shortage {
             Limit.STATE_BYTES,
             ErrorCode.FAILED,
             ErrorCause.STATE_FULL,
-            "the service has no room for another session (limits.stateBytes): try again later");
+            "the service has no room for another session (limits.stateBytes): try again later"),
+    GRANTS_PAUSED(
+            Limit.GRANT_PAUSE,
+            ErrorCode.UNAVAILABLE,
+            ErrorCause.GRANTS_PAUSED,
+            "the service has been restored, and grants no locks until all earlier grants have expired: try again later");
 
     final Limit limit;
     final ErrorCode code;
@@ -37,6 +42,9 @@ enum Shortage {
     }
 
     static Shortage of(Effect.NotAccepted effect) {
+        if (effect.areGrantsPaused()) {
+            return GRANTS_PAUSED;
+        }
         return effect.isOverloaded() ? OVERLOADED : effect.isStateFull() ? STATE_FULL : DISK_FULL;
     }
 }

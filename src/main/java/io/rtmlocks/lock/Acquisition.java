@@ -237,7 +237,7 @@ final class Acquisition {
             reject(busy, Rejections.busy(busy));
         } else if (!TakeOver.isAllowed(busy, session, request.takeOver())) {
             reject(busy, Rejections.notMovable(busy));
-        } else if (request.takesOverAtOnce() && !context.grantsPaused) {
+        } else if (request.takesOverAtOnce()) {
             return true;
         } else if (!request.waiting().retry()) {
             reject(busy, Rejections.busy(busy));

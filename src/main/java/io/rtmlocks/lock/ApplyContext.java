@@ -43,12 +43,6 @@ final class ApplyContext {
     final CallRecords callRecords;
     final UserBlocks blocks;
 
-    /**
-     * Whether no lock may be granted yet, because clients may still trust grants from before a restart
-     * ({@link LockTable#pauseGrantsUntil}).
-     */
-    final boolean grantsPaused;
-
     /** Set while the command revokes a lock, so that the resulting losses and events can say who revoked it and why. */
     @Nullable
     Revocation revocation;
@@ -75,7 +69,6 @@ final class ApplyContext {
         this.callRecords = table.callRecords();
         this.blocks = table.blocks;
         this.version = table.version();
-        this.grantsPaused = moment.monotonicMillis() < table.grantsFromMillis;
     }
 
     /**

@@ -20,7 +20,7 @@ record Deadline(TableClock clock, long tableMillis, long serial, Action action) 
     /**
      * What happens when a deadline is due. By the time the action runs, the deadline has been removed from the queue.
      *
-     * @param subject null if the deadline concerns the whole table
+     * @param subject null for a placeholder, whose action does nothing
      */
     record Action(@Nullable Subject subject, Consumer<ApplyContext> body) {
 

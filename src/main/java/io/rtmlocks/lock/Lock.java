@@ -66,8 +66,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * The command that frees a lock also grants it to the next waiter, as its {@linkplain Settlement final step}. A free lock therefore never
- * has an online waiter, unless that waiter also needs other locks (protocol/locks.md#rules, rule 3). While the table
- * {@linkplain LockTable#pauseGrantsUntil pauses grants}, a free lock behaves like an owned one.
+ * has an online waiter, unless that waiter also needs other locks (protocol/locks.md#rules, rule 3).
  */
 final class Lock implements Deadline.Subject {
 
@@ -206,7 +205,7 @@ final class Lock implements Deadline.Subject {
 
     /** Whether a new request gets the lock at once. */
     boolean isAvailable(Session session, boolean isShared, ApplyContext context) {
-        return !context.grantsPaused && context.rules.isAvailable(this, session, isShared);
+        return context.rules.isAvailable(this, session, isShared);
     }
 
     /** Whether a request in this mode can be granted in addition to the current grants. */
@@ -367,7 +366,7 @@ final class Lock implements Deadline.Subject {
         if (!hasRoom(true)) {
             return grants.nextOfUser(queue, context);
         }
-        Waiter next = context.grantsPaused ? null : context.rules.nextWaiter(queue);
+        Waiter next = context.rules.nextWaiter(queue);
         if (next == null || !next.hasList) {
             return next != null && hasRoom(next.terms.isShared()) ? next : null;
         }

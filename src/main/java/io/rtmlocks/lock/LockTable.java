@@ -56,12 +56,6 @@ public final class LockTable {
     /** The monotonic time of the last command, on the clock of the leader that proposed it. */
     long lastMonotonicMillis;
 
-    /** No lock is granted before this time. */
-    long grantsFromMillis = Long.MIN_VALUE;
-
-    /** The index of the command that ended the {@linkplain #pauseGrantsUntil pause of grants}; {@code Long.MAX_VALUE} during the pause. */
-    private long pauseEndIndex;
-
     private long forgottenBeforeReset;
 
     /** The size of a table: non-empty channels, locks, owned locks, and waiters. */
@@ -145,26 +139,8 @@ public final class LockTable {
     }
 
     /**
-     * Pauses all grants until the given time. Meanwhile, requests wait in the queues. This is for a table that starts empty while clients
-     * may still trust grants from an earlier run. The pause is not stored in snapshots.
-     *
-     * @param monotonicMillis the end of the pause, on the leader's clock
-     */
-    public void pauseGrantsUntil(long monotonicMillis) {
-        grantsFromMillis = monotonicMillis;
-        pauseEndIndex = Long.MAX_VALUE;
-        deadlines.add(monotonicMillis, 0, new Deadline.Action(null, context -> {
-            pauseEndIndex = lastIndex;
-            for (Channel channel : channels.nonEmpty()) {
-                channel.locks.values().forEach(openScans::beforeChange);
-                channel.locks.values().forEach(context::touch);
-            }
-        }));
-    }
-
-    /**
-     * Replaces the whole state with that of a snapshot. This works even if a command has thrown and left the table half changed. A
-     * {@linkplain #pauseGrantsUntil pause of grants} continues, and any {@link SnapshotScan} that is being read remains valid.
+     * Replaces the whole state with that of a snapshot. This works even if a command has thrown and left the table half changed. Any
+     * {@link SnapshotScan} that is being read remains valid.
      */
     public void reset(Snapshot snapshot) {
         LockTable restored = SnapshotRestorer.restore(snapshot, rules);
@@ -182,9 +158,6 @@ public final class LockTable {
         version = restored.version;
         lastIndex = restored.lastIndex;
         lastMonotonicMillis = restored.lastMonotonicMillis;
-        if (pauseEndIndex > lastIndex) {
-            pauseGrantsUntil(grantsFromMillis);
-        }
     }
 
     /** The commands that this table has skipped. */

@@ -37,10 +37,7 @@ final class Rejections {
     }
 
     static Rejection busy(Lock lock) {
-        String reason = lock.isFree() && lock.queue.isEmpty()
-                ? "the node has restarted, and a client from before the restart may still hold the lock"
-                : ownerText(lock);
-        return notAcquired(lock, Cause.BUSY, reason);
+        return notAcquired(lock, Cause.BUSY, ownerText(lock));
     }
 
     /** @param lock a lock of the request that the session does not own */

@@ -206,7 +206,7 @@ final class RequestExecution {
 
     private void removeLock(Request.RemoveLock request) {
         withLock(request, lock -> {
-            if (request.onlyIfFree() && (!lock.isFree() || context.grantsPaused)) {
+            if (request.onlyIfFree() && !lock.isFree()) {
                 context.reject(session, Rejections.busy(lock));
             } else {
                 lock.remove(

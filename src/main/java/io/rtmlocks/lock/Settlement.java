@@ -147,12 +147,10 @@ sealed class Settlement permits LegacySettlement {
      */
     private boolean resolveCycles(WaitGraph graph) {
         boolean hasGranted = false;
-        if (!context.grantsPaused) {
-            for (Waiter waiter : graph.waitersOnCycles()) {
-                if (graph.mayPass(waiter)) {
-                    waiter.grantLocks(null, context);
-                    hasGranted = true;
-                }
+        for (Waiter waiter : graph.waitersOnCycles()) {
+            if (graph.mayPass(waiter)) {
+                waiter.grantLocks(null, context);
+                hasGranted = true;
             }
         }
         return hasGranted;

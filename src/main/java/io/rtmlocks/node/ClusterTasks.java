@@ -4,6 +4,7 @@ package io.rtmlocks.node;
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterMap;
 import io.rtmlocks.cluster.Fitness;
+import io.rtmlocks.cluster.IdentityKeeper;
 import io.rtmlocks.cluster.MemberSource;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.node.admin.AdminNode;
@@ -18,8 +19,6 @@ import io.vertx.core.Future;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,17 +30,22 @@ import org.slf4j.LoggerFactory;
 final class ClusterTasks {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
     private static final int DISK_INTERVAL_MILLIS = 250;
-    private static final int KEEP_STATE_RETRY_SECONDS = 10;
     private static final int MEMBERSHIP_INTERVAL_MILLIS = 500;
 
     private final MemberParts node;
+    private final IdentityKeeper identity;
     private final Cluster cluster;
     private final LeaderBalancer leaderBalancer;
-    private Future<Void> hosting = Future.succeededFuture();
     private Fitness fitness = Fitness.FAST;
 
     ClusterTasks(MemberParts node, MemberSource membership) {
         this.node = node;
+        this.identity = new IdentityKeeper(
+                node.config(),
+                node.clocks(),
+                node.bus().shared(),
+                node.data(),
+                !node.storedBootstraps().isEmpty());
         this.cluster = new Cluster(
                 node.self(),
                 node.config(),
@@ -50,7 +54,7 @@ final class ClusterTasks {
                 node.bus(),
                 node.storedBootstraps(),
                 node.shards()::replicas,
-                node.earlierGrants()::trustedMillis,
+                identity,
                 this::syncsFast,
                 this::onBootstrap);
         this.leaderBalancer = new LeaderBalancer(node, cluster);
@@ -68,6 +72,10 @@ final class ClusterTasks {
                 .map(each -> new AdminNode.MemberState(
                         each.name(), each.zone(), each.isLeaving(), map.shardsOf(each.name())))
                 .toList();
+    }
+
+    IdentityKeeper identity() {
+        return identity;
     }
 
     /** The verticle to deploy before {@link #start}. */
@@ -97,14 +105,8 @@ final class ClusterTasks {
                 node.clocks(),
                 replicas::get,
                 bootstrap.encode());
-        bootstrappedShards.stream().forEach(shard -> {
-            pauseGrants(shard, bootstrap);
-            node.bus().shared().setBootstrapId(shard, bootstrap.id());
-        });
-        BitSet outdated = cluster.outdatedCopies();
-        hosting = hosting.transform(earlier -> keepState(bootstrap, bootstrappedShards, outdated))
-                .compose(v -> node.shards().host(bootstrappedShards.stream(), logFactory))
-                .onFailure(ClusterTasks::onNotHosted);
+        bootstrappedShards.stream().forEach(shard -> node.bus().shared().setBootstrapId(shard, bootstrap.id()));
+        node.shards().host(bootstrappedShards.stream(), logFactory).onFailure(ClusterTasks::onNotHosted);
     }
 
     /**
@@ -114,47 +116,6 @@ final class ClusterTasks {
     private static void onNotHosted(Throwable failure) {
         LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
         Failures.endProcess("the replicas on this node failed to start", failure);
-    }
-
-    /** Stops the replicas, and backs up any stored state that their new Raft group would replace. Retries until that succeeds. */
-    private Future<Void> keepState(ShardBootstrap bootstrap, BitSet bootstrappedShards, BitSet outdated) {
-        MemberStorage data = node.data();
-        if (data == null) {
-            return Future.succeededFuture();
-        }
-        return node.shards()
-                .stop(bootstrappedShards.stream())
-                .compose(v -> data.prepare(bootstrap, bootstrappedShards, outdated))
-                .recover(failure -> {
-                    Failures.endProcessIfError(failure);
-                    LogEvent.SHARDS_NOT_HOSTED.on(LOG).setCause(failure).log();
-                    return node.vertx()
-                            .timer(KEEP_STATE_RETRY_SECONDS, TimeUnit.SECONDS)
-                            .compose(v -> keepState(bootstrap, bootstrappedShards, outdated));
-                });
-    }
-
-    /**
-     * Pauses grants for a while after a shard was recovered from a single copy. That copy may lack a lock whose owner is cut off, and still
-     * relies on the lock until its ttl runs out.
-     */
-    private void pauseGrants(int shard, ShardBootstrap bootstrap) {
-        node.bus().shared().setGrantsPaused(shard, grantPauseMillis(bootstrap) > 0);
-    }
-
-    private long grantPauseMillis(ShardBootstrap bootstrap) {
-        long waitSeconds = Math.max(
-                node.config().lockTable().ttlMaxSeconds(), node.config().data().waitAfterLossSeconds());
-        long nowUtcMillis = node.clocks().utcMillis().getAsLong();
-        return Math.max(0, bootstrap.recoveredUtcMillis() + TimeUnit.SECONDS.toMillis(waitSeconds) - nowUtcMillis);
-    }
-
-    /** The longest remaining time for which any shard's grants are paused. A cluster without data folders delays its start by this time. */
-    long grantPauseMillis() {
-        return cluster.map().bootstraps().values().stream()
-                .mapToLong(this::grantPauseMillis)
-                .max()
-                .orElseGet(node.earlierGrants()::trustedMillis);
     }
 
     void start() {
@@ -167,7 +128,6 @@ final class ClusterTasks {
     private void updateShards() {
         Map<String, String> stateIds = cluster.stateIds();
         ClusterMap map = cluster.map();
-        map.bootstraps().forEach(this::pauseGrants);
         node.shards()
                 .callLogs((shard, log) -> {
                     log.onMembershipChange(stateIds);
@@ -206,15 +166,12 @@ final class ClusterTasks {
         return new ServiceRules.Peers(
                 node.bus().liveNodes().hasQuorum(),
                 cluster.isDuplicateName(),
-                cluster.stateIds().keySet(),
                 cluster.map().missingNodes(),
-                !cluster.map().bootstraps().isEmpty(),
                 isVoting(),
                 cluster.networkProblem(),
                 cluster.olderFormat(),
                 cluster.relayedNodes(),
-                cluster.wouldBeginSecondCluster(),
-                Set.copyOf(cluster.map().suspensions().values()),
+                cluster.problems(),
                 cluster.health());
     }
 

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import io.rtmlocks.cluster.ClusterIdentity;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.Config.ClusterSettings;
 import io.rtmlocks.config.HeapShares;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.log.DurableShardLog;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.raft.ReplicaStorage;
@@ -31,7 +33,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import java.nio.file.Path;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -45,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folder {@code data.dir} of a node: the log of its shards, the key that signs resume tokens, and an id of its own. Deployed as a
- * verticle, so that it is closed with the node.
+ * The folder {@code data.dir} of a node: the log of its shards, the key that signs resume tokens, an id of its own, and the identity
+ * of its cluster. Deployed as a verticle, so that it is closed with the node.
  */
 final class DataFolder extends VerticleBase implements MemberStorage {
 
@@ -55,6 +56,9 @@ final class DataFolder extends VerticleBase implements MemberStorage {
     private static final int SNAPSHOT_EVERY_BYTES_MAX = 4 * 1024 * 1024;
     private static final int SLOW_START_SECONDS = 10;
 
+    /** Releases up to 1.4.0 have a value under this key while they recover shards from a copy in the subfolder {@code set-aside}. */
+    private static final int RECOVERY_KEY = 1;
+
     private final DurableLog log;
     private final ShardStorage nodeStorage;
     private volatile NodeState state;
@@ -62,7 +66,7 @@ final class DataFolder extends VerticleBase implements MemberStorage {
     private final FolderListener listener;
     private final Map<Integer, ReplicaStorage> replicas = new HashMap<>();
     private final Map<Integer, StoredBootstrap> storedBootstraps = new HashMap<>();
-    private final ReplicaRecovery recovery;
+    private final @Nullable ClusterIdentity storedIdentity;
     private AlignedTimers.@Nullable PeriodicTask diskCheck;
 
     private DataFolder(Config config, Disk disk, DurableLog log, FolderListener listener) throws StorageException {
@@ -73,11 +77,21 @@ final class DataFolder extends VerticleBase implements MemberStorage {
         ShardContents stored = nodeStorage.restore();
         this.state = readOrCreate(stored, config.cluster());
         checkState(disk, config.cluster());
-        this.recovery = new ReplicaRecovery(
-                new SetAsideFolder(folder, log), newMember(config.node().name()), nodeStorage, replicas);
-        if (state.isClusterMember()) {
-            openReplicas(stored);
+        if (stored.state().getOrDefault(RECOVERY_KEY, new byte[0]).length > 0) {
+            throw new StorageException(
+                    "an earlier release was stopped while it recovered shards in " + disk
+                            + ": start it once more to finish"
+                            + " that, or run 'data restore' on the latest folder in set-aside",
+                    null);
         }
+        if (state.isClusterMember()) {
+            for (int shard = 0; shard < state.shardCount(); shard++) {
+                replicas.put(shard, new ReplicaStorage(log, shard));
+            }
+            storedBootstraps.putAll(bootstrapsOf(replicas));
+        }
+        boolean isNew = NodeState.read(stored) == null;
+        this.storedIdentity = isNew ? ClusterIdentity.NONE : StoredIdentity.read(stored);
     }
 
     /**
@@ -137,6 +151,7 @@ final class DataFolder extends VerticleBase implements MemberStorage {
             return found;
         }
         NodeState created = NodeState.create(cluster.shards(), !cluster.isSingleNode(), 0);
+        save(ClusterIdentity.NONE);
         created.write(nodeStorage);
         return created;
     }
@@ -173,7 +188,7 @@ final class DataFolder extends VerticleBase implements MemberStorage {
         return HexFormat.of().formatHex(state.resumeKey());
     }
 
-    /** Notes which {@link io.rtmlocks.lock.version.FormatVersion} the shards use, so that an earlier release refuses the folder. */
+    /** Notes which {@link FormatVersion} the shards use, so that an earlier release refuses the folder. */
     void noteUsedVersion(int version) {
         if (version > state.usedVersion() && log.takesCommands()) {
             state = state.withUsedVersion(version);
@@ -258,26 +273,24 @@ final class DataFolder extends VerticleBase implements MemberStorage {
         return storedBootstraps;
     }
 
-    /** The component that backs up this folder before a shard starts over as a new Raft group. */
-    ReplicaRecovery recovery() {
-        return recovery;
+    @Override
+    public @Nullable ClusterIdentity storedIdentity() {
+        return storedIdentity;
     }
 
     @Override
-    public Future<Void> prepare(ShardBootstrap next, BitSet shards, BitSet outdated) {
-        return vertx.executeBlocking(() -> {
-                    recovery.prepare(next, shards, outdated);
-                    return true;
-                })
-                .mapEmpty();
+    public boolean save(ClusterIdentity identity) {
+        return StoredIdentity.write(nodeStorage, identity);
     }
 
-    private void openReplicas(ShardContents nodeContents) throws StorageException {
-        for (int shard = 0; shard < state.shardCount(); shard++) {
-            replicas.put(shard, new ReplicaStorage(log, shard));
-        }
-        recovery.resume(nodeContents.state());
-        storedBootstraps.putAll(bootstrapsOf(replicas));
+    /** Whether the folder of a single node has an ID, or the data of an earlier release. */
+    boolean hasBegunAlone() {
+        return storedIdentity == null || storedIdentity.id() != null;
+    }
+
+    /** The lowest {@link FormatVersion} that another node must support to be of the same cluster; 0 if that is not known. */
+    int requiredVersion() {
+        return storedIdentity != null && storedIdentity.id() != null ? FormatVersion.CLUSTER_IDS : 0;
     }
 
     static Map<Integer, StoredBootstrap> bootstrapsOf(Map<Integer, ReplicaStorage> replicas) throws StorageException {
@@ -291,13 +304,13 @@ final class DataFolder extends VerticleBase implements MemberStorage {
                                 decodeBootstrap(replica.bootstrap()),
                                 replica.isVoter(),
                                 replica.group(),
-                                replica.suspension()));
+                                replica.isSuspended()));
             }
         }
         return bootstraps;
     }
 
-    static ShardBootstrap decodeBootstrap(byte[] stored) throws StorageException {
+    private static ShardBootstrap decodeBootstrap(byte[] stored) throws StorageException {
         try {
             return ShardBootstrap.decode(stored);
         } catch (BadMessageException e) {

@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import io.rtmlocks.cluster.ClusterId;
+import io.rtmlocks.cluster.ClusterIdentity;
+import io.rtmlocks.cluster.GrantPause;
+import io.rtmlocks.cluster.IdentityKeeper;
+import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.ConfigException;
 import io.rtmlocks.lock.Snapshot;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.log.ReplayedTable;
 import io.rtmlocks.shard.log.StoredTable;
 import io.rtmlocks.shard.raft.ReplicaStorage;
@@ -25,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +49,27 @@ public final class DataRestore {
     private final List<Snapshot> tables = new ArrayList<>();
     private final Map<Path, Source> sources = new LinkedHashMap<>();
     private final List<String> warnings = new ArrayList<>();
+    private final boolean allowsEmptyShards;
+    private @Nullable ClusterId sourceId;
     private int failedCommands;
+
+    /** What the restored nodes are to the cluster that the backups come from. */
+    public enum Purpose {
+        /** They take its place. Its nodes stop serving when they meet them, and grants pause at first. */
+        REPLACE,
+        /** They are a cluster of their own, as for a drill. */
+        COPY;
+
+        /** @param source null for a backup without an ID */
+        ClusterIdentity identityAfter(@Nullable ClusterId source, NodeClocks clocks) {
+            long utcMillis = clocks.utcMillis().getAsLong();
+            return this == REPLACE
+                    ? ClusterIdentity.beginning(ClusterId.replacing(source, utcMillis), GrantPause.PENDING)
+                    : ClusterIdentity.beginning(
+                            new ClusterId(IdentityKeeper.newUniqueName(clocks), ClusterId.Origin.COPY, utcMillis),
+                            GrantPause.NONE);
+        }
+    }
 
     /**
      * What the restore takes from one backup.
@@ -65,12 +92,19 @@ public final class DataRestore {
      *
      * @param backups the backup folders, all from the same cluster or single node. A cluster of more than three nodes needs several,
      *     because each node has only some of the shards
+     * @param allowsEmptyShards whether a shard without an intact copy starts empty, instead of failing the restore
      * @throws StorageException if one of them cannot be used, or if a shard has no {@linkplain ShardCopy latest intact copy}
      */
-    public DataRestore(List<Path> backups) throws StorageException {
+    public DataRestore(List<Path> backups, boolean allowsEmptyShards) throws StorageException {
+        this.allowsEmptyShards = allowsEmptyShards;
         List<StoredNode> nodes = new ArrayList<>();
         for (Path backup : backups) {
-            nodes.add(read(backup));
+            StoredNode node = read(backup);
+            nodes.add(node);
+            ClusterId id = node.identity().latestId();
+            if (id != null && (sourceId == null || id.beganUtcMillis() > sourceId.beganUtcMillis())) {
+                sourceId = id;
+            }
         }
         StoredNode first = nodes.get(0);
         for (StoredNode other : nodes.subList(1, nodes.size())) {
@@ -86,7 +120,11 @@ public final class DataRestore {
 
     private void takeLatest(List<StoredNode> nodes, int shard) throws StorageException {
         List<ShardCopy> copies = ShardCopy.allIn(nodes, shard);
-        ShardCopy latest = ShardCopy.latest(copies, shard);
+        ShardCopy latest = ShardCopy.latest(copies).orElse(null);
+        if (latest == null) {
+            startEmpty(shard);
+            return;
+        }
         ReplayedTable table = latest.replay();
         failedCommands += table.failedCommands();
         tables.add(table.afterRestoreAt(System.currentTimeMillis()));
@@ -100,10 +138,25 @@ public final class DataRestore {
         }
     }
 
-    private static StoredNode read(Path backup) throws StorageException {
+    private void startEmpty(int shard) throws StorageException {
+        if (!allowsEmptyShards) {
+            throw new StorageException(
+                    "shard " + shard + " is missing or damaged in the backups: add a backup from another node."
+                            + " If there is none, --allow-empty-shards starts it without its locks and storage",
+                    null);
+        }
+        tables.add(ShardCopy.emptyTable().afterRestoreAt(System.currentTimeMillis()));
+        warnings.add("Shard " + shard + " has no intact copy, so it starts empty.");
+    }
+
+    private StoredNode read(Path backup) throws StorageException {
         StoredNode node = StoredNode.read(backup);
-        if (!node.isNodeKnown() || (!node.isClusterMember() && !node.folder().isWhole())) {
+        if (!node.isNodeKnown() || (!node.isClusterMember() && !node.folder().isWhole() && !allowsEmptyShards)) {
             throw new StorageException(backup + " is damaged: use another backup", null);
+        }
+        if (node.isEmptySingleNode()) {
+            throw new StorageException(
+                    backup + " is from a node that had no data, and waited for init: use another backup", null);
         }
         return node;
     }
@@ -150,9 +203,10 @@ public final class DataRestore {
     }
 
     /** Writes the data folder of a single node. The node keeps the name that it has in the backup. */
-    public void writeSingleNode(Path folder) throws StorageException {
+    public void writeSingleNode(Path folder, Purpose purpose) throws StorageException {
         try (RestoreFolders folders = new RestoreFolders()) {
-            write(folders, folder, owner.node(), newState(false), (disk, shard, whenDurable) -> {
+            ClusterIdentity identity = purpose.identityAfter(sourceId, NodeClocks.SYSTEM);
+            write(folders, folder, owner.node(), newState(false), identity, (disk, shard, whenDurable) -> {
                 ShardStorage storage = disk.shard(shard, Runnable::run);
                 StoredTable.write(storage, tables.get(shard));
                 storage.whenDurable(whenDurable);
@@ -166,18 +220,18 @@ public final class DataRestore {
      *
      * @throws ConfigException if a node cannot have such a name
      */
-    public void writeCluster(Path parent, List<String> nodes) throws StorageException {
+    public void writeCluster(Path parent, List<String> nodes, Purpose purpose) throws StorageException {
         nodes.forEach(node -> Config.of(Map.of("node.name", node)));
         List<NodeState> states = nodes.stream().map(node -> newState(true)).toList();
-        Map<String, String> folderIds = new LinkedHashMap<>();
-        for (int i = 0; i < nodes.size(); i++) {
-            folderIds.put(nodes.get(i), states.get(i).folderId());
-        }
-        ShardBootstrap bootstrap = ShardBootstrap.ofRestore(ShardBootstrap.newId(NodeClocks.SYSTEM), folderIds);
+        List<Member> members = IntStream.range(0, nodes.size())
+                .mapToObj(i -> new Member(nodes.get(i), states.get(i).folderId()))
+                .toList();
+        ShardBootstrap bootstrap = new ShardBootstrap(IdentityKeeper.newUniqueName(NodeClocks.SYSTEM), members);
+        ClusterIdentity identity = purpose.identityAfter(sourceId, NodeClocks.SYSTEM);
         try (RestoreFolders folders = new RestoreFolders()) {
             for (int i = 0; i < nodes.size(); i++) {
                 String node = nodes.get(i);
-                write(folders, parent.resolve(node), node, states.get(i), replicasOf(node, bootstrap));
+                write(folders, parent.resolve(node), node, states.get(i), identity, replicasOf(node, bootstrap));
             }
             folders.complete();
         }
@@ -196,22 +250,27 @@ public final class DataRestore {
     }
 
     private NodeState newState(boolean isMember) {
-        int usedVersion = tables.stream()
-                .mapToInt(table -> table.header().version())
-                .max()
-                .orElse(0);
-        return NodeState.create(tables.size(), isMember, usedVersion);
+        return NodeState.create(tables.size(), isMember, FormatVersion.CURRENT);
     }
 
     private interface ShardWriter {
         void write(DurableLog disk, int shard, Runnable whenDurable) throws StorageException;
     }
 
-    private void write(RestoreFolders folders, Path folder, String node, NodeState state, ShardWriter shards)
+    private void write(
+            RestoreFolders folders,
+            Path folder,
+            String node,
+            NodeState state,
+            ClusterIdentity identity,
+            ShardWriter shards)
             throws StorageException {
         CountDownLatch written = new CountDownLatch(tables.size() + 1);
         try (DurableLog disk = folders.open(folder, new LogOwner(owner.cluster(), node))) {
             ShardStorage nodeStorage = disk.shard(NodeState.STORAGE, Runnable::run);
+            if (!StoredIdentity.write(nodeStorage, identity)) {
+                throw diskFailed(folder);
+            }
             state.write(nodeStorage);
             nodeStorage.whenDurable(written::countDown);
             for (int shard = 0; shard < tables.size(); shard++) {

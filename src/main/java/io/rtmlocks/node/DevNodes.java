@@ -14,6 +14,8 @@ import io.rtmlocks.gateway.socket.OriginPolicy;
 import io.rtmlocks.gateway.web.DemoNodes;
 import io.rtmlocks.gateway.web.DemoNodes.DemoNode;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -37,6 +39,7 @@ public final class DevNodes {
     private static final int MANAGEMENT_PORT_OFFSET = 1_000;
     private static final int CLUSTER_PORT_OFFSET = 2_000;
     private static final int BUS_PORT_OFFSET = 2_100;
+    private static final Duration INIT_WITHIN = Duration.ofMinutes(30);
 
     private final int size;
     private final @Nullable Integer port;
@@ -170,6 +173,7 @@ public final class DevNodes {
         Map<ConfigKey, Object> defaults = new EnumMap<>(ConfigKey.class);
         defaults.put(ConfigKey.HTTP_DEMO, true);
         defaults.put(ConfigKey.AUTH_MODE, "none");
+        defaults.put(ConfigKey.CLUSTER_INIT_BEFORE, Instant.now().plus(INIT_WITHIN));
         if ("jwt".equals(variable(ConfigKey.AUTH_MODE))) {
             defaults.put(ConfigKey.AUTH_HMAC_SECRET, loginSecret);
             defaults.put(ConfigKey.AUTH_TOKEN_LIFE_MAX_SECONDS, 0);

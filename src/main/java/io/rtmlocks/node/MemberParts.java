@@ -7,7 +7,6 @@ import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.config.HeapShares;
 import io.rtmlocks.shard.LocalReplicas;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.raft.RaftSettings;
 import io.rtmlocks.support.time.NodeClocks;
 import io.vertx.core.Vertx;
@@ -27,7 +26,6 @@ record MemberParts(
         Member self,
         @Nullable MemberStorage data,
         Map<Integer, StoredBootstrap> storedBootstraps,
-        EarlierGrants earlierGrants,
         NodeBus bus,
         LocalReplicas shards,
         RaftSettings raft) {
@@ -43,7 +41,6 @@ record MemberParts(
                 node.self(),
                 data,
                 data == null ? Map.of() : data.storedBootstraps(),
-                node.earlierGrants(),
                 node.bus(),
                 node.shards(),
                 RaftSettings.standard(snapshotEveryBytes));

@@ -3,6 +3,7 @@ package io.rtmlocks.node;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
+import io.rtmlocks.cluster.IdentityKeeper;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.config.Config;
@@ -20,9 +21,6 @@ import io.rtmlocks.node.admin.Admin;
 import io.rtmlocks.node.admin.AdminNode;
 import io.rtmlocks.node.ops.ManagementVerticle;
 import io.rtmlocks.shard.HostedShards;
-import io.rtmlocks.shard.ShardVerticle;
-import io.rtmlocks.shard.log.EarlierGrants;
-import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.storage.StorageException;
 import io.rtmlocks.support.reload.WatchedFile;
 import io.rtmlocks.support.time.NodeClocks;
@@ -36,15 +34,12 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.VertxInternal;
-import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +54,7 @@ public final class Node {
     private static final int VERSION_NOTE_INTERVAL_MILLIS = 500;
 
     private final NodeParts parts;
+    private final IdentityKeeper identity;
     private final @Nullable ClusterTasks clusterTasks;
     private final ManagementVerticle management;
     private final Admin admin;
@@ -70,7 +66,8 @@ public final class Node {
         this.clusterTasks = clusterTasks;
         Stream.of(vertx(), gatewayVertx()).distinct().forEach(Failures::reportUncaught);
         Config config = parts.config();
-        service = new ServiceMonitor(parts, clusterTasks);
+        identity = clusterTasks == null ? SingleNodeTasks.newIdentity(parts) : clusterTasks.identity();
+        service = new ServiceMonitor(parts, identity, clusterTasks);
         NodeGauges gauges = new NodeGauges(parts, clusterTasks == null ? null : clusterTasks.cluster(), service::state);
         admin = new Admin(vertx(), config, new LocalAdminNode(), parts.bus(), parts.shards(), NodeClocks.SYSTEM);
         parts.gateways().signOutWith(admin);
@@ -95,25 +92,24 @@ public final class Node {
 
     /** Starts a node whose demo page lists no nodes. */
     public static Future<Node> start(VertxOptions options, Config config) {
-        return start(options, config, DemoNodes.NONE, null);
+        return start(options, config, DemoNodes.NONE);
     }
 
     /**
-     * Starts a node in a {@link Vertx} of its own. The future completes when the node is ready: a member of a cluster waits for the
-     * other nodes without a limit. It fails when a port or the data folder cannot be used; the {@link Vertx} is closed then. Blocks while
-     * it reads the folder.
+     * Starts a node in a {@link Vertx} of its own. The future completes when the node is ready: it waits for {@code init} and
+     * for the other nodes without a limit. It fails when a port or the data folder cannot be used; the {@link Vertx} is closed then. Blocks
+     * while it reads the folder.
      *
      * @param demoNodes the nodes that the demo page lists; used only by a member of a cluster
-     * @param notes the folder in which a node without {@code data.dir} keeps its {@link EarlierGrants}; null for none
      */
-    public static Future<Node> start(VertxOptions options, Config config, DemoNodes demoNodes, @Nullable Path notes) {
+    public static Future<Node> start(VertxOptions options, Config config, DemoNodes demoNodes) {
         try {
             DataFolder data = openData(config);
             if (!config.cluster().isSingleNode()) {
-                return join(options, config, demoNodes, data, earlierGrants(config, notes, NodeClocks.SYSTEM));
+                return join(options, config, demoNodes, data);
             }
             Vertx vertx = Vertx.vertx(options);
-            return closeOnFailure(vertx, startAlone(vertx, config, data, notes));
+            return closeOnFailure(vertx, startAlone(vertx, config, data));
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }
@@ -124,17 +120,18 @@ public final class Node {
     }
 
     private static Future<Node> join(
-            VertxOptions options, Config config, DemoNodes demoNodes, @Nullable DataFolder data, EarlierGrants grants) {
+            VertxOptions options, Config config, DemoNodes demoNodes, @Nullable DataFolder data) {
         Member self =
                 data == null ? newMember(config) : data.newMember(config.node().name());
-        Future<Membership.JoinedNode> joining = Membership.join(self, config.cluster(), options);
+        Future<Membership.JoinedNode> joining =
+                Membership.join(self, config.cluster(), data == null ? 0 : data.requiredVersion(), options);
         if (data != null) {
             joining.onFailure(failure -> data.close());
         }
         return joining.compose(joined -> {
             Future<Node> starting = deploy(joined.vertx(), data)
                     .compose(id -> NodeThreads.ofMember(joined, options, config))
-                    .map(threads -> NodeParts.of(threads, config, self, data, grants))
+                    .map(threads -> NodeParts.of(threads, config, self, data))
                     .compose(parts -> startMember(parts, joined, demoNodes));
             return closeOnFailure(joined.vertx(), starting);
         });
@@ -157,16 +154,15 @@ public final class Node {
      */
     public static Future<Node> start(Vertx vertx, Config config) {
         try {
-            return startAlone(vertx, config, openData(config), null);
+            return startAlone(vertx, config, openData(config));
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }
     }
 
-    static Future<Node> startAlone(Vertx vertx, Config config, @Nullable DataFolder data, @Nullable Path notes) {
-        EarlierGrants grants = earlierGrants(config, notes, NodeClocks.SYSTEM);
+    static Future<Node> startAlone(Vertx vertx, Config config, @Nullable DataFolder data) {
         return deploy(vertx, data)
-                .map(id -> NodeParts.of(NodeThreads.ofSingleNode(vertx), config, newMember(config), data, grants))
+                .map(id -> NodeParts.of(NodeThreads.ofSingleNode(vertx), config, newMember(config), data))
                 .compose(parts -> new Node(parts, null).serveAlone());
     }
 
@@ -184,13 +180,8 @@ public final class Node {
     }
 
     private Future<Node> serveAlone() {
-        DataFolder data = parts.data();
-        ShardLog.Factory logs =
-                data == null ? ShardLog.Factory.inMemory(parts.earlierGrants()) : data.singleReplicaLogs();
         return startParts()
-                .compose(v -> parts.shards()
-                        .host(IntStream.range(0, parts.config().cluster().shards()), logs))
-                .compose(v -> data == null ? Future.succeededFuture() : data.synced())
+                .compose(v -> new SingleNodeTasks(parts, identity).start())
                 .compose(v -> parts.gateways().listen(service::state))
                 .compose(v -> whenServing());
     }
@@ -212,37 +203,11 @@ public final class Node {
         return serving.future();
     }
 
-    /**
-     * Reads the file in which this node's previous process recorded how long clients may trust its grants. A node on a random port needs no
-     * such file, because its former clients cannot find it again.
-     *
-     * @param folder the folder of that file, or null to keep none
-     */
-    static EarlierGrants earlierGrants(Config config, @Nullable Path folder, NodeClocks clocks) {
-        int port = config.http().port();
-        if (folder == null || port == 0 || !config.data().dir().isEmpty()) {
-            return EarlierGrants.NONE;
-        }
-        String user = System.getProperty("user.name", "").replaceAll("\\W", "_");
-        String name = String.format(
-                Locale.ROOT, "rtm-locks-%s-%s-%d", user, config.node().name(), port);
-        EarlierGrants grants = EarlierGrants.read(
-                folder.resolve(name),
-                clocks,
-                config.lockTable().ttlMaxSeconds(),
-                config.data().waitAfterLossSeconds());
-        if (grants.trustedMillis() > 0) {
-            LogEvent.GRANTS_HELD.log(LOG, "forMs", grants.trustedMillis());
-        }
-        return grants;
-    }
-
     private static Member newMember(Config config) {
         return new Member(config.node().name(), UUID.randomUUID().toString());
     }
 
     private Future<Void> startParts() {
-        parts.every(EarlierGrants.TOUCH_INTERVAL_MILLIS, parts.earlierGrants()::touch);
         DataFolder data = parts.data();
         if (data != null) {
             parts.every(
@@ -314,29 +279,11 @@ public final class Node {
 
     /**
      * Transfers the leadership of all shards, disconnects the clients so that they reconnect to other nodes, and stays not ready. The
-     * management port keeps answering. Fails when this node still leads a shard that another node could lead. Call it just before the node
-     * stops.
+     * management port keeps answering. Fails when this node still leads a shard that another node could lead.
      */
     public Future<Void> drain() {
-        return transferLeadership().compose(v -> clearNote());
-    }
-
-    /** Drains the node but keeps its {@link EarlierGrants} file, because the replicas on this node go on applying grants. */
-    private Future<Void> transferLeadership() {
         service.onDrain();
         return clusterTasks == null ? parts.gateways().drain() : clusterTasks.drain(parts.gateways()::drain);
-    }
-
-    /** Deletes the {@link EarlierGrants} file if no replica here can have an owned lock, so that the next process need not pause grants. */
-    private Future<Void> clearNote() {
-        return parts.shards()
-                .callAll(ShardVerticle::mayHaveGrants)
-                .onSuccess(mayHaveGrants -> {
-                    if (!mayHaveGrants.contains(true)) {
-                        parts.earlierGrants().clear();
-                    }
-                })
-                .mapEmpty();
     }
 
     /** This node, as its administration API uses it. */
@@ -394,6 +341,11 @@ public final class Node {
         }
 
         @Override
+        public IdentityKeeper identity() {
+            return identity;
+        }
+
+        @Override
         public Accounts accounts() {
             return parts.gateways().accounts();
         }
@@ -401,7 +353,7 @@ public final class Node {
         @Override
         public Future<Void> drain() {
             LogEvent.DRAINING.log(LOG);
-            return transferLeadership();
+            return Node.this.drain();
         }
     }
 }

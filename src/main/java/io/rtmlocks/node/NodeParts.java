@@ -9,7 +9,6 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.memory.StateBudget;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.ShardMeters;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.webhook.Webhooks;
 import io.rtmlocks.support.reload.FileWatcher;
 import io.rtmlocks.support.time.AlignedTimers;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * The components that every node has, alone or as a member of a cluster.
  *
  * @param data null for a node that keeps everything in memory
- * @param earlierGrants how long clients may trust the grants of the previous process, if it kept everything in memory
  */
 record NodeParts(
         NodeThreads threads,
@@ -31,7 +29,6 @@ record NodeParts(
         Config config,
         Member self,
         @Nullable DataFolder data,
-        EarlierGrants earlierGrants,
         PrometheusMeterRegistry metrics,
         FileWatcher files,
         NodeBus bus,
@@ -39,10 +36,9 @@ record NodeParts(
         Gateways gateways) {
 
     /** Creates the components without starting them. */
-    static NodeParts of(
-            NodeThreads threads, Config config, Member self, @Nullable DataFolder data, EarlierGrants earlierGrants) {
+    static NodeParts of(NodeThreads threads, Config config, Member self, @Nullable DataFolder data) {
         Function<Meters, Webhooks> webhooks = meters -> Webhooks.of(config.webhooks(), meters);
-        return of(threads, NodeClocks.SYSTEM, config, self, data, earlierGrants, webhooks);
+        return of(threads, NodeClocks.SYSTEM, config, self, data, webhooks);
     }
 
     /** Creates the components with the given clocks and webhooks, which a simulation replaces. */
@@ -52,7 +48,6 @@ record NodeParts(
             Config config,
             Member self,
             @Nullable DataFolder data,
-            EarlierGrants earlierGrants,
             Function<Meters, Webhooks> webhooks) {
         Vertx vertx = threads.vertx();
         PrometheusMeterRegistry metrics = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -72,11 +67,10 @@ record NodeParts(
                 config.lockTable(),
                 () -> clocks.clock(config.session().offlineAfterMs()),
                 new ShardMeters(meters, clocks.nanos()),
-                earlierGrants,
                 endpoints);
         Gateways gateways =
                 new Gateways(threads.gatewayVertx(), config, new NodeKeys(config, data, files), bus, clocks, meters);
-        return new NodeParts(threads, clocks, config, self, data, earlierGrants, metrics, files, bus, shards, gateways);
+        return new NodeParts(threads, clocks, config, self, data, metrics, files, bus, shards, gateways);
     }
 
     Vertx vertx() {

@@ -2,6 +2,7 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ClusterHealth;
+import io.rtmlocks.cluster.IdentityKeeper;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.ServiceState;
@@ -35,6 +36,7 @@ final class ServiceMonitor {
 
     private final NodeParts node;
     private final @Nullable ClusterTasks cluster;
+    private final IdentityKeeper identity;
     private final ServiceRules rules;
     private final Promise<Void> served = Promise.promise();
     private @Nullable ServiceState observed;
@@ -46,7 +48,8 @@ final class ServiceMonitor {
     private long changedMillis;
 
     /** @param cluster null for a single node */
-    ServiceMonitor(NodeParts node, @Nullable ClusterTasks cluster) {
+    ServiceMonitor(NodeParts node, IdentityKeeper identity, @Nullable ClusterTasks cluster) {
+        this.identity = identity;
         this.node = node;
         this.cluster = cluster;
         this.changedMillis = nowMillis();
@@ -60,7 +63,7 @@ final class ServiceMonitor {
     /** @return completes when the node is ready for the first time */
     Future<Void> start() {
         node.every(INTERVAL_MILLIS, this::observe);
-        if (cluster == null) {
+        if (cluster == null && identity.hasBegun()) {
             long timer = node.vertx().setPeriodic(FIRST_INTERVAL_MILLIS, id -> observe());
             served.future().onComplete(v -> node.vertx().cancelTimer(timer));
             observe();
@@ -143,8 +146,8 @@ final class ServiceMonitor {
                 node.shards().stopped(),
                 node.gateways().lacksKeys(),
                 shards,
-                cluster == null ? node.earlierGrants().trustedMillis() : cluster.grantPauseMillis(),
-                cluster == null ? ServiceRules.Peers.NONE : cluster.peers());
+                identity.pauseLeftMillis(),
+                cluster == null ? ServiceRules.Peers.ofSingleNode(identity.hasBegun()) : cluster.peers());
     }
 
     /**

@@ -2,21 +2,20 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.cluster.ClusterHealth;
+import io.rtmlocks.cluster.IdentityProblems;
 import io.rtmlocks.gateway.upstream.ShardHealth;
 import io.rtmlocks.lock.version.FormatVersion;
-import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.telemetry.LogEvent;
 import io.rtmlocks.telemetry.ServiceState;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.telemetry.ServiceState.Problem;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +53,7 @@ final class ServiceRules {
      * @param isLoading whether a table lacks something that its log has committed
      * @param stoppedShards those whose replica on this node has stopped
      * @param lacksKeys whether the node has no keys to verify the login tokens of users
-     * @param grantPauseMillis how much longer grants are paused, because clients may still rely on grants that a shard has lost
+     * @param grantPauseMillis how much longer grants are paused, because clients may still rely on grants of an earlier cluster
      */
     record Observation(
             DiskState disk,
@@ -70,51 +69,44 @@ final class ServiceRules {
          * leader on whichever node that is.
          */
         int servedShards() {
-            return lacksKeys || peers.isDuplicateName || !peers.olderFormat.isEmpty() ? 0 : shards.served();
+            boolean isOutside = peers.isOutsideAnyCluster() || peers.isDuplicateName || !peers.olderFormat.isEmpty();
+            return lacksKeys || isOutside ? 0 : shards.served();
         }
     }
 
     /**
      * The cluster as this node sees it.
      *
-     * @param presentNodes the names of the nodes that are up, with this one
      * @param missingNodes the names of the nodes that have replicas and are not up
-     * @param hasBegun whether any shard has been bootstrapped
      * @param isVoting whether all replicas on this node vote
      * @param networkProblem a likely reason why messages between the nodes fail; empty for none
      * @param olderFormat which nodes or shards are too old for this node; empty for none
      * @param relayedNodes those that this node reaches only through a third
-     * @param listsOnlyItself whether {@code cluster.members} names none of the other nodes
-     * @param suspensions those of the shards that this node does not serve because it has met a second cluster
+     * @param problems what is wrong with the identity or the data of its cluster, each with its reason
      */
     record Peers(
             boolean hasQuorum,
             boolean isDuplicateName,
-            Set<String> presentNodes,
             Set<String> missingNodes,
-            boolean hasBegun,
             boolean isVoting,
             String networkProblem,
             String olderFormat,
             Set<String> relayedNodes,
-            boolean listsOnlyItself,
-            Set<Suspension> suspensions,
+            Map<Condition, String> problems,
             ClusterHealth health) {
 
-        /** For a single node. */
-        static final Peers NONE = new Peers(
-                true,
-                false,
-                Set.of(),
-                Set.of(),
-                true,
-                true,
-                "",
-                "",
-                Set.of(),
-                false,
-                Set.of(),
-                ClusterHealth.SINGLE_NODE);
+        /** @param hasBegun false while the node waits for {@code init} */
+        static Peers ofSingleNode(boolean hasBegun) {
+            Map<Condition, String> problems =
+                    hasBegun ? Map.of() : Map.of(Condition.NO_CLUSTER, IdentityProblems.NO_CLUSTER);
+            return new Peers(true, false, Set.of(), true, "", "", Set.of(), problems, ClusterHealth.SINGLE_NODE);
+        }
+
+        /** Whether the node takes no part in any shard, so that missing nodes and leaders do not matter. */
+        boolean isOutsideAnyCluster() {
+            return Stream.of(Condition.NO_CLUSTER, Condition.REPLACED, Condition.SECOND_CLUSTER)
+                    .anyMatch(problems::containsKey);
+        }
     }
 
     /** @param startMillis when the node started, on the same clock as the times that are passed to {@link #evaluate} */
@@ -128,9 +120,6 @@ final class ServiceRules {
         addOutages(node, reasons);
         addBrokenLinks(node.peers.relayedNodes, reasons, nowMillis);
         addLimitations(node, reasons);
-        if (node.peers.listsOnlyItself) {
-            warnOfIncompleteMembers(reasons);
-        }
         sinceMillis.keySet().retainAll(reasons.keySet());
         List<Problem> problems = new ArrayList<>();
         reasons.forEach((condition, reason) -> problems.add(new Problem(
@@ -139,7 +128,7 @@ final class ServiceRules {
                 nowMillis - sinceMillis.computeIfAbsent(condition, any -> nowMillis),
                 condition == Condition.GRANTS_HELD ? node.grantPauseMillis : 0)));
         ServiceState state = new ServiceState(problems, isServing(node, nowMillis), node.peers.health.stopProblem());
-        logMissingNodes(node.peers.missingNodes, nowMillis);
+        logMissingNodes(node.peers.isOutsideAnyCluster() ? Set.of() : node.peers.missingNodes, nowMillis);
         logOutage(state, nowMillis);
         return state;
     }
@@ -179,9 +168,8 @@ final class ServiceRules {
         if (peers.isDuplicateName) {
             reasons.put(Condition.DUPLICATE_NAME, "another node has the same node.name");
         }
-        if (!peers.suspensions.isEmpty()) {
-            reasons.put(Condition.SECOND_CLUSTER, secondCluster(peers.suspensions));
-        }
+        reasons.putAll(peers.problems);
+        reasons.computeIfPresent(Condition.NO_CLUSTER, (condition, reason) -> reason + hint);
         if (node.disk == DiskState.STALLED || node.disk == DiskState.HUNG) {
             reasons.put(Condition.DISK_STALLED, "the disk with data.dir is not responding");
         }
@@ -201,11 +189,15 @@ final class ServiceRules {
         if (!peers.olderFormat.isEmpty()) {
             reasons.put(
                     Condition.WAITING_FOR_NODES, peers.olderFormat + " are too old; " + FormatVersion.UPGRADE_ROUTE);
-        } else if (!peers.hasQuorum) {
+        } else if (!peers.isOutsideAnyCluster()) {
+            addOutageOfShards(node, reasons, hint);
+        }
+    }
+
+    private void addOutageOfShards(Observation node, Map<Condition, String> reasons, String hint) {
+        Peers peers = node.peers;
+        if (!peers.hasQuorum) {
             reasons.put(Condition.NO_QUORUM, "no quorum of nodes is reachable" + remedy(peers.missingNodes) + hint);
-        } else if (!peers.hasBegun) {
-            String present = "waiting for the other nodes; present so far: " + new TreeSet<>(peers.presentNodes);
-            reasons.put(Condition.WAITING_FOR_NODES, present + hint);
         } else if (node.stoppedShards.isEmpty() && (!peers.isVoting || (node.isLoading && !hasBeenReady))) {
             reasons.put(Condition.CATCHING_UP, "catching up with the other nodes");
         } else if (node.shards.withoutLeader() > 0) {
@@ -217,28 +209,12 @@ final class ServiceRules {
         }
     }
 
-    private static String secondCluster(Set<Suspension> suspensions) {
-        Set<String> rivals = suspensions.stream().map(Suspension::rival).collect(Collectors.toCollection(TreeSet::new));
-        Suspension.State state =
-                Collections.max(suspensions.stream().map(Suspension::state).toList());
-        String toKeepThisOne = state == Suspension.State.SUSPENDED
-                ? "If the other cluster is gone for good, wait until its locks have expired, stop this one, and run"
-                        + " 'data restore' on its folders"
-                : "The verdict is not final: if this cluster's missing nodes start with their data, it may replace the other one."
-                        + " To keep this cluster without them, stop both clusters, wait until their locks have expired, run"
-                        + " 'data restore' on this one's folders, and start only the restored nodes";
-        return "this node and " + rivals
-                + " began separate clusters, so this one has stopped serving, and its data is kept. " + toKeepThisOne
-                + ". To join the other cluster, which lacks this one's locks and storage, stop this node, move its data folder to a safe"
-                + " place, set cluster.size, and start it again";
-    }
-
     private static void addLimitations(Observation node, Map<Condition, String> reasons) {
         if (node.grantPauseMillis > 0) {
             reasons.put(
                     Condition.GRANTS_HELD,
                     "granting no locks for another " + (node.grantPauseMillis + 999) / 1_000
-                            + " s, because clients may still trust locks that were lost in a restart");
+                            + " s, because clients may still rely on locks of the earlier cluster. If none can, run 'rtm-locks resume-grants'");
         }
         if (node.shards.diskFull() > 0) {
             reasons.put(
@@ -257,7 +233,7 @@ final class ServiceRules {
                     Condition.DISK_SLOW,
                     "the disk with data.dir is slow: its syncs take " + DiskSpeed.SLOW_MILLIS + " ms or more");
         }
-        if (!node.peers.missingNodes.isEmpty()) {
+        if (!node.peers.missingNodes.isEmpty() && !node.peers.isOutsideAnyCluster()) {
             reasons.put(
                     Condition.UNDER_REPLICATED,
                     "shards are under-replicated because these nodes are missing: "
@@ -265,20 +241,10 @@ final class ServiceRules {
         }
     }
 
-    private void warnOfIncompleteMembers(Map<Condition, String> reasons) {
-        reasons.put(
-                Condition.MEMBERS_INCOMPLETE,
-                "cluster.members names only this node: add the others, or it will begin a second cluster if it loses its data");
-        if (!sinceMillis.containsKey(Condition.MEMBERS_INCOMPLETE)) {
-            LogEvent.MEMBERS_INCOMPLETE.log(LOG);
-        }
-    }
-
     private static String remedy(Set<String> missing) {
         return missing.isEmpty()
                 ? ""
-                : "; missing: " + new TreeSet<>(missing)
-                        + ". Start them. If their disks are lost, start them with empty folders, or use data restore";
+                : "; missing: " + new TreeSet<>(missing) + ". Start them. " + IdentityProblems.IF_DISKS_ARE_LOST;
     }
 
     /** Logs the nodes once, when they have been missing for longer than a restart takes. */

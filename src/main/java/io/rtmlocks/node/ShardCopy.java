@@ -15,12 +15,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One backup's copy of a shard, with the rules for choosing the latest of several copies. Log positions can only be compared between copies
  * with the same bootstrap (the initial configuration of the Raft group), because each new group starts a new log. A <em>recovery</em> is a
- * new group that was started from the last surviving copy of an older one.
+ * new group that an earlier release started from the last surviving copy of an older one.
  *
  * <pre>
  * the bootstraps of two copies                 | the later copy
@@ -57,14 +58,13 @@ record ShardCopy(StoredNode backup, @Nullable ShardBootstrap bootstrap, ShardCon
         return copies;
     }
 
-    /** @throws StorageException if no copy is intact */
-    static ShardCopy latest(List<ShardCopy> copies, int shard) throws StorageException {
-        return copies.stream()
-                .filter(ShardCopy::isUsable)
-                .max(OLDEST_FIRST)
-                .orElseThrow(() -> new StorageException(
-                        "shard " + shard + " is missing or damaged in the backups: add a backup from another node",
-                        null));
+    /** Empty if no copy is intact. */
+    static Optional<ShardCopy> latest(List<ShardCopy> copies) {
+        return copies.stream().filter(ShardCopy::isUsable).max(OLDEST_FIRST);
+    }
+
+    static ReplayedTable emptyTable() {
+        return new ReplayedTable(new LockTable(TableLimits.STANDARD).snapshot(), Long.MAX_VALUE);
     }
 
     private void requireSameHistory(ShardCopy other, int shard) throws StorageException {
@@ -101,7 +101,7 @@ record ShardCopy(StoredNode backup, @Nullable ShardBootstrap bootstrap, ShardCon
 
     ReplayedTable replay() throws StorageException {
         if (contents.lastIndex() == 0) {
-            return new ReplayedTable(new LockTable(TableLimits.STANDARD).snapshot(), Long.MAX_VALUE);
+            return emptyTable();
         }
         try {
             return backup.isClusterMember() ? StoredReplica.read(contents) : StoredTable.read(contents);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
+import io.rtmlocks.cluster.ClusterId;
+import io.rtmlocks.cluster.ClusterIdentity;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.shard.log.ShardLogEntry;
 import io.rtmlocks.shard.log.StoredTable;
@@ -15,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +69,25 @@ public final class StoredNode {
         } catch (BadMessageException e) {
             throw NodeState.ofLaterRelease(e);
         }
+    }
+
+    /** Empty if the folder is empty, or comes from an earlier release. */
+    public Optional<String> clusterId() throws StorageException {
+        return Optional.ofNullable(identity().id()).map(ClusterId::toString);
+    }
+
+    ClusterIdentity identity() throws StorageException {
+        ShardContents node = folder.shards().get(NodeState.STORAGE);
+        return Objects.requireNonNullElse(node == null ? null : StoredIdentity.read(node), ClusterIdentity.NONE);
+    }
+
+    /** Whether this is a single node that still waits for {@code init}. */
+    boolean isEmptySingleNode() throws StorageException {
+        ShardContents node = folder.shards().get(NodeState.STORAGE);
+        return !isClusterMember()
+                && node != null
+                && ClusterIdentity.NONE.equals(StoredIdentity.read(node))
+                && shards().isEmpty();
     }
 
     /** The time of the last command in the intact shards. Empty if they have only snapshots, which do not record it. */

@@ -7,7 +7,7 @@
  *   <li>Which event loops does a node have? {@link NodeThreads}. Shards get one loop for every two cores, and the bus runs on one of those
  *       loops
  *   <li>Is a node ready, and should it get traffic? {@link ServiceRules}, {@link ServiceMonitor}
- *   <li>What happens to the data on disk when a shard is bootstrapped again? {@link ReplicaRecovery}
+ *   <li>How do backups become new data folders? {@link DataRestore}
  *   <li>Which node should lead a shard? {@link LeaderBalancer}, which suspends balancing while a node is down
  * </ul>
  *

@@ -3,12 +3,10 @@ package io.rtmlocks.shard;
 
 import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.webhook.Webhooks;
 import io.rtmlocks.support.time.ShardClock;
-import io.rtmlocks.telemetry.FailureScope;
 import io.vertx.core.CompositeFuture;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -28,16 +26,13 @@ import java.util.stream.IntStream;
 public final class HostedShards implements LocalReplicas {
 
     private final Vertx vertx;
-    private final NodeBus bus;
     private final TableLimits limits;
     private final BiFunction<Integer, ShardLog.Factory, ShardVerticle> newVerticle;
     private final Map<Integer, ShardVerticle> verticles = new ConcurrentHashMap<>();
-    private final Map<Integer, Future<String>> deployments = new ConcurrentHashMap<>();
 
     /**
      * @param limits the limits for the shards that this node leads
      * @param clocks gives each shard a clock of its own
-     * @param grants records the longest ttl of any lock, so that the node knows how long to pause grants after a restart
      */
     public HostedShards(
             Vertx vertx,
@@ -45,13 +40,10 @@ public final class HostedShards implements LocalReplicas {
             TableLimits limits,
             Supplier<ShardClock> clocks,
             ShardMeters meters,
-            EarlierGrants grants,
             Webhooks webhooks) {
         this.vertx = vertx;
-        this.bus = bus;
         this.limits = limits;
-        this.newVerticle =
-                (shard, logs) -> new ShardVerticle(shard, limits, clocks.get(), bus, logs, meters, grants, webhooks);
+        this.newVerticle = (shard, logs) -> new ShardVerticle(shard, limits, clocks.get(), bus, logs, meters, webhooks);
     }
 
     /** The limits with which this node is configured. */
@@ -66,32 +58,8 @@ public final class HostedShards implements LocalReplicas {
     }
 
     private Future<String> host(int shard, ShardLog.Factory logFactory) {
-        Future<String> deployment = stop(shard).compose(v -> {
-            ShardVerticle verticle = newVerticle.apply(shard, logFactory);
-            return vertx.deployVerticle(verticle).onSuccess(id -> verticles.put(shard, verticle));
-        });
-        deployments.put(shard, deployment);
-        return deployment;
-    }
-
-    @Override
-    public Future<Void> stop(IntStream shards) {
-        return Future.join(shards.mapToObj(this::stop).toList()).mapEmpty();
-    }
-
-    private Future<Void> stop(int shard) {
-        bus.unregisterShard(shard);
-        verticles.remove(shard);
-        Future<String> deployment = deployments.remove(shard);
-        return deployment == null
-                ? Future.succeededFuture()
-                : deployment.transform(
-                        deployed -> deployed.failed() ? Future.succeededFuture() : undeploy(deployed.result()));
-    }
-
-    /** Reports a failure to stop but does not pass it on, because the replica is undeployed either way. */
-    private Future<Void> undeploy(String id) {
-        return vertx.undeploy(id).onFailure(FailureScope.TASK::report).otherwiseEmpty();
+        ShardVerticle verticle = newVerticle.apply(shard, logFactory);
+        return vertx.deployVerticle(verticle).onSuccess(id -> verticles.put(shard, verticle));
     }
 
     /** Calls each of these shards that has a replica here, on its context. */

@@ -12,14 +12,11 @@ import java.util.stream.IntStream;
 /** The replicas on this node, as far as the cluster controls them. Can be called on any context; failures arrive in the futures. */
 public interface LocalReplicas {
     /**
-     * Replaces the replicas of these shards by new ones.
+     * Starts the replicas of these shards. Call it once for each shard.
      *
      * @param logFactory opens the logs of the new replicas
      */
     Future<Void> host(IntStream shards, ShardLog.Factory logFactory);
-
-    /** Ends the replicas of these shards, until they are hosted again. */
-    Future<Void> stop(IntStream shards);
 
     /** The status of each replica, by shard. */
     Map<Integer, ReplicaStatus> replicas();

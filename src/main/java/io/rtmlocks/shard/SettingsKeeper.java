@@ -44,9 +44,9 @@ final class SettingsKeeper {
         }
     }
 
-    /** Raises the table's format version as soon as every node of the cluster supports the newer one. */
+    /** Raises the table's format version as soon as every node of the cluster supports the newer one, or is known to have done so. */
     private void raiseVersion() {
-        int version = bus.liveNodes().clusterVersion();
+        int version = Math.max(bus.liveNodes().clusterVersion(), bus.shared().usedVersion());
         if (version > table.version()) {
             log.accept(new Command.VersionRaised(version));
         }

@@ -9,6 +9,7 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.lock.LockTable;
 import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
+import io.rtmlocks.lock.model.Demand;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.Moment;
 import io.rtmlocks.lock.model.Reply;
@@ -213,10 +214,19 @@ final class ShardLeader {
                     ? new Effect.NotAccepted(command, true, false)
                     : new Effect.RequestForbidden(command);
         }
+        if (bus.shared().areGrantsPaused() && asksForNewGrant(command)) {
+            return Effect.NotAccepted.duringPause(command);
+        }
         String userId = gatewayStreams.userOf(gateway, command.sessionId());
         return userId != null && table.refusesSession(command.sessionId(), userId)
                 ? new Effect.NotAccepted(command, false, true)
                 : queue.refusalOf(command);
+    }
+
+    private boolean asksForNewGrant(Command.ClientRequest command) {
+        return command.request() instanceof Request.AcquireLock
+                && table.demandOf(command) != Demand.KEEPS
+                && !table.isRetry(command);
     }
 
     /** Moves up to {@code countMax} commands from the queue to the log, but no more than the limit for one turn of the event loop. */

@@ -18,7 +18,6 @@ import io.rtmlocks.lock.model.Reply;
 import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.Search;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.LoadedTable;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.shard.log.ReplicaTable;
@@ -57,7 +56,6 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     private final ShardClock clock;
     private final ShardLog.Factory logFactory;
     private final ShardMeters meters;
-    private final EarlierGrants grants;
     private final Webhooks webhooks;
     private final LockHistory history;
     private final ReplicaTable replicaTable;
@@ -78,7 +76,6 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
             NodeBus bus,
             ShardLog.Factory logFactory,
             ShardMeters meters,
-            EarlierGrants grants,
             Webhooks webhooks) {
         this.shard = shard;
         this.limits = limits;
@@ -86,7 +83,6 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
         this.clock = clock;
         this.logFactory = logFactory;
         this.meters = meters;
-        this.grants = grants;
         this.webhooks = webhooks;
         this.replicaTable = new ReplicaTable(limits, LockTable::apply, clock::millis, new TableHost());
         this.failures = new ReplicaFailures(shard, meters);
@@ -189,9 +185,6 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
 
     @Override
     public void apply(long index, Moment moment, String gateway, Command command) {
-        if (command instanceof Command.ClientRequest client) {
-            grants.noteTtlOf(client.request(), limits);
-        }
         replicaTable.apply(index, moment, gateway, command);
     }
 
@@ -238,13 +231,7 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
     @Override
     public void install(@Nullable LoadedTable loaded) {
         history.clear();
-        grants.noteTtl(loaded == null ? 0 : loaded.ttlSecondsMax());
         replicaTable.install(loaded);
-    }
-
-    @Override
-    public void pauseGrants(long millis) {
-        table().pauseGrantsUntil(clock.millis() + millis);
     }
 
     @Override
@@ -357,15 +344,6 @@ public final class ShardVerticle extends VerticleBase implements ShardLog.ShardS
                         table().callRecords().bytes(),
                         leader.queuedCommandCount(),
                         log.status());
-    }
-
-    /**
-     * Whether a client may still rely on a grant that this replica has applied, as leader or follower. Also true if the replica has
-     * discarded its table and is not a voter again yet, because it cannot tell then.
-     */
-    public boolean mayHaveGrants() {
-        ShardLog.LogStatus status = log.status();
-        return table().counts().held() > 0 || (!log.isVoter() && status.restarts() + status.failures() > 0);
     }
 
     /** @return the term in which this node leads the shard, 0 if it does not */

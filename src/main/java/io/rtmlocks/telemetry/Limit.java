@@ -38,6 +38,7 @@ public enum Limit {
     STATE_PER_USER("limits.statePercentPerUser"),
     LOGIN_QUEUE(null),
     DISK_SPACE(null),
+    GRANT_PAUSE(null),
     CLOSED_SESSION_BYTES("limits.closedSessionBytes"),
     CONNECTION_MEMORY(null),
     IDEMPOTENCY_KEYS("limits.stateBytes");

@@ -32,20 +32,10 @@ public enum LogEvent {
     DATA_IN_MEMORY(Level.INFO, "data.dir is not set: locks and storage are kept in memory only"),
     GRANTS_HELD(
             Level.WARN,
-            "clients may still hold locks from before the restart: no locks are granted until their ttl and"
-                    + " data.waitAfterLossSeconds have passed, unless another node has the state. Longer leases and kept locks are lost"),
-    LEASES_UNPROTECTED(
-            Level.WARN,
-            "a lease or kept lock would outlast the wait after a restart, and could get a second owner:"
-                    + " set data.dir, or data.waitAfterLossSeconds"),
-    EARLIER_GRANTS_UNKNOWN(
-            Level.WARN, "cannot record how long current grants stay valid: after a restart a lock may have two owners"),
+            "granting no locks for this time, because clients may still rely on locks of the earlier cluster"),
     DATA_ON_DISK(Level.INFO, "locks and storage are persisted to disk"),
     DATA_READ_SLOWLY(Level.WARN, "the node is still reading its data folder: check the disk if this takes minutes"),
     DATA_REPAIRED(Level.WARN, "found incomplete or damaged data in the data folder"),
-    DATA_SET_ASIDE(
-            Level.WARN,
-            "these shards continue from a different state: the data on this disk has been kept as a backup"),
     DATA_STATUS_CHANGED(Level.WARN, "the status of the data folder changed"),
     DATA_FAILED(Level.ERROR, "the data folder failed: the node is shutting down"),
     COMMAND_FAILED(Level.ERROR, "internal error: a command failed, and the shard skipped it"),
@@ -74,27 +64,13 @@ public enum LogEvent {
 
     NODE_JOINING(Level.INFO, "the node is looking for the other nodes"),
     LISTENS_ON_LOOPBACK(Level.WARN, "nodes on other machines cannot reach this one"),
-    MEMBERS_INCOMPLETE(
-            Level.WARN,
-            "cluster.members names only this node: add the others, or it will begin a second cluster if it loses its data"),
-    BEGINS_ALONE(
-            Level.WARN,
-            "the name in cluster.members leads only to this node: if there are others, set cluster.size, or two may grant the same lock"),
     NODE_JOINED(Level.INFO, "a node joined the cluster"),
     NODE_LEFT(Level.WARN, "a node left the cluster or is unreachable"),
     DUPLICATE_NAME(Level.ERROR, "two nodes have the same node.name: the later one is ignored; stop it or rename it"),
-    CLUSTER_BEGAN(Level.INFO, "the cluster is running; it was started with these nodes"),
-    SHARDS_BEGAN(Level.INFO, "these shards are running; they were started with these nodes"),
-    CLUSTER_LOST(
-            Level.WARN,
-            "all shards have lost a majority of their replicas: the cluster is starting over without its locks"),
-    SHARDS_LOST(
-            Level.WARN,
-            "these shards have lost a majority of their replicas: they are starting over without their locks"),
-    SHARDS_RECOVERED(
-            Level.WARN,
-            "these shards lost a majority of their disks: they recovered from one node's copy, and grant no locks for lock.ttlMaxSeconds"
-                    + " or data.waitAfterLossSeconds. A longer lease or kept lock that the copy lacks could get a second owner"),
+    CLUSTER_BEGAN(Level.INFO, "this node has begun or joined the cluster with this ID"),
+    CLUSTER_REPLACED(
+            Level.ERROR,
+            "a later cluster has replaced this node's: the node has stopped serving for good, and its data is kept"),
     REPORT_UNREADABLE(Level.DEBUG, "cannot decode a report from another node"),
     MESSAGE_UNREADABLE(Level.DEBUG, "cannot decode a message from another node"),
     MESSAGE_LOST(Level.DEBUG, "a message to another node was lost because the connection ended"),
@@ -117,8 +93,7 @@ public enum LogEvent {
     REPLICA_OUTDATED(
             Level.ERROR,
             "the data folder has gone back in time, as after a disk snapshot: a new replica is copying the state from the leader"),
-    REPLICA_DISCARDED(
-            Level.INFO, "deleted the data of a replica that was removed from its shard, outdated or set aside"),
+    REPLICA_DISCARDED(Level.INFO, "deleted the data of a replica that was removed from its shard or is outdated"),
 
     SECRET_AMBIGUOUS(Level.WARN, "other programs may read a secret differently: save it as plain text in UTF-8"),
     SECRET_CHANGED(Level.INFO, "the file of a secret has changed: the new secret is in use"),

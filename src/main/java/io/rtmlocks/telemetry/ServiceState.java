@@ -17,6 +17,9 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
 
     public static final ServiceState READY = new ServiceState(List.of(), true, "");
 
+    /** Nodes that start together find each other sooner than this. */
+    private static final long QUORUM_WAIT_MILLIS = 30_000;
+
     /** The overall status of a node. The constants are ordered from worst to best. */
     public enum Status {
         /** The node cannot serve every channel, or the cluster cannot rely on it. */
@@ -42,9 +45,12 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
         STARTING(Status.NOT_READY),
         UNRESPONSIVE(Status.NOT_READY),
         DUPLICATE_NAME(Status.NOT_READY),
+        REPLACED(Status.NOT_READY),
         SECOND_CLUSTER(Status.NOT_READY),
+        NO_CLUSTER(Status.NOT_READY),
         DISK_STALLED(Status.NOT_READY),
         REPLICA_STOPPED(Status.NOT_READY),
+        DATA_LOST(Status.NOT_READY),
         NO_QUORUM(Status.NOT_READY),
         WAITING_FOR_NODES(Status.NOT_READY),
         CATCHING_UP(Status.NOT_READY),
@@ -54,9 +60,9 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
         GRANTS_HELD(Status.LIMITED),
         DISK_FULL(Status.LIMITED),
         STATE_FULL(Status.LIMITED),
+        OTHER_CLUSTER(Status.READY),
         DISK_SLOW(Status.READY),
-        UNDER_REPLICATED(Status.READY),
-        MEMBERS_INCOMPLETE(Status.READY);
+        UNDER_REPLICATED(Status.READY);
 
         private final Status status;
 
@@ -74,6 +80,14 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
      */
     public record Problem(Condition condition, String reason, long forMillis, long remainingMillis)
             implements Described {
+
+        private boolean needsOperator() {
+            return switch (condition) {
+                case REPLACED, SECOND_CLUSTER, NO_CLUSTER, DATA_LOST -> true;
+                case NO_QUORUM -> forMillis >= QUORUM_WAIT_MILLIS;
+                default -> false;
+            };
+        }
 
         @Override
         public void describe(FieldWriter out) {
@@ -103,6 +117,11 @@ public record ServiceState(List<Problem> problems, boolean isServing, String sto
     /** Whether the node is ready. That includes {@link Status#LIMITED}, in which it serves clients but may not grant locks. */
     public boolean isReady() {
         return status() != Status.NOT_READY;
+    }
+
+    /** Whether the node waits for something that only an operator can do, so that a restart would not help. */
+    public boolean needsOperator() {
+        return problems.stream().anyMatch(Problem::needsOperator);
     }
 
     /** The reason for the worst problem, or an empty string if there is no problem. */

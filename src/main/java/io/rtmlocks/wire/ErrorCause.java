@@ -207,6 +207,13 @@ public enum ErrorCause {
      */
     DISK_FULL,
     /**
+     * The service [grants no locks for a while](../operating/data.md#the-pause-after-a-loss), because clients may still rely on locks from
+     * before a restore. All other requests work. Try again with backoff.
+     *
+     * <p>{@link ErrorCode#UNAVAILABLE}
+     */
+    GRANTS_PAUSED,
+    /**
      * The service has already accepted a login of this session with a higher [{@code attempt}](../protocol/sessions.md#delayed-logins). A
      * client that is still using this connection should log in again with the next {@code attempt}.
      *

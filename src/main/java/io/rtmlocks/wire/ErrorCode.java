@@ -122,8 +122,8 @@ public enum ErrorCode {
     FAILED(-14001, false),
     /**
      * The shard may have received the request, but has not replied within 5 s, so the outcome is unknown. An {@code acquireLock} with
-     * {@code retry} gets this error only when it is resent and its reply is no longer cached, or with the cause {@code OVERLOADED} or
-     * {@code DISK_FULL}.
+     * {@code retry} gets this error only when it is resent and its reply is no longer cached, or with the cause {@code OVERLOADED},
+     * {@code DISK_FULL} or {@code GRANTS_PAUSED}.
      *
      * <p>Resend. The reply tells you the outcome.
      */

@@ -82,7 +82,7 @@ class InvalidMessagesTest {
         int senderPort = FreePorts.one();
         Config stranger = Config.of(Map.of("cluster.port", Integer.toString(senderPort), "cluster.members", member));
         Membership.JoinedNode joined = Futures.await(
-                Membership.join(new Member("stranger", "1"), stranger.cluster(), NodeShape.vertxOptions()));
+                Membership.join(new Member("stranger", "1"), stranger.cluster(), 0, NodeShape.vertxOptions()));
         senderVertx = joined.vertx();
         joined.membership()
                 .listen(

@@ -128,7 +128,7 @@ class DataCommandTest {
 
     @Test
     @Tag(Tags.SLOW)
-    void restore_namesTheRiskOfTwoOwners() {
+    void restore_namesTheTakenLocksAndThePause() {
         writeFolder();
 
         assertThat(run(
@@ -138,8 +138,7 @@ class DataCommandTest {
                         "--to",
                         temporary.resolve("new").toString()))
                 .isEqualTo(ExitStatus.OK);
-        assertThat(out.toString())
-                .contains("stay taken until their time ends: 0", "the longest ttl, lease or keepSeconds");
+        assertThat(out.toString()).contains("stay taken until their time ends: 0", "grants no locks", "resume-grants");
     }
 
     @Test

@@ -8,16 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.rtmlocks.bus.MemberMessage;
 import io.rtmlocks.bus.NodeMessages;
-import io.rtmlocks.bus.ShardMap;
 import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
-import io.rtmlocks.lock.model.ChannelKey;
-import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.node.Node;
 import io.rtmlocks.node.ops.Scrape;
-import io.rtmlocks.shard.raft.ReplicaRestart;
 import io.rtmlocks.shard.webhook.Receiver;
 import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
@@ -32,7 +28,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -101,22 +96,6 @@ class ClusterWiringIT {
 
     @Test
     @Order(3)
-    void majorityOfReplicasRestarted_onlyThatShardIsHostedAgain() {
-        TestClient alice = cluster.login(0, "alice");
-        long token = acquire(alice, channelOf(0), "l").getLong("fencingToken");
-        acquire(cluster.login(0, "carol"), channelOf(1), "l");
-
-        List.of(1, 2).forEach(node -> ReplicaRestart.of(cluster.node(node).shards(), 0));
-
-        await().until(alice::isClosed);
-        TestClient bob = cluster.login(1, "bob");
-        assertThat(acquire(bob, channelOf(0), "l").getLong("fencingToken")).isGreaterThan(token);
-        assertThat(acquire(bob, channelOf(1), "l").getJsonObject("detail").getString("owner"))
-                .isEqualTo("carol");
-    }
-
-    @Test
-    @Order(4)
     void drainedNode_tellsTheOthersAndIsLeftOut() {
         await().until(() -> ledShards(1) > 0);
 
@@ -129,7 +108,7 @@ class ClusterWiringIT {
     }
 
     @Test
-    @Order(5)
+    @Order(4)
     void nodesStop_clientsGet1001AndTheLastNodeIsNotReady() throws Exception {
         TestClient alice = cluster.login(2, "alice");
 
@@ -144,14 +123,6 @@ class ClusterWiringIT {
     private static JsonObject acquire(TestClient client, String channel, String lockName) {
         JsonObject request = client.lockRequest("acquireLock", lockName, "create", true, "ttl", 300);
         return client.callUntilDecided(request.put("channel", channel));
-    }
-
-    private static String channelOf(int shard) {
-        return IntStream.iterate(0, i -> i + 1)
-                .mapToObj(i -> "c" + i)
-                .filter(name -> new ShardMap(SHARDS).shardOf(new ChannelKey(ChannelType.MESSAGE, name)) == shard)
-                .findFirst()
-                .orElseThrow();
     }
 
     /** Waits until the reader finds something in the messages that a node receives. */

@@ -40,8 +40,7 @@ class HealthRulesTest {
                 reports.keySet().stream()
                         .collect(Collectors.toMap(
                                 name -> name, name -> reports.get(name).laggingVoters())),
-                Set.of(),
-                Map.of());
+                Set.of());
         return new HealthRules(node, map, reports).evaluate();
     }
 

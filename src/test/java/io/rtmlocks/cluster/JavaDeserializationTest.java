@@ -89,7 +89,7 @@ class JavaDeserializationTest {
     }
 
     private static Vertx join(String name, int port, List<String> members) throws Exception {
-        return await(Membership.join(new Member(name, "1"), settings(port, members), new VertxOptions()))
+        return await(Membership.join(new Member(name, "1"), settings(port, members), 0, new VertxOptions()))
                 .vertx();
     }
 

@@ -33,7 +33,7 @@ class LeaderTransfersTest {
                 .map(name -> new ClusterMap.ClusterNode(name, "", !name.equals(missingNode), false, false))
                 .toList();
         return new ClusterMap(
-                nodes, Map.of(), groups, new TreeMap<>(), leaders, fitness, Map.of("b", lagging), Set.of(), Map.of());
+                nodes, Map.of(), groups, new TreeMap<>(), leaders, fitness, Map.of("b", lagging), Set.of());
     }
 
     @Test

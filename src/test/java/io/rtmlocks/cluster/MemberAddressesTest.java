@@ -57,55 +57,35 @@ class MemberAddressesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "192.0.2.1, all:5701, 3",
-        "192.0.2.3, all:5701, 3",
-        "all, all:5701, 3",
-        "192.0.2.9, all:5701, 0",
-        "192.0.2.1, one:5701, 1",
-        "192.0.2.1, one:5702, 0",
-        "192.0.2.1, unknown:5701, 0",
-        "127.0.0.1, localhost:5701, 1",
-        "127.0.0.2, loopbacks:5701, 2",
-        "one, 'one:5701,unknown:5701', 2",
-        "192.0.2.1, dual:5701, 2",
-        "nat, nat:5701, 1",
-        "zone, 'zone:5701,all:5701', 2",
-        "one, 'all:5701,zone:5701', 5",
-        "one, 'one:5701,zone:5701', 2"
+        "all:5701, 192.0.2.1, 192.0.2.2:5701 192.0.2.3:5701",
+        "all:5701, 192.0.2.1 192.0.2.2 192.0.2.3, ''",
+        "all:5701, all, 192.0.2.2:5701 192.0.2.3:5701",
+        "one:5702, 192.0.2.1, 192.0.2.1:5702",
+        "'one:5701,unknown:5701', one, unknown:5701",
+        "localhost:5701, 127.0.0.1, ''",
+        "loopbacks:5701, 127.0.0.2, ''",
+        "nat:5701, nat, ''",
+        "'nat:5701,zone:5701', nat 192.0.2.4, 192.0.2.5:5701",
+        "dual:5701, 192.0.2.1, 192.0.2.2:5701",
+        "dual:5701, 192.0.2.1 192.0.2.2, ''",
+        "dual:5701, 2001:db8::1 2001:db8::2, ''",
+        "own-name:5701, 192.0.2.1, ''",
+        "twice:5701, 192.0.2.1, 192.0.2.2:5701 198.51.100.2:5701",
+        "twice:5701, 192.0.2.1 192.0.2.2, ''"
     })
-    void node_beginsAloneOnlyIfItListsNoOtherMachine(String host, String members, int size) {
-        assertThat(of(host, members).beginSize()).isEqualTo(size);
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "all:5701, 192.0.2.1, true",
-        "all:5701, 192.0.2.1 192.0.2.2, false",
-        "all:5701, all, true",
-        "'all:5701,zone:5701', 192.0.2.1 192.0.2.2, true",
-        "'all:5701,192.0.2.4:5701,192.0.2.5:5701', 192.0.2.1 192.0.2.2, false",
-        "'all:5701,zone:5701', 192.0.2.1 192.0.2.2 192.0.2.4, false",
-        "'192.0.2.1:5701,192.0.2.2:5701,192.0.2.3:5701', 192.0.2.1, false",
-        "'nat:5701,zone:5701', nat, false",
-        "dual:5701, 192.0.2.1, true",
-        "dual:5701, 192.0.2.1 192.0.2.2, false",
-        "dual:5701, 2001:db8::1 2001:db8::2, false",
-        "twice:5701, first, true",
-        "twice:5701, first second, false",
-        "twice:5701, first 192.0.2.2, false",
-        "twice:5701, 192.0.2.1 192.0.2.2, false"
-    })
-    void newNodes_waitOnlyIfTheyHaveAtMostHalfOfTheAddressesOfASharedName(String members, String hosts, boolean waits) {
-        names.put("first", "192.0.2.1 198.51.100.1");
-        names.put("second", "192.0.2.2 198.51.100.2");
-        names.put("interfaces of 192.0.2.1", names.get("first"));
-        names.put("twice", names.get("first") + " " + names.get("second"));
-
+    void eachMachineBehindTheMembers_answersUnderOneOfItsAddresses(String members, String hosts, String missing) {
+        names.put("interfaces of 192.0.2.1", "192.0.2.1 198.51.100.1");
+        names.put("interfaces of 192.0.2.2", "192.0.2.2 198.51.100.2");
+        names.put("twice", "192.0.2.1 198.51.100.1 192.0.2.2 198.51.100.2");
+        names.put("own-name", "127.0.1.1 192.0.2.1");
         List<NodeAddresses> nodes = Stream.of(hosts.split(" "))
                 .map(host -> of(host, members).toReport())
                 .toList();
 
-        assertThat(NodeAddresses.blocking(nodes).isEmpty()).isNotEqualTo(waits);
+        List<String> answering =
+                nodes.stream().flatMap(node -> node.own().stream()).toList();
+
+        assertThat(String.join(" ", nodes.get(0).notAmong(answering))).isEqualTo(missing);
     }
 
     @Test
@@ -115,31 +95,12 @@ class MemberAddressesTest {
 
         names.put("all", "");
         clock.addAndGet(AddressWatch.REFRESH_MILLIS);
-        assertThat(watch.latest().shared()).hasSize(3);
+        assertThat(watch.latest().listed()).hasSize(3);
 
         names.put("all", "192.0.2.1 192.0.2.2");
-        assertThat(watch.latest().shared()).hasSize(3);
+        assertThat(watch.latest().listed()).hasSize(3);
         clock.addAndGet(AddressWatch.REFRESH_MILLIS);
-        assertThat(watch.latest().shared()).containsExactly("192.0.2.1:5701", "192.0.2.2:5701");
-    }
-
-    @Test
-    void watchedNameShrinksToTheOwnAddress_itIsNoLongerShared() {
-        AtomicLong clock = new AtomicLong();
-        AddressWatch watch = new AddressWatch(of("192.0.2.1", "all:5701,unknown:5701"), Runnable::run, clock::get);
-        assertThat(watch.latest().shared()).hasSize(3);
-
-        names.put("all", "192.0.2.1");
-        clock.addAndGet(AddressWatch.REFRESH_MILLIS);
-
-        assertThat(watch.latest().shared()).isEmpty();
-    }
-
-    @Test
-    void nameThatCanGrow_isToldFromAFixedAddress() {
-        assertThat(of("192.0.2.1", "one:5701").hasOpenName()).isTrue();
-        assertThat(of("192.0.2.1", "192.0.2.1:5701").hasOpenName()).isFalse();
-        assertThat(of("127.0.0.1", "localhost:5701").hasOpenName()).isFalse();
+        assertThat(watch.latest().listed()).containsExactly("192.0.2.1:5701", "192.0.2.2:5701");
     }
 
     @Test

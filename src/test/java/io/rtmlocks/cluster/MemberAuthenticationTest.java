@@ -374,7 +374,7 @@ class MemberAuthenticationTest {
 
         ClusterNode(int number, Map<String, String> special) {
             settings = MemberAuthenticationTest.this.settings(number, special);
-            joined = Futures.await(Membership.join(new Member("n" + number, "1"), settings, new VertxOptions()));
+            joined = Futures.await(Membership.join(new Member("n" + number, "1"), settings, 0, new VertxOptions()));
             cleanups.add(() -> Futures.await(joined.vertx().close()));
             joined.membership().listen(joined.vertx().getOrCreateContext(), member -> false, seen -> members = seen);
             if (number == 0) {

@@ -223,7 +223,7 @@ class MemberDirectoryTest {
         Config config =
                 Config.of(Map.of("cluster.port", "" + ports.get(number), "cluster.members", String.join(",", members)));
         Membership.JoinedNode node = Futures.await(
-                Membership.join(self, config.cluster(), new VertxOptions().setPreferNativeTransport(true)));
+                Membership.join(self, config.cluster(), 0, new VertxOptions().setPreferNativeTransport(true)));
         nodes.add(number, node);
         Futures.await(node.vertx()
                 .eventBus()

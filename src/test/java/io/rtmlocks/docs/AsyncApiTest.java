@@ -136,7 +136,10 @@ class AsyncApiTest {
         assertThat(API.allowed("lockChange", "cause")).isEqualTo(stringsOfAll(LockEvent.Cause.values(), Enum::name));
     }
 
-    /** The reply to a wait that ended with its session has no receiver, and no scenario fills a disk, overloads a shard or finds a bug. */
+    /**
+     * The reply to a wait that ended with its session has no receiver, and no scenario fills a disk, restores a backup, overloads a shard
+     * or finds a bug.
+     */
     @Test
     void everyCauseSentToClients_hasAnExample() {
         Set<String> shown = API.examples("failure").stream()
@@ -153,6 +156,7 @@ class AsyncApiTest {
                 "LOGOUT",
                 "OFFLINE",
                 "DISK_FULL",
+                "GRANTS_PAUSED",
                 "OVERLOADED",
                 "INTERNAL_ERROR",
                 "UPGRADING"));

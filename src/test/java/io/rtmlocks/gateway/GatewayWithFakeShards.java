@@ -237,14 +237,6 @@ public final class GatewayWithFakeShards implements AutoCloseable {
         awaitProcessed();
     }
 
-    /** That shard starts over, and its first leader announces itself. */
-    void bootstrap(String bootstrapId) {
-        bus.shared().setBootstrapId(SHARD, bootstrapId);
-        bus.send(
-                bus.address(), new LeaderAnnouncement(SHARD, bootstrapId, 1, LEADER, List.of(), FormatVersion.CURRENT));
-        awaitProcessed();
-    }
-
     /** Sends an effect of that shard to the gateway, as the message with this number of this stream. */
     void deliver(long stream, long number, Effect effect) {
         bus.send(

@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.bus.SessionTransfer;
 import io.rtmlocks.gateway.session.FrameDelivery;
 import io.rtmlocks.harness.RawClient;
-import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
-import io.rtmlocks.lock.model.GrantRef;
 import io.rtmlocks.lock.model.LockEvent;
 import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.lock.model.Reply;
@@ -21,7 +19,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -145,41 +142,6 @@ class SessionResumeTest {
         assertThat(awaitCommand(Command.SessionOnline.class, each -> each.epoch() > SECOND_LOGIN)
                         .sessionId())
                 .isEqualTo(alice.sessionId);
-    }
-
-    /** The shard's first answer, that it does not know the session, was lost. By the second one it knows the session. */
-    @Test
-    @Tag(Tags.SLOW)
-    void shardStartsOverWithoutAGrant_endsTheConnection() {
-        TestClient alice = gateway.login("alice");
-        long epoch = grantAndBootstrap(alice);
-
-        gateway.deliver(2, 0, resumed(alice, epoch, List.of()));
-
-        assertThat(alice.closeCode()).isEqualTo(1013);
-    }
-
-    @Test
-    void shardRecoversWithTheGrant_keepsTheConnection() {
-        TestClient alice = gateway.login("alice");
-        long epoch = grantAndBootstrap(alice);
-        List<LockView.HeldLock> held =
-                List.of(new LockView.HeldLock(GatewayWithFakeShards.CHANNEL, "l", 7, 0, null, 0, 0, false));
-
-        gateway.deliver(2, 0, new Effect.Resumed("node.n", alice.sessionId, epoch, true, 0, held, List.of(), false));
-
-        assertThat(alice.call("ping").getInteger("errorCode")).isZero();
-    }
-
-    /** @return the epoch of the session */
-    private long grantAndBootstrap(TestClient client) {
-        client.send("acquireLock", "channel", "c", "lockName", "l");
-        long epoch = awaitCommand(Command.SessionOnline.class, each -> true).epoch();
-        gateway.deliver(1, 0, resumed(client, epoch, List.of()));
-        GrantRef grant = new GrantRef(GatewayWithFakeShards.CHANNEL, "l", 7);
-        gateway.deliver(1, 1, new Effect.GrantChanged("node.n", client.sessionId, grant, true));
-        gateway.bootstrap("second");
-        return epoch;
     }
 
     private static Effect.Resumed resumed(TestClient client, long epoch, List<LockView.QueuedRequest> waiting) {

@@ -29,8 +29,7 @@ public final class DevCluster implements AutoCloseable {
         DevNodes devNodes = new DevNodes(NODES, firstPort, variables);
         List<Future<Node>> starting = new ArrayList<>();
         devNodes.configs()
-                .forEach(config ->
-                        starting.add(Node.start(NodeShape.vertxOptions(), config, devNodes.demoNodes(), null)));
+                .forEach(config -> starting.add(Node.start(NodeShape.vertxOptions(), config, devNodes.demoNodes())));
         nodes = await(Future.all(starting)).list();
     }
 

@@ -11,6 +11,7 @@ import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.node.DataRestore.Purpose;
 import io.rtmlocks.shard.storage.FolderBackup;
 import io.rtmlocks.shard.storage.StorageException;
 import io.vertx.core.json.JsonArray;
@@ -87,7 +88,7 @@ class BackupIT {
             lostInNewChannel = Numbers.next(alice, "new");
         }
 
-        new DataRestore(List.of(path("backup"))).writeSingleNode(path("restored"));
+        new DataRestore(List.of(path("backup")), false).writeSingleNode(path("restored"), Purpose.COPY);
 
         try (RunningNode node = startNode("restored")) {
             TestClient bob = node.login("bob");
@@ -109,8 +110,8 @@ class BackupIT {
             FolderBackup.create(path("data"), path("backup"));
         }
 
-        DataRestore restore = new DataRestore(List.of(path("backup")));
-        restore.writeSingleNode(path("restored"));
+        DataRestore restore = new DataRestore(List.of(path("backup")), false);
+        restore.writeSingleNode(path("restored"), Purpose.COPY);
 
         assertThat(restore.takenLocks()).isEqualTo(2);
         try (RunningNode node = startNode("restored")) {
@@ -140,7 +141,8 @@ class BackupIT {
             lost = Numbers.next(alice, "c");
         }
 
-        new DataRestore(List.of(path("backup"))).writeCluster(path("restored"), List.of("n0", "n1", "n2"));
+        new DataRestore(List.of(path("backup")), false)
+                .writeCluster(path("restored"), List.of("n0", "n1", "n2"), Purpose.COPY);
 
         try (RunningCluster cluster = startCluster(3, "restored")) {
             TestClient bob = cluster.login(2, "bob");
@@ -157,7 +159,8 @@ class BackupIT {
         }
         FolderBackup.create(path("data"), path("backup"));
 
-        new DataRestore(List.of(path("backup"))).writeCluster(path("restored"), List.of("n0", "n1", "n2", "n3", "n4"));
+        new DataRestore(List.of(path("backup")), false)
+                .writeCluster(path("restored"), List.of("n0", "n1", "n2", "n3", "n4"), Purpose.COPY);
 
         try (RunningCluster cluster = startCluster(5, "restored")) {
             for (int node = 0; node < 5; node++) {
@@ -167,8 +170,8 @@ class BackupIT {
         }
         List<Path> backups =
                 IntStream.range(0, 5).mapToObj(node -> path("backup" + node)).toList();
-        new DataRestore(backups).writeCluster(path("again"), List.of("n0"));
-        assertThatThrownBy(() -> new DataRestore(backups.subList(0, 1)))
+        new DataRestore(backups, false).writeCluster(path("again"), List.of("n0"), Purpose.COPY);
+        assertThatThrownBy(() -> new DataRestore(backups.subList(0, 1), false))
                 .hasMessageContaining("add a backup from another node");
     }
 
@@ -178,7 +181,8 @@ class BackupIT {
         startNode("data").close();
         FolderBackup.create(path("data"), path("backup"));
 
-        new DataRestore(List.of(path("backup"))).writeCluster(path("restored"), List.of("n0", "n1", "n2", "n3", "n4"));
+        new DataRestore(List.of(path("backup")), false)
+                .writeCluster(path("restored"), List.of("n0", "n1", "n2", "n3", "n4"), Purpose.COPY);
 
         DataFolder data = DataFolder.open(Config.of(Map.of(
                 "node.name", "n0",
@@ -210,7 +214,7 @@ class BackupIT {
             bob.awaitReplies();
         }
 
-        new DataRestore(List.of(path("backup"))).writeSingleNode(path("restored"));
+        new DataRestore(List.of(path("backup")), false).writeSingleNode(path("restored"), Purpose.COPY);
 
         try (RunningNode node = startNode("restored")) {
             assertThat(read(node.login("bob"))).isEqualTo("saved");

@@ -10,6 +10,7 @@ import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.node.DataRestore.Purpose;
 import io.rtmlocks.shard.storage.FolderBackup;
 import io.rtmlocks.shard.storage.StorageException;
 import io.vertx.core.json.JsonArray;
@@ -171,16 +172,17 @@ class BackupSequenceIT {
         }
 
         private void failToRestore() throws IOException {
-            DataRestore restore = new DataRestore(List.of(backups.get(0).folder));
-            assertThatThrownBy(() -> restore.writeSingleNode(data())).hasMessageContaining("is not empty");
-            assertThatThrownBy(() -> restore.writeCluster(nodes, List.of("other", "n0")))
+            DataRestore restore = new DataRestore(List.of(backups.get(0).folder), false);
+            assertThatThrownBy(() -> restore.writeSingleNode(data(), Purpose.COPY))
+                    .hasMessageContaining("is not empty");
+            assertThatThrownBy(() -> restore.writeCluster(nodes, List.of("other", "n0"), Purpose.COPY))
                     .hasMessageContaining("is not empty");
             assertThat(nodes.resolve("other")).doesNotExist();
 
             Path damaged = newPlace();
             FolderBackup.create(data(), damaged);
             cutSegments(damaged);
-            assertThatThrownBy(() -> new DataRestore(List.of(damaged))).isInstanceOf(StorageException.class);
+            assertThatThrownBy(() -> new DataRestore(List.of(damaged), false)).isInstanceOf(StorageException.class);
         }
 
         private static void cutSegments(Path folder) throws IOException {
@@ -211,20 +213,20 @@ class BackupSequenceIT {
         private void restore(List<Backup> chosen) throws Exception {
             List<Path> folders = chosen.stream().map(Backup::folder).toList();
             if (chosen.size() > 1 && !isCluster) {
-                assertThatThrownBy(() -> new DataRestore(folders)).hasMessageContaining("name only the backup");
+                assertThatThrownBy(() -> new DataRestore(folders, false)).hasMessageContaining("name only the backup");
                 return;
             }
             if (chosen.stream().map(Backup::history).distinct().count() > 1) {
-                assertThatThrownBy(() -> new DataRestore(folders)).hasMessageContaining("different histories");
+                assertThatThrownBy(() -> new DataRestore(folders, false)).hasMessageContaining("different histories");
                 return;
             }
             service.close();
-            DataRestore restore = new DataRestore(folders);
+            DataRestore restore = new DataRestore(folders, false);
             nodes = root.resolve("restored" + ++history);
             if (isCluster) {
-                restore.writeCluster(nodes, List.of("n0"));
+                restore.writeCluster(nodes, List.of("n0"), Purpose.COPY);
             } else {
-                restore.writeSingleNode(data());
+                restore.writeSingleNode(data(), Purpose.COPY);
             }
             Backup latest = Collections.max(chosen, Comparator.comparingInt(Backup::value));
             assertThat(restore.sources())

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
+import io.rtmlocks.node.DataRestore.Purpose;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.storage.StorageException;
 import java.io.IOException;
@@ -45,6 +46,6 @@ class DamagedReplicaIT {
         try (RunningNode node = RunningNode.with("data.dir", single.toString(), "cluster.shards", "1")) {
             node.login("alice").callLock("setLock", "lasting");
         }
-        new DataRestore(List.of(single)).writeCluster(folder, List.of("n0", "n1", "n2"));
+        new DataRestore(List.of(single), false).writeCluster(folder, List.of("n0", "n1", "n2"), Purpose.COPY);
     }
 }

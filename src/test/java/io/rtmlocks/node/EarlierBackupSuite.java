@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.harness.DevCluster;
 import io.rtmlocks.harness.RunningNode;
+import io.rtmlocks.node.DataRestore.Purpose;
 import io.rtmlocks.release.NodeClients;
 import io.rtmlocks.release.RecordedFolders;
 import io.rtmlocks.shard.storage.StorageException;
@@ -35,7 +36,7 @@ class EarlierBackupSuite {
         RecordedFolders recorded = new RecordedFolders(format, unpacked);
         Path folder = directory.resolve("single");
 
-        read(recorded.copyOf("backups/single")).writeSingleNode(folder);
+        read(recorded.copyOf("backups/single")).writeSingleNode(folder, Purpose.COPY);
 
         try (RunningNode node = RunningNode.with("data.dir", folder.toString(), "cluster.shards", SHARDS);
                 NodeClients clients = new NodeClients(node.port())) {
@@ -50,7 +51,7 @@ class EarlierBackupSuite {
         Path folder = directory.resolve("cluster");
 
         read(recorded.copyOf("backups/node-1"), recorded.copyOf("backups/node-2"))
-                .writeCluster(folder, RecordedFolders.NODES);
+                .writeCluster(folder, RecordedFolders.NODES, Purpose.COPY);
 
         try (DevCluster nodes = new DevCluster("RTM_DATA_DIR", folder.toString(), "RTM_CLUSTER_SHARDS", SHARDS);
                 NodeClients clients = new NodeClients(nodes.firstPort())) {
@@ -61,7 +62,7 @@ class EarlierBackupSuite {
 
     private static DataRestore read(Path... backups) throws StorageException {
         assertThat(StoredNode.read(backups[0]).lastChange()).isPresent();
-        DataRestore restore = new DataRestore(List.of(backups));
+        DataRestore restore = new DataRestore(List.of(backups), false);
         assertThat(restore.warnings()).isEmpty();
         return restore;
     }

@@ -4,6 +4,8 @@ package io.rtmlocks.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.rtmlocks.cluster.IdentityKeeper;
+import io.rtmlocks.cluster.InitRequest;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.Membership;
 import io.rtmlocks.cluster.ShardBootstrap;
@@ -16,7 +18,6 @@ import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.ShardVerticle;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.webhook.Webhooks;
 import io.rtmlocks.sim.runtime.InjectedFailure;
@@ -62,7 +63,6 @@ class FailingPartsTest {
                 config,
                 self,
                 null,
-                EarlierGrants.NONE,
                 meters -> new Webhooks(Map.of(), meters, clocks));
     }
 
@@ -86,10 +86,11 @@ class FailingPartsTest {
     @Test
     void observationFails_itIsCountedAndTheNextOneMakesTheNodeReady() {
         parts.gateways().deploy().await();
-        parts.shards()
-                .host(IntStream.of(0), ShardLog.Factory.inMemory(EarlierGrants.NONE))
-                .await();
-        ServiceMonitor monitor = new ServiceMonitor(parts, null);
+        parts.shards().host(IntStream.of(0), ShardLog.Factory.inMemory()).await();
+        IdentityKeeper identity =
+                new IdentityKeeper(parts.config(), clocks, parts.bus().shared(), null, false);
+        identity.begin(new InitRequest(true, false));
+        ServiceMonitor monitor = new ServiceMonitor(parts, identity, null);
         long failuresBefore = Failures.count(FailureScope.TASK);
         failingMethod.set("shardHealth");
 
@@ -138,7 +139,7 @@ class FailingPartsTest {
         String port = String.valueOf(FreePorts.one());
         Config alone = TestSettings.config(Map.of("cluster.port", port, "cluster.members", "127.0.0.1:" + port));
         Membership.JoinedNode joined =
-                Membership.join(self, alone.cluster(), new VertxOptions()).await();
+                Membership.join(self, alone.cluster(), 0, new VertxOptions()).await();
         ClusterTasks tasks = new ClusterTasks(MemberParts.of(partsOf(alone)), joined.membership());
         failingMethod.set("ShardVerticle.start");
 
@@ -154,9 +155,7 @@ class FailingPartsTest {
 
     @Test
     void onlyReplicaInMemoryFails_processEnds() {
-        parts.shards()
-                .host(IntStream.of(0), ShardLog.Factory.inMemory(EarlierGrants.NONE))
-                .await();
+        parts.shards().host(IntStream.of(0), ShardLog.Factory.inMemory()).await();
         failingMethod.set("LocalLog.append");
 
         parts.shards().callAll(shard -> shard.log().append("", new Command.Tick()));
@@ -166,9 +165,7 @@ class FailingPartsTest {
 
     @Test
     void leaderOfOnlyReplicaFails_itLeadsInALaterTerm() {
-        parts.shards()
-                .host(IntStream.of(0), ShardLog.Factory.inMemory(EarlierGrants.NONE))
-                .await();
+        parts.shards().host(IntStream.of(0), ShardLog.Factory.inMemory()).await();
 
         failingMethod.set("ShardLeader.sweep");
 

@@ -14,6 +14,10 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
@@ -48,7 +52,7 @@ class FullDiskNodeTest {
 
     private Future<Node> start(Vertx vertx, Config config) {
         try {
-            return Node.startAlone(vertx, config, DataFolder.open(config, disk, SETTINGS), null);
+            return Node.startAlone(vertx, config, DataFolder.open(config, disk, SETTINGS));
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }
@@ -90,9 +94,7 @@ class FullDiskNodeTest {
         fillDisk();
         Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
-                .untilAsserted(
-                        () -> assertThat(RestartInMemoryTest.get(node.node().managementPort(), "/health/ready"))
-                                .contains("limited", "disk_full"));
+                .untilAsserted(() -> assertThat(readyText()).contains("limited", "disk_full"));
     }
 
     private static void assertDiskFull(int errorCode, JsonObject reply) {
@@ -130,5 +132,13 @@ class FullDiskNodeTest {
             JsonObject reply = alice.call(alice.lockRequest("setLock", "l"));
             assertThat(reply.getInteger("errorCode")).as(reply.encode()).isZero();
         });
+    }
+
+    /** Fails unless the status is 200. */
+    private String readyText() throws IOException {
+        URI check = URI.create("http://127.0.0.1:" + node.node().managementPort() + "/health/ready");
+        try (InputStream body = check.toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.rtmlocks.harness.Programs;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.node.DataRestore.Purpose;
 import io.rtmlocks.shard.storage.Disk;
 import io.rtmlocks.shard.storage.FolderBackup;
 import io.rtmlocks.shard.storage.FolderDisk;
@@ -119,7 +120,8 @@ class MountedDiskNodeTest {
 
         assertThatThrownBy(() -> FolderBackup.create(data, mounted.resolve("today")))
                 .hasMessageContaining("the backup of " + data + " failed");
-        assertThatThrownBy(() -> new DataRestore(List.of(data)).writeSingleNode(mounted.resolve("restored")))
+        assertThatThrownBy(() -> new DataRestore(List.of(data), false)
+                        .writeSingleNode(mounted.resolve("restored"), Purpose.COPY))
                 .hasMessageContaining("nothing was restored");
 
         assertThat(mounted.toFile().list()).containsExactly("lost+found");
@@ -133,7 +135,7 @@ class MountedDiskNodeTest {
     private Future<Node> start(Vertx vertx, Config config) {
         try {
             Disk disk = FolderDisk.create(mounted.resolve("data"));
-            return Node.startAlone(vertx, config, DataFolder.open(config, disk, SETTINGS), null);
+            return Node.startAlone(vertx, config, DataFolder.open(config, disk, SETTINGS));
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }

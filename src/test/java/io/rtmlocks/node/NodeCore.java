@@ -2,6 +2,7 @@
 package io.rtmlocks.node;
 
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.cluster.IdentityKeeper;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.GatewayVerticle;
 import io.rtmlocks.gateway.budget.Accounts;
@@ -10,7 +11,6 @@ import io.rtmlocks.node.admin.Admin;
 import io.rtmlocks.node.admin.AdminNode;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.HostedShards;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.telemetry.ServiceState;
 import io.vertx.core.Future;
 import java.util.List;
@@ -27,13 +27,12 @@ public final class NodeCore implements AdminNode {
     NodeCore(NodeParts parts, ClusterTasks tasks) {
         this.parts = parts;
         this.tasks = tasks;
-        this.service = new ServiceMonitor(parts, tasks);
+        this.service = new ServiceMonitor(parts, tasks.identity(), tasks);
         this.gauges = new NodeGauges(parts, tasks.cluster(), service::state);
         this.admin = new Admin(parts.vertx(), parts.config(), this, parts.bus(), parts.shards(), parts.clocks());
     }
 
     Future<Void> start() {
-        parts.every(EarlierGrants.TOUCH_INTERVAL_MILLIS, parts.earlierGrants()::touch);
         return parts.gateways()
                 .deploy()
                 .compose(id -> admin.start())
@@ -85,6 +84,11 @@ public final class NodeCore implements AdminNode {
     @Override
     public List<GatewayUsers> gateways() {
         return parts.gateways().users();
+    }
+
+    @Override
+    public IdentityKeeper identity() {
+        return tasks.identity();
     }
 
     @Override

@@ -10,40 +10,34 @@ import io.rtmlocks.harness.TestClient;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three disks are replaced: the cluster goes on from the third, and no lock gets a second owner. */
+/** Two of three disks are replaced: the cluster goes on from a restore of the third, and no lock gets a second owner. */
 @Tag(Tags.PROCESS)
 class ReplacedDisksIT {
-    /** Grants must still be paused when two nodes have restarted, also on a busy machine. */
-    private static final int TTL_MAX_SECONDS = 60;
+    /** Grants must still be paused when the nodes are ready, also on a busy machine. */
+    private static final int TTL_MAX_SECONDS = 40;
 
     @TempDir
     private Path folder;
 
     @Test
     void storageGoesOn_andLocksWaitUntilNoFormerOwnerTrustsThem() throws IOException {
-        try (RunningCluster cluster = RunningCluster.of(
-                3, "data.dir", folder.toString(), "cluster.shards", "2", "lock.ttlMaxSeconds", "" + TTL_MAX_SECONDS)) {
+        long token;
+        try (RunningCluster cluster = start("old")) {
             TestClient alice = cluster.login(0, "alice");
             alice.callSuccessfully("setChannelMetadata", "channel", "c", "data", item());
-            long token = alice.callLock("acquireLock", "l", "create", true, "ttl", TTL_MAX_SECONDS)
-                    .getLong("fencingToken");
-            for (int node = 1; node <= 2; node++) {
-                cluster.stop(node);
-                deleteFolder(folder.resolve("n" + node));
-            }
+            token = alice.callLock("acquireLock", "l", "create", true).getLong("fencingToken");
+        }
+        new DataRestore(List.of(folder.resolve("old/n0")), false)
+                .writeCluster(folder.resolve("new"), List.of("n0", "n1", "n2"), DataRestore.Purpose.REPLACE);
 
-            cluster.restart(1, 2);
-
+        try (RunningCluster cluster = start("new")) {
             TestClient bob = cluster.login(1, "bob");
             JsonObject stored = bob.callSuccessfully("getChannelMetadata", "channel", "c");
             assertThat(stored.getJsonObject("metadata").getJsonObject("k").getString("value"))
@@ -57,20 +51,22 @@ class ReplacedDisksIT {
         }
     }
 
+    private RunningCluster start(String name) {
+        return RunningCluster.of(
+                3,
+                "data.dir",
+                folder.resolve(name).toString(),
+                "cluster.shards",
+                "2",
+                "lock.ttlMaxSeconds",
+                "" + TTL_MAX_SECONDS);
+    }
+
     private static JsonArray item() {
         return new JsonArray().add(new JsonObject().put("key", "k").put("value", "saved"));
     }
 
     private static JsonObject acquire(TestClient client) {
         return client.lockRequest("acquireLock", "l").put("create", true);
-    }
-
-    private static void deleteFolder(Path path) throws IOException {
-        try (Stream<Path> files = Files.walk(path)) {
-            List<Path> deepestFirst = files.sorted(Comparator.reverseOrder()).toList();
-            for (Path file : deepestFirst) {
-                Files.delete(file);
-            }
-        }
     }
 }

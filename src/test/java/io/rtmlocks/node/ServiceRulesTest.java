@@ -15,6 +15,7 @@ import io.rtmlocks.telemetry.ServiceState.Condition;
 import io.rtmlocks.telemetry.ServiceState.Problem;
 import io.rtmlocks.telemetry.ServiceState.Status;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
@@ -27,8 +28,8 @@ class ServiceRulesTest {
     private static final ShardHealth GOOD = new ShardHealth(4, 0, 0, 0);
     private static final ShardHealth FULL = new ShardHealth(4, 0, 0, 1);
     private static final ClusterHealth CONFIRMED = new ClusterHealth(4, true, "");
-    private static final Observation HEALTHY = member(true, true, true, Set.of());
-    private static final Observation WITHOUT_QUORUM = member(false, true, true, Set.of());
+    private static final Observation HEALTHY = member(true, true, Set.of());
+    private static final Observation WITHOUT_QUORUM = member(false, true, Set.of());
     private static final Observation LOADING =
             new Observation(DiskState.GOOD, true, Set.of(), false, GOOD, 0, HEALTHY.peers());
 
@@ -39,20 +40,8 @@ class ServiceRulesTest {
 
     private long nowMillis;
 
-    private static Observation member(boolean hasQuorum, boolean hasBegun, boolean isVoting, Set<String> missing) {
-        Peers peers = new Peers(
-                hasQuorum,
-                false,
-                Set.of("b", "a"),
-                missing,
-                hasBegun,
-                isVoting,
-                "",
-                "",
-                Set.of(),
-                false,
-                Set.of(),
-                CONFIRMED);
+    private static Observation member(boolean hasQuorum, boolean isVoting, Set<String> missing) {
+        Peers peers = new Peers(hasQuorum, false, missing, isVoting, "", "", Set.of(), Map.of(), CONFIRMED);
         return new Observation(DiskState.GOOD, false, Set.of(), false, GOOD, 0, peers);
     }
 
@@ -64,39 +53,24 @@ class ServiceRulesTest {
                 false,
                 shards,
                 grantPauseMillis,
-                Peers.NONE);
+                Peers.ofSingleNode(true));
     }
 
     @Test
     void outage_isNotReadyWithItsReason() {
         expect(WITHOUT_QUORUM, Status.NOT_READY, "no quorum of nodes is reachable");
-        expect(member(false, true, true, Set.of("d", "c")), Status.NOT_READY, "missing: [c, d]. Start them.");
-        expect(
-                member(true, false, true, Set.of()),
-                Status.NOT_READY,
-                "waiting for the other nodes; present so far: [a, b]");
-        Peers withOlderNode = new Peers(
-                false,
-                false,
-                Set.of("a"),
-                Set.of("b"),
-                true,
-                true,
-                "",
-                "the nodes [b]",
-                Set.of(),
-                false,
-                Set.of(),
-                CONFIRMED);
+        expect(member(false, true, Set.of("d", "c")), Status.NOT_READY, "missing: [c, d]. Start them.");
+        Peers withOlderNode =
+                new Peers(false, false, Set.of("b"), true, "", "the nodes [b]", Set.of(), Map.of(), CONFIRMED);
         expect(
                 new Observation(DiskState.GOOD, false, Set.of(), false, GOOD, 0, withOlderNode),
                 Status.NOT_READY,
                 "the nodes [b] are too old; a rolling upgrade starts from format " + FormatVersion.PREVIOUS);
-        expect(member(true, true, false, Set.of()), Status.NOT_READY, "catching up with the other nodes");
+        expect(member(true, false, Set.of()), Status.NOT_READY, "catching up with the other nodes");
         expect(alone(false, new ShardHealth(4, 3, 0, 0), 0), Status.NOT_READY, "3 shards have no leader");
         expect(alone(true, FULL, 1), Status.NOT_READY, "the disk with data.dir is not responding");
         expect(
-                new Observation(DiskState.GOOD, false, Set.of(), true, GOOD, 0, Peers.NONE),
+                new Observation(DiskState.GOOD, false, Set.of(), true, GOOD, 0, Peers.ofSingleNode(true)),
                 Status.NOT_READY,
                 "auth.keysUrl");
         expect(
@@ -135,19 +109,7 @@ class ServiceRulesTest {
     }
 
     private static Observation serving(int shards, ClusterHealth health, String... relayedNodes) {
-        Peers peers = new Peers(
-                true,
-                false,
-                Set.of("a", "b"),
-                Set.of(),
-                true,
-                true,
-                "",
-                "",
-                Set.of(relayedNodes),
-                false,
-                Set.of(),
-                health);
+        Peers peers = new Peers(true, false, Set.of(), true, "", "", Set.of(relayedNodes), Map.of(), health);
         return new Observation(
                 DiskState.GOOD, false, Set.of(), false, new ShardHealth(shards, 4 - shards, 0, 0), 0, peers);
     }
@@ -234,7 +196,7 @@ class ServiceRulesTest {
 
     @Test
     void missingNode_isNamedAndLoggedOnce() {
-        Observation replaced = member(true, true, true, Set.of("c"));
+        Observation replaced = member(true, true, Set.of("c"));
         expect(replaced, Status.READY, "under-replicated because these nodes are missing: [c]");
         evaluateFor(replaced, ServiceRules.MISSING_LOG_MILLIS - INTERVAL_MILLIS);
         assertThat(log.events()).isEmpty();
@@ -268,13 +230,20 @@ class ServiceRulesTest {
     }
 
     @Test
-    void grownClusterListsOnlyThisNode_nodeIsReadyAndWarns() {
-        Peers peers = new Peers(
-                true, false, Set.of("a", "b"), Set.of(), true, true, "", "", Set.of(), true, Set.of(), CONFIRMED);
+    void emptyNode_namesOnlyInit_andWaitsForTheOperator() {
+        Observation empty = new Observation(
+                DiskState.GOOD, false, Set.of(), false, new ShardHealth(0, 4, 0, 0), 0, Peers.ofSingleNode(false));
 
-        expect(
-                new Observation(DiskState.GOOD, false, Set.of(), false, HEALTHY.shards(), 0, peers),
-                Status.READY,
-                "cluster.members names only this node");
+        ServiceState state = evaluateFor(empty, ServiceRules.FIRST_LOG_AFTER_MILLIS);
+
+        assertThat(state.problems()).extracting(Problem::condition).containsExactly(Condition.NO_CLUSTER);
+        assertThat(state.needsOperator()).isTrue();
+        assertThat(logLines()).singleElement().asString().contains("rtm-locks init");
+    }
+
+    @Test
+    void quorumIsMissing_theNodeWaitsForTheOperatorOnlyAfterAWhile() {
+        assertThat(evaluateFor(WITHOUT_QUORUM, 10_000).needsOperator()).isFalse();
+        assertThat(evaluateFor(WITHOUT_QUORUM, 30_000).needsOperator()).isTrue();
     }
 }

@@ -4,9 +4,9 @@ package io.rtmlocks.node;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.bus.NodePulses;
 import io.rtmlocks.cluster.Cluster;
 import io.rtmlocks.cluster.ClusterHealth;
+import io.rtmlocks.cluster.IdentityKeeper;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.NodeAddresses;
 import io.rtmlocks.cluster.ShardBootstrap;
@@ -15,15 +15,10 @@ import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.LocalReplicas;
-import io.rtmlocks.shard.log.EarlierGrants;
-import io.rtmlocks.shard.log.ReplicaGroup;
-import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.shard.raft.RaftSettings;
 import io.rtmlocks.shard.raft.ReplicaStorage;
-import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.shard.webhook.WebhookEndpoint;
 import io.rtmlocks.shard.webhook.Webhooks;
-import io.rtmlocks.sim.invariant.InvariantViolation;
 import io.rtmlocks.sim.runtime.HostingVertx;
 import io.rtmlocks.sim.runtime.SimulatedDataFolder;
 import io.rtmlocks.sim.runtime.SimulatedMembership;
@@ -33,9 +28,7 @@ import io.rtmlocks.support.time.NodeClocks;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
@@ -63,8 +56,8 @@ public class SimulatedNode {
             return FormatVersion.CURRENT;
         }
 
-        /** What a node finds when it looks up its addresses. */
-        default NodeAddresses addressesOf(String node) {
+        /** What the node on a machine finds when it looks up its addresses. */
+        default NodeAddresses addressesOf(String machine) {
             return NodeAddresses.NONE;
         }
 
@@ -84,7 +77,6 @@ public class SimulatedNode {
     private final SimulatedMembership membership;
     private final @Nullable SimulatedStorage data;
     private final Map<Integer, StoredBootstrap> storedBootstraps;
-    private EarlierGrants earlierGrants = EarlierGrants.NONE;
     private @Nullable ClusterTasks tasks;
     private @Nullable NodeCore core;
 
@@ -105,7 +97,7 @@ public class SimulatedNode {
         membership = new SimulatedMembership(process, self, surroundings::versionOf, surroundings::addressesOf);
         data = folder == null
                 ? null
-                : new SimulatedStorage(folder, self, config.cluster().shards(), clocks);
+                : new SimulatedStorage(folder, config.cluster().shards(), clocks);
         Map<Integer, ReplicaStorage> stored = data == null ? Map.of() : data.replicas();
         storedBootstraps = assertDoesNotThrow(() -> DataFolder.bootstrapsOf(stored));
     }
@@ -119,36 +111,27 @@ public class SimulatedNode {
                 "" + size,
                 "cluster.shards",
                 "" + shards,
+                "cluster.initBefore",
+                "",
                 "cluster.replaceAfter",
                 replaceAfter));
     }
 
-    /** Lets the node know from its start how the cluster began, and fails the run if any shard begins anew. */
+    /** Lets the node know from its start how the cluster began, as a folder of an earlier release does. */
     protected final void fixBootstrap(ShardBootstrap bootstrap) {
         for (int shard = 0; shard < config.cluster().shards(); shard++) {
-            storedBootstraps.putIfAbsent(
-                    shard, new StoredBootstrap(bootstrap, false, ReplicaGroup.NONE, Suspension.NONE));
+            storedBootstraps.putIfAbsent(shard, new StoredBootstrap(bootstrap));
         }
-        process().every(NodePulses.PERIOD_MILLIS, () -> {
-            if (!cluster().map().bootstraps().values().stream().allMatch(bootstrap::equals)) {
-                throw new InvariantViolation("ShardsKeepTheirState", name() + " begins a shard anew");
-            }
-        });
     }
 
-    /**
-     * @param webhooks the endpoints by the name of their webhook
-     * @param notes the folder for the node's {@link EarlierGrants}; null for none
-     */
-    public final void startWhole(Map<String, WebhookEndpoint> webhooks, @Nullable Path notes) {
-        earlierGrants = Node.earlierGrants(config, notes, clocks);
+    /** @param webhooks the endpoints by the name of their webhook */
+    public final void startWhole(Map<String, WebhookEndpoint> webhooks) {
         NodeParts parts = NodeParts.of(
                 NodeThreads.ofSingleNode(vertx()),
                 clocks,
                 config,
                 self,
                 null,
-                earlierGrants,
                 meters -> new Webhooks(webhooks, meters, clocks));
         join(parts.bus(), parts.shards(), RaftSettings.STANDARD);
         core = new NodeCore(parts, tasks());
@@ -157,16 +140,16 @@ public class SimulatedNode {
 
     protected final void join(NodeBus bus, LocalReplicas shards, RaftSettings raft) {
         tasks = new ClusterTasks(
-                new MemberParts(
-                        vertx(), clocks, config, self, data, storedBootstraps, earlierGrants, bus, shards, raft),
-                membership);
+                new MemberParts(vertx(), clocks, config, self, data, storedBootstraps, bus, shards, raft), membership);
         platform.startPulses(bus.pulses());
         platform.deploy(tasks.cluster());
         tasks.start();
         process()
                 .every(
                         SimulatedMembership.HEARTBEAT_MILLIS,
-                        () -> surroundings.sendToOthers(process(), other -> other.membership.onHeartbeat(self)));
+                        () -> surroundings.sendToOthers(
+                                process(),
+                                other -> other.membership.onHeartbeat(process().name(), self)));
     }
 
     public Future<Void> drain() {
@@ -202,9 +185,8 @@ public class SimulatedNode {
         return Objects.requireNonNull(data).replicas().get(shard);
     }
 
-    /** The copies of its disk that this run of the node has set aside. */
-    public final List<SimulatedDisk> setAside() {
-        return data == null ? List.of() : data.backups();
+    public final IdentityKeeper identity() {
+        return tasks().identity();
     }
 
     protected final Vertx vertx() {

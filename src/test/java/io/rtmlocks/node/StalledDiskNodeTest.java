@@ -48,7 +48,7 @@ class StalledDiskNodeTest {
 
     private Future<Node> start(Vertx vertx, Config config) {
         try {
-            return Node.startAlone(vertx, config, DataFolder.open(config, disk, StorageSettings.DEFAULTS), null);
+            return Node.startAlone(vertx, config, DataFolder.open(config, disk, StorageSettings.DEFAULTS));
         } catch (StorageException e) {
             return Future.failedFuture(e);
         }

@@ -19,7 +19,6 @@ import io.rtmlocks.lock.model.Caller;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.lock.model.Effect;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.webhook.Webhooks;
 import io.rtmlocks.support.time.NodeClocks;
@@ -56,9 +55,8 @@ class SessionRightsTest implements GatewayEndpoint {
                 TableLimits.STANDARD,
                 NodeClocks.SYSTEM.clock(15_000),
                 bus,
-                ShardLog.Factory.inMemory(EarlierGrants.NONE),
+                ShardLog.Factory.inMemory(),
                 new ShardMeters(Meters.unexported(), System::nanoTime),
-                EarlierGrants.NONE,
                 Webhooks.of(List.of(), Meters.unexported()))));
     }
 

@@ -50,7 +50,7 @@ class MembershipMutationTest {
 
     @Test
     void replicaDiscardsWhatItCannotLoad_isDetected() {
-        DefectSearch.assertViolates("ShardsKeepTheirState", MembershipSimulationTest.REPLICA_SEEDS, seed -> {
+        DefectSearch.assertViolates("ReplicasAgree", MembershipSimulationTest.REPLICA_SEEDS, seed -> {
             GroupSimulation simulation = GroupSimulation.withCommonFaults(seed);
             simulation.plant(new Defect() {
                 @Override

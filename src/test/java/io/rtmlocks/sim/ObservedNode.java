@@ -20,7 +20,6 @@ import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.LocalReplicas;
 import io.rtmlocks.shard.ShardMeters;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.raft.RaftSettings;
 import io.rtmlocks.shard.webhook.Webhooks;
@@ -108,7 +107,6 @@ public final class ObservedNode extends SimulatedNode {
                 limits,
                 () -> shardClocks.clock(OFFLINE_AFTER_MILLIS),
                 new ShardMeters(METERS, clocks.nanos()),
-                EarlierGrants.NONE,
                 webhooks);
     }
 

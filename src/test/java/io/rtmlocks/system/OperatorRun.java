@@ -172,10 +172,18 @@ final class OperatorRun {
 
     private void backUpAndRestore() throws Exception {
         String saved = backUpAndChange(NODE_A);
+        expect(on(NODE_A, "backup", "--copy"), "room");
         shellOnAllNodes("systemctl stop rtm-locks");
-        on(NODE_A, "backup", "--nodes");
+        on(NODE_A, "backup", "--nodes node-a");
         shellOnAllNodes("systemctl start rtm-locks");
         expect(read("node-c"), saved);
+        resumeGrants(NODE_A);
+    }
+
+    private void resumeGrants(String node) throws Exception {
+        expect(
+                shell(node, "RTM_MANAGEMENT_TOKEN_FILE=/etc/rtm-locks/management.secret rtm-locks resume-grants"),
+                "has ended");
     }
 
     /** Returns the value that the backup has, and the node no longer. */
@@ -217,6 +225,7 @@ final class OperatorRun {
         on(SINGLE, "backup", "--to \"$new\"");
         shell(SINGLE, "systemctl start rtm-locks");
         expect(read(SINGLE), saved);
+        resumeGrants(SINGLE);
     }
 
     private static String addressOf(String node) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.rtmlocks.cli.Commands;
-import io.rtmlocks.harness.RealTime;
 import io.rtmlocks.harness.Seeds;
 import io.rtmlocks.harness.Tags;
 import io.rtmlocks.harness.TestSettings;
@@ -139,7 +138,8 @@ class ProceduresSuite {
         run("nodes", "remove", "n" + dead, "--url", urlOf(nodes.get(0)), "--token", TestSettings.MANAGEMENT_TOKEN);
     }
 
-    private void loseTwoDisks() throws IOException {
+    /** A shard that had both disks waits for them, so the operator restores from what is left. */
+    private void loseTwoDisks() throws Exception {
         load.allowLoss(true);
         load.awaitTurns();
         List<Integer> lost = List.copyOf(nodes.subList(0, 2));
@@ -148,27 +148,38 @@ class ProceduresSuite {
             Files.move(folderOf(node), directory.resolve("lost" + node));
             cluster.restart(node);
         }
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() ->
+                        Scrape.of(cluster.managementPort(nodes.get(2))).value("rtm_condition{condition=\"data_lost\"}")
+                                == 1);
+        restore("from-folders", nodes.stream().map(this::folderOf).toList());
     }
 
     private void restore() throws Exception {
         load.allowLoss(true);
         load.awaitTurns();
-        Path restored = directory.resolve("restored");
+        List<Path> backups = new ArrayList<>();
+        for (int node : nodes) {
+            Path backup = directory.resolve("backup" + node);
+            run("data", "backup", folderOf(node).toString(), backup.toString());
+            backups.add(backup);
+        }
+        restore("from-backups", backups);
+    }
+
+    private void restore(String name, List<Path> sources) throws Exception {
+        Path restored = directory.resolve(name);
         String names = nodes.stream().map(node -> "n" + node).collect(Collectors.joining(","));
         List<String> command =
-                new ArrayList<>(List.of("data", "restore", "--nodes", names, "--to", restored.toString()));
-        for (int node : nodes) {
-            String backup = directory.resolve("backup" + node).toString();
-            run("data", "backup", folderOf(node).toString(), backup);
-            command.add(backup);
-        }
+                new ArrayList<>(List.of("data", "restore", "--replace", "--nodes", names, "--to", restored.toString()));
+        sources.forEach(source -> command.add(source.toString()));
         for (int node : nodes) {
             stop(node);
         }
         run(command.toArray(String[]::new));
-        RealTime.sleepMillis(TimeUnit.SECONDS.toMillis(TTL_MAX_SECONDS));
         for (int node : nodes) {
-            Files.move(folderOf(node), directory.resolve("replaced" + node));
+            Files.move(folderOf(node), directory.resolve(name + "-replaced" + node));
             Files.move(restored.resolve("n" + node), folderOf(node));
             cluster.restart(node);
         }

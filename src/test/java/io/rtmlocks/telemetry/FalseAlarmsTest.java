@@ -158,7 +158,7 @@ class FalseAlarmsTest {
 
     private static Vertx join(Member self, int port, int seedPort) throws Exception {
         Config config = Config.of(Map.of("cluster.port", "" + port, "cluster.members", "127.0.0.1:" + seedPort));
-        return await(Membership.join(self, config.cluster(), new VertxOptions()))
+        return await(Membership.join(self, config.cluster(), 0, new VertxOptions()))
                 .vertx();
     }
 }

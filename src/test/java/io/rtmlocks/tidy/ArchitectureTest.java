@@ -82,8 +82,8 @@ class ArchitectureTest {
                                telemetry wire
             gateway:           auth bus config gateway.api gateway.budget gateway.fanout gateway.session gateway.socket gateway.upstream
                                gateway.web lock.model lock.version memory support.time telemetry wire
-            node.admin:        auth bus config gateway gateway.budget lock lock.journal lock.model memory shard support.text support.time
-                               telemetry wire
+            node.admin:        auth bus cluster config gateway gateway.budget lock lock.journal lock.model memory shard support.text
+                               support.time telemetry wire
             node:              auth bus cluster config gateway gateway.api gateway.budget gateway.socket gateway.upstream gateway.web lock
                                lock.journal lock.model lock.version memory node.admin node.ops shard shard.log shard.raft shard.storage
                                shard.webhook support.outbound support.reload support.time support.tls telemetry wire.binary
@@ -120,7 +120,7 @@ class ArchitectureTest {
 
     /** They read what the kernel or the node itself has written. */
     private static final String READERS_OF_OTHER_FILES =
-            ".*\\.(cli\\.process\\.(InheritedDescriptors|NativeText|ProcessFamily|ProcessStatus)|log\\.EarlierGrants"
+            ".*\\.(cli\\.process\\.(InheritedDescriptors|NativeText|ProcessFamily|ProcessStatus)"
                     + "|ops\\.CompilerPriority|time\\.BootClock)(\\$.*)?";
 
     private static final Pattern STANDARD_STREAMS =

@@ -8,12 +8,8 @@ import io.rtmlocks.lock.model.LockView;
 import io.rtmlocks.wire.LoginOptions;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,28 +31,7 @@ public final class SessionGrants {
 
     private final NavigableMap<GrantRef, Integer> shardsByGrant = new TreeMap<>(BY_LOCK);
 
-    /**
-     * Each shard's bootstrap id when it last confirmed the session. A different id means that the shard's Raft group has been created anew
-     * since, and may have lost grants.
-     */
-    private final Map<Integer, String> bootstrapIdsByShard = new HashMap<>();
-
-    /**
-     * Whether the shard has been bootstrapped again and has lost one of these grants. {@code wasKnown} is not enough to detect this: the
-     * shard reports an unknown session only once, and that report may be lost with its stream.
-     */
-    public boolean areLostIn(int shard, String bootstrapId, Effect.Resumed resumed) {
-        if (bootstrapIdsByShard.getOrDefault(shard, bootstrapId).equals(bootstrapId)) {
-            return false;
-        }
-        Set<GrantRef> held =
-                resumed.heldLocks().stream().map(LockView.HeldLock::grant).collect(Collectors.toSet());
-        return shardsByGrant.entrySet().stream()
-                .anyMatch(each -> each.getValue() == shard && !held.contains(each.getKey()));
-    }
-
-    public void onResumed(int shard, String bootstrapId, Effect.Resumed resumed) {
-        bootstrapIdsByShard.put(shard, bootstrapId);
+    public void onResumed(int shard, Effect.Resumed resumed) {
         shardsByGrant.values().removeIf(each -> each == shard);
         for (LockView.HeldLock held : resumed.heldLocks()) {
             shardsByGrant.put(held.grant(), shard);

@@ -228,10 +228,6 @@ public final class SessionShards {
         return unreportedShards.get(shard);
     }
 
-    public void onStateLost() {
-        hasLostState = true;
-    }
-
     /** Whether a shard has lost its state, and with it a lock that it had granted the session. */
     public boolean hasLostState() {
         return hasLostState;

@@ -54,7 +54,7 @@ public final class ShardSender {
 
     /**
      * @param onStreamStarted called with a shard's number, to send its leader all that it has to know about this gateway
-     * @param onNotSent gets the requests that are not sent, because some nodes do not support them yet or the shard has paused its grants
+     * @param onNotSent gets the requests that are not sent, because some nodes do not support them yet
      */
     public ShardSender(
             NodeBus bus,

@@ -10,7 +10,6 @@ import io.rtmlocks.gateway.session.PendingRequests.PendingRequest;
 import io.rtmlocks.gateway.session.RefusedMessages;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.Command;
-import io.rtmlocks.lock.model.Request;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.lock.model.Times;
 import io.rtmlocks.lock.version.FormatVersion;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * NO LEADER | a command                                           | NO LEADER  | dropped: the resync will contain it
  * CONNECTED | a command                                           | CONNECTED  | sent at the end of the turn
  * CONNECTED | another leader announces itself in a later term     | CONNECTED  | new stream
- * CONNECTED | a leader announces itself after a new bootstrap     | CONNECTED  | new stream
  * CONNECTED | a message of the leader is lost                     | CONNECTED  | new stream
  * CONNECTED | the leader has not received all messages yet        | CONNECTED  | send an empty message, so that it notices a loss
  * CONNECTED | a batch is refused: wrong leader, or one was lost   | NO LEADER  |
@@ -47,8 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A message that is merely late never starts a new stream. That would add a resync and new snapshots to the load that made it late.
  *
- * <p>Announcements are ignored if the leader cannot hear this node, or belongs to another bootstrap than the one that this node follows. A
- * bootstrap is the creation of the shard's Raft group, and terms can be compared only within one bootstrap.
+ * <p>Announcements are ignored if the leader cannot hear this node, or belongs to another cluster.
  */
 public final class ShardStream {
 
@@ -73,9 +70,6 @@ public final class ShardStream {
     private final List<PendingRequest> pendingRequests = new ArrayList<>();
     private List<CommandBatch.GrantedRights> rights = new ArrayList<>();
     private @Nullable String leader;
-
-    /** The bootstrap id of the last leader. {@link #term} can only be compared with terms of the same bootstrap. */
-    private String bootstrapId = "";
 
     private int term;
 
@@ -107,7 +101,7 @@ public final class ShardStream {
     /**
      * @param monotonicMillis a clock that keeps running while the process is paused
      * @param resync adds to the stream what a new leader has to know of this gateway
-     * @param onNotSent gets the requests that are not sent, because some nodes do not support them yet or the shard has paused its grants
+     * @param onNotSent gets the requests that are not sent, because some nodes do not support them yet
      */
     ShardStream(
             int shard,
@@ -240,8 +234,7 @@ public final class ShardStream {
     }
 
     private void sendBatch() {
-        boolean mayRefuse = leader != null
-                && (version < FormatVersion.CURRENT || bus.shared().areGrantsPaused(shard));
+        boolean mayRefuse = leader != null && version < FormatVersion.CURRENT;
         List<Command.ClientRequest> refused = mayRefuse ? removeRefused() : List.of();
         if (leader != null && !(commands.isEmpty() && rights.isEmpty())) {
             for (PendingRequest request : pendingRequests) {
@@ -261,26 +254,17 @@ public final class ShardStream {
         rights = new ArrayList<>();
     }
 
-    /**
-     * Removes the requests that the shard's format does not support yet, and acquires while its grants are paused. No earlier copy of them
-     * is in effect: a shard's format never goes down, and a shard pauses grants only after it has lost the earlier ones.
-     */
+    /** Removes the requests that the shard's format does not support yet. No earlier copy is in effect, because a format never goes down. */
     private List<Command.ClientRequest> removeRefused() {
         List<Command.ClientRequest> refused = new ArrayList<>();
         commands.removeIf(command -> {
-            boolean isRefused = command instanceof Command.ClientRequest request
-                    && (!CommandBatch.isKnown(command, version) || isPausedAcquire(request.request()));
+            boolean isRefused = command instanceof Command.ClientRequest && !CommandBatch.isKnown(command, version);
             if (isRefused) {
                 refused.add((Command.ClientRequest) command);
             }
             return isRefused;
         });
         return refused;
-    }
-
-    /** Whether the request is an acquire, and the shard has paused its grants. */
-    public boolean isPausedAcquire(Request request) {
-        return request instanceof Request.AcquireLock && bus.shared().areGrantsPaused(shard);
     }
 
     private void send(String receiver, List<CommandBatch.GrantedRights> batchRights, List<Command> batchCommands) {
@@ -303,18 +287,14 @@ public final class ShardStream {
     }
 
     public void onLeaderAnnouncement(LeaderAnnouncement announcement, long nowMillis) {
-        boolean isSameBootstrap = announcement.bootstrapId().equals(bootstrapId);
-        boolean isOutdated = isSameBootstrap && announcement.term() < term;
+        boolean isOutdated = announcement.term() < term;
         if (isOutdated
                 || !announcement.bootstrapId().equals(bus.shared().bootstrapIdOf(shard))
                 || bus.pulses().isDeaf(announcement.leader())) {
             return;
         }
         lastAnnouncementMillis = nowMillis;
-        boolean isNew = !isSameBootstrap
-                || announcement.term() > term
-                || !announcement.leader().equals(leader);
-        bootstrapId = announcement.bootstrapId();
+        boolean isNew = announcement.term() > term || !announcement.leader().equals(leader);
         term = announcement.term();
         leader = announcement.leader();
         version = announcement.version();
@@ -336,10 +316,6 @@ public final class ShardStream {
         if (position == null || position.receivedMessages() < sentMessages) {
             send(announcement.leader(), List.of(), List.of());
         }
-    }
-
-    public String bootstrapId() {
-        return bootstrapId;
     }
 
     private void onAcknowledged(long acknowledgedMessages) {

@@ -180,15 +180,36 @@ public sealed interface Effect {
      * The shard's leader refuses a request without applying it.
      *
      * @param isOverloaded whether the leader has too much work in progress
-     * @param isStateFull whether the table has no room for the session. If neither flag is set, the disk is full
+     * @param isStateFull whether the table has no room for the session
+     * @param areGrantsPaused whether the cluster grants no locks now. If no flag is set, the disk is full
      */
     record NotAccepted(
             String sessionId,
             long requestId,
             @Since(15) boolean isOverloaded,
             @Since(15) boolean isStateFull,
-            @Since(18) @Nullable Subject subject)
+            @Since(18) @Nullable Subject subject,
+            @Since(22) boolean areGrantsPaused)
             implements Answer {
+
+        public NotAccepted(
+                String sessionId,
+                long requestId,
+                boolean isOverloaded,
+                boolean isStateFull,
+                @Nullable Subject subject) {
+            this(sessionId, requestId, isOverloaded, isStateFull, subject, false);
+        }
+
+        public static NotAccepted duringPause(Command.ClientRequest command) {
+            return new NotAccepted(
+                    command.sessionId(),
+                    command.caller().requestId(),
+                    false,
+                    false,
+                    Subject.of(command.request()),
+                    true);
+        }
 
         public NotAccepted(Command.ClientRequest command, boolean isOverloaded, boolean isStateFull) {
             this(

@@ -113,8 +113,8 @@ public final class FormatVersion {
     /** From this version on, a session that moves between the gateways of one node gets no extra time to reconnect. */
     public static final int MOVES_WITHIN_A_NODE = 20;
 
-    /** From this version on, two clusters that meet compare their stored voters, and not the nodes that are up. */
-    public static final int STORED_VOTERS_DECIDE = 21;
+    /** From this version on, a cluster has an ID, and begins only on request. */
+    public static final int CLUSTER_IDS = 22;
 
     /**
      * From this version on, a retry is not executed again because its record or reply had to make room. A table refuses new calls instead

@@ -57,6 +57,7 @@ public final class Admin implements Handler<HttpServerRequest> {
     private final NodeQueries nodes;
     private final ClusterView cluster;
     private final Users users;
+    private final IdentityActions identity;
     private final Activity activity = new Activity();
     private final LongSupplier utcMillis;
     private final Map<String, Buffer> files = new HashMap<>();
@@ -75,6 +76,7 @@ public final class Admin implements Handler<HttpServerRequest> {
                         node, shards, new UserUsage(config, node, bus.shared().stateBudget()), auditLog, activity));
         this.cluster = new ClusterView(config, node, bus, nodes);
         this.users = new Users(node, nodes);
+        this.identity = new IdentityActions(vertx, node);
     }
 
     /** Makes the API check requests against this supplier, so that {@code management.token} can change while the node runs. */
@@ -189,6 +191,8 @@ public final class Admin implements Handler<HttpServerRequest> {
             case RESEND_EVENT -> cluster.executeOnEvent(Kind.RESEND_EVENT, request.event());
             case DRAIN -> cluster.drain(request.node());
             case REMOVE_NODE -> cluster.removeNode(request.node());
+            case INIT -> identity.init(request.initRequest());
+            case RESUME_GRANTS -> identity.resumeGrants();
         };
     }
 

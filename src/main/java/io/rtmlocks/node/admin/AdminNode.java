@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node.admin;
 
+import io.rtmlocks.cluster.IdentityKeeper;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.budget.Accounts;
 import io.rtmlocks.telemetry.ServiceState;
@@ -41,6 +42,8 @@ public interface AdminNode {
 
     /** The node's gateways, of which there is at least one. */
     List<GatewayUsers> gateways();
+
+    IdentityKeeper identity();
 
     /** The work that each user has caused on this node. */
     Accounts accounts();

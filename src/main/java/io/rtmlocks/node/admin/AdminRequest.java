@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node.admin;
 
+import io.rtmlocks.cluster.InitRequest;
 import io.rtmlocks.config.ConfigKey;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
@@ -104,6 +105,17 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
             throw AdminException.badRequest("banSeconds must be a whole number from 0 to " + Users.BAN_SECONDS_MAX);
         }
         return seconds;
+    }
+
+    InitRequest initRequest() {
+        return new InitRequest(booleanField("new"), booleanField("ignoreMissing"));
+    }
+
+    private boolean booleanField(String name) {
+        if (!(body.getValue(name, false) instanceof Boolean value)) {
+            throw AdminException.badRequest(name + " must be true or false");
+        }
+        return value;
     }
 
     Revocation revocation() {
@@ -302,6 +314,7 @@ record AdminRequest(AdminRoute route, Map<String, String> pathParameters, MultiM
             case SIGN_OUT, UNBLOCK -> "user " + pathParameter("userId");
             case DELETE_STORAGE -> pathParameter("channelType") + " " + pathParameter("channel");
             case SKIP_EVENT, RESEND_EVENT -> "webhook " + pathParameter("webhook") + " " + pathParameter("eventId");
+            case INIT, RESUME_GRANTS -> "cluster";
             default -> "node " + node();
         };
     }

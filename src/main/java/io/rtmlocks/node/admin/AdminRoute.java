@@ -34,7 +34,9 @@ enum AdminRoute {
     SKIP_EVENT(HttpMethod.POST, "webhooks/{webhook}/events/{eventId}/skip"),
     RESEND_EVENT(HttpMethod.POST, "webhooks/{webhook}/events/{eventId}/resend"),
     DRAIN(HttpMethod.POST, "nodes/{node}/drain"),
-    REMOVE_NODE(HttpMethod.POST, "nodes/{node}/remove");
+    REMOVE_NODE(HttpMethod.POST, "nodes/{node}/remove"),
+    INIT(HttpMethod.POST, "init", "new", "ignoreMissing"),
+    RESUME_GRANTS(HttpMethod.POST, "resume-grants");
 
     static final String ROOT = "/admin/api/v1/";
 

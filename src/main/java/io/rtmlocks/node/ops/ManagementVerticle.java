@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * GET /health/live       200, or 503 if an event loop is blocked: restart the process
- * GET /health/started    200 once the node has been ready, else 503
+ * GET /health/started    200 once the node has been ready, and while it waits for an operator, else 503
  * GET /health/ready      200 if the node is ready or limited, else 503; with its {@link ServiceState}
  * GET /health/serving    200 if a load balancer should send it clients, else 503; with the same body
  * GET /health/stoppable  200 if every shard goes on without it, else 503
@@ -244,7 +244,7 @@ public final class ManagementVerticle extends VerticleBase {
 
     private void respondStarted(HttpServerRequest request) {
         ServiceState state = state();
-        if (hasBeenReady) {
+        if (hasBeenReady || state.needsOperator()) {
             respond(request, 200, "started", "");
         } else {
             respond(request, 503, "starting", state.reason());

@@ -9,23 +9,13 @@ import io.rtmlocks.wire.binary.SnapshotCodec;
 import io.rtmlocks.wire.binary.SnapshotPart;
 import java.util.List;
 
-/**
- * A table built from a snapshot, with the derived values that are expensive to compute. Any thread can load it and hand it to the shard's
- * context.
- *
- * @param ttlSecondsMax the longest ttl of its locks
- */
-public record LoadedTable(LockTable table, EncodedSnapshot snapshot, int ttlSecondsMax) {
+/** A table built from a snapshot. Any thread can load it and hand it to the shard's context. */
+public record LoadedTable(LockTable table, EncodedSnapshot snapshot) {
 
     /** @throws IllegalStateException if a later release wrote the snapshot */
     public static LoadedTable of(List<SnapshotPart> parts) throws BadMessageException {
         Snapshot snapshot = SnapshotCodec.decode(parts);
         long bytes = parts.stream().mapToLong(part -> part.bytes().length).sum();
-        int ttlSecondsMax = snapshot.channels().stream()
-                .flatMap(channel -> channel.locks().stream())
-                .mapToInt(Snapshot.LockState::ttlSeconds)
-                .reduce(0, Math::max);
-        return new LoadedTable(
-                snapshot.toTable(), new EncodedSnapshot(parts, snapshot.lastIndex(), bytes), ttlSecondsMax);
+        return new LoadedTable(snapshot.toTable(), new EncodedSnapshot(parts, snapshot.lastIndex(), bytes));
     }
 }

@@ -7,34 +7,25 @@ import io.rtmlocks.support.time.Slices;
 import io.rtmlocks.telemetry.FailureScope;
 import io.rtmlocks.telemetry.Failures;
 
-/**
- * The log of a shard with a single replica in memory. It applies each command at once. After a restart, it grants no locks for as long as
- * clients may still rely on locks that the previous process granted.
- */
+/** The log of a shard with a single replica in memory, for development and tests. It applies each command at once. */
 public final class LocalLog implements ShardLog {
 
     private final Slices timers;
     private final ShardClock clock;
     private final ShardStateMachine stateMachine;
-    private final EarlierGrants earlierGrants;
     private long lastIndex;
     private int term;
     private boolean isLeader;
     private boolean isHalted;
 
-    public LocalLog(Slices timers, ShardClock clock, ShardStateMachine stateMachine, EarlierGrants earlierGrants) {
+    public LocalLog(Slices timers, ShardClock clock, ShardStateMachine stateMachine) {
         this.timers = timers;
         this.clock = clock;
         this.stateMachine = stateMachine;
-        this.earlierGrants = earlierGrants;
     }
 
     @Override
     public void start() {
-        long trustedMillis = earlierGrants.trustedMillis();
-        if (trustedMillis > 0) {
-            stateMachine.pauseGrants(trustedMillis);
-        }
         lead();
     }
 

@@ -116,9 +116,6 @@ public interface ShardLog {
      */
     default void setMayServeAlone(boolean mayServe) {}
 
-    /** Suspends the replica, also across restarts, or ends that. */
-    default void setSuspension(Suspension suspension) {}
-
     /** The id of the bootstrap (the initial configuration of the Raft group), or an empty string on a single node. */
     default String bootstrapId() {
         return "";
@@ -230,11 +227,6 @@ public interface ShardLog {
         /** @return how many cached replies the table has dropped so far. The latest snapshot may still keep them in memory */
         long forgottenReplies();
 
-        /**
-         * Grants no lock for this time. Called before {@link #onLeader}, if clients may still rely on grants that were lost in a restart.
-         */
-        default void pauseGrants(long millis) {}
-
         /** The release whose code applies the commands. */
         default String release() {
             return Release.VERSION;
@@ -279,9 +271,8 @@ public interface ShardLog {
         ShardLog open(int shard, Vertx vertx, Context context, ShardClock clock, ShardStateMachine stateMachine);
 
         /** Opens logs with a single replica in memory. */
-        static Factory inMemory(EarlierGrants earlierGrants) {
-            return (shard, vertx, context, clock, stateMachine) ->
-                    new LocalLog(Slices.on(vertx), clock, stateMachine, earlierGrants);
+        static Factory inMemory() {
+            return (shard, vertx, context, clock, stateMachine) -> new LocalLog(Slices.on(vertx), clock, stateMachine);
         }
     }
 }

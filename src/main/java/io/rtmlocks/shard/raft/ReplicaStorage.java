@@ -20,7 +20,6 @@ import io.rtmlocks.wire.binary.BinaryCodecs;
 import io.rtmlocks.wire.binary.BinaryReader;
 import io.rtmlocks.wire.binary.BinaryWriter;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -51,10 +50,10 @@ public final class ReplicaStorage {
 
     private static final int IDENTITY_KEY = 0;
 
-    /** The rival of a final {@link Suspension}. */
+    /** The rival of a final {@link Suspension}, as releases 1.3.0 and 1.4.0 stored it. */
     private static final int RIVAL_KEY = 1;
 
-    /** Any other suspension, which release 1.3.0 must not take for a final one. */
+    /** Any other suspension of release 1.4.0. */
     private static final int SUSPENSION_KEY = 2;
 
     private static final BinaryCodec<Suspension> SUSPENSION = BinaryCodecs.of(Suspension.class);
@@ -65,9 +64,7 @@ public final class ReplicaStorage {
         /** The Raft group has committed the removal of this replica, so a majority of the other replicas has all committed entries. */
         REMOVED,
         /** The disk was rolled back to an earlier state. The leader whose message revealed this has everything that was committed. */
-        OUTDATED,
-        /** The state has been saved in a durable backup. */
-        SET_ASIDE
+        OUTDATED
     }
 
     /** Identifies the replica's endpoint, with the latest group that it knew. The group is null in data from older releases. */
@@ -82,12 +79,12 @@ public final class ReplicaStorage {
     private final int shard;
     private final ShardStorage identity;
     private final ShardStorage log;
+    private final boolean isSuspended;
     private volatile Executor executor = Runnable::run;
     private byte[] bootstrap = {};
     private int restarts;
     private boolean isVoter;
     private ReplicaGroup group = ReplicaGroup.NONE;
-    private Suspension suspension;
 
     /** What the disk had when the process started, until a replica has restored it. */
     private @Nullable ShardContents contents;
@@ -113,7 +110,7 @@ public final class ReplicaStorage {
         this.log = disk.shard(shard, task -> executor.execute(task));
         Map<Integer, byte[]> stored = identity.restore().state();
         try {
-            suspension = suspensionIn(stored);
+            isSuspended = isSuspendedIn(stored);
             readIdentity(stored.get(IDENTITY_KEY));
         } catch (BadMessageException e) {
             throw new StorageException(
@@ -126,10 +123,10 @@ public final class ReplicaStorage {
         }
     }
 
-    private static Suspension suspensionIn(Map<Integer, byte[]> stored) throws BadMessageException {
-        String rival = new String(stored.getOrDefault(RIVAL_KEY, new byte[0]), StandardCharsets.UTF_8);
+    private static boolean isSuspendedIn(Map<Integer, byte[]> stored) throws BadMessageException {
         byte[] other = stored.get(SUSPENSION_KEY);
-        return other == null || !rival.isEmpty() ? Suspension.by(rival) : SUSPENSION.decode(new BinaryReader(other));
+        return stored.getOrDefault(RIVAL_KEY, new byte[0]).length > 0
+                || (other != null && SUSPENSION.decode(new BinaryReader(other)).state() != Suspension.State.ACTIVE);
     }
 
     private void readIdentity(byte @Nullable [] value) throws BadMessageException {
@@ -180,51 +177,26 @@ public final class ReplicaStorage {
         }
     }
 
-    public Suspension suspension() {
-        return suspension;
-    }
-
-    /** A rival overrules the other key, and is cleared last, so that a crash between the writes leaves the old or the new state. */
-    void saveSuspension(Suspension next) {
-        if (next.equals(suspension)) {
-            return;
-        }
-        if (!next.isFinal()) {
-            identity.saveState(
-                    SUSPENSION_KEY, new BinaryWriter().value(next, SUSPENSION).toBytes());
-        }
-        String rival = next.isFinal() ? next.rival() : "";
-        identity.saveState(RIVAL_KEY, rival.getBytes(StandardCharsets.UTF_8));
-        suspension = next;
+    public boolean isSuspended() {
+        return isSuspended;
     }
 
     /**
      * Binds this storage to a replica that is about to start, and stores the replica's bootstrap if it is new.
      *
      * @param newExecutor runs tasks on the shard's context
-     * @throws IllegalStateException if the disk {@linkplain #hasStateOfOther has the state of another bootstrap}
+     * @throws IllegalStateException if the disk has the state of another bootstrap
      */
     void attach(Executor newExecutor, byte[] currentBootstrap) {
         executor = newExecutor;
         if (!Arrays.equals(bootstrap, currentBootstrap)) {
-            beginBootstrap(currentBootstrap, 0);
+            beginBootstrap(currentBootstrap);
         }
     }
 
     /**
-     * Prepares to rejoin a Raft group that this node once started as its only member, but of which its disk has no record any more. The
-     * replica joins as a new endpoint, because as the initial endpoint it would take itself for the only voter, and elect itself leader.
-     */
-    public void rejoin(byte[] currentBootstrap) {
-        if (!Arrays.equals(bootstrap, currentBootstrap)) {
-            executor = Runnable::run;
-            beginBootstrap(currentBootstrap, 1);
-        }
-    }
-
-    /**
-     * Stores the bootstrap (the initial configuration of the Raft group) of a shard that has no replica on this node. Without it, this node
-     * would create a second group for the shard if it started before the other nodes.
+     * Stores the bootstrap (the initial configuration of the Raft group) of a shard that has no replica on this node. It shows which
+     * cluster the node belongs to.
      */
     public void writeBootstrap(byte[] currentBootstrap, Runnable whenDurable) {
         attach(Runnable::run, currentBootstrap);
@@ -234,7 +206,7 @@ public final class ReplicaStorage {
     /** Stores the initial state of a new group's replica in an empty log. Use {@link #whenDurable} to wait for the write. */
     void begin(byte[] newBootstrap, RestoredRaftState state) {
         executor = Runnable::run;
-        beginBootstrap(newBootstrap, 0);
+        beginBootstrap(newBootstrap);
         firstState = state;
         new RaftStateStore(this).save(state);
     }
@@ -243,34 +215,30 @@ public final class ReplicaStorage {
      * Switches the storage to a new Raft group. Retires the old endpoint first, so that after a crash its stored vote cannot be mistaken
      * for a vote in the new group.
      */
-    private void beginBootstrap(byte[] newBootstrap, int firstRestarts) {
-        if (!log.isEmpty()) {
-            throw new IllegalStateException("shard " + shard + " has a state that has not been set aside");
+    private void beginBootstrap(byte[] newBootstrap) {
+        if (hasState()) {
+            throw new IllegalStateException("shard " + shard + " has the state of another Raft group");
         }
         endEndpoint();
         bootstrap = newBootstrap.clone();
         group = ReplicaGroup.NONE;
-        restarts = firstRestarts;
-        saveSuspension(Suspension.NONE);
+        restarts = 0;
         writeIdentity();
         awaitEndpoint();
     }
 
-    /** Whether the disk has entries, a snapshot or damaged data from a Raft group other than the one with this bootstrap. */
-    public boolean hasStateOfOther(byte[] currentBootstrap) {
-        return !Arrays.equals(bootstrap, currentBootstrap) && !log.isEmpty();
+    /** Whether the disk has entries, a snapshot or damaged data. */
+    public boolean hasState() {
+        return !log.isEmpty();
     }
 
-    public boolean isDamaged() {
+    boolean isDamaged() {
         return log.damage() != null;
     }
 
-    /** Deletes the replica's state, so that it starts as a new endpoint. */
-    public void discard(DiscardReason reason) {
-        discard(reason, restarts);
-    }
-
     /**
+     * Deletes the replica's state, so that it starts as a new endpoint.
+     *
      * @param usedRestarts the restart count of the latest endpoint that is known to have existed, which may exceed the stored count if the
      *     disk was rolled back
      */

@@ -4,7 +4,6 @@ package io.rtmlocks.shard.raft;
 import io.rtmlocks.lock.model.Command;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ShardLog;
-import io.rtmlocks.shard.log.Suspension;
 import io.rtmlocks.shard.log.TableFetch;
 import io.rtmlocks.shard.raft.ReplicaStorage.DiscardReason;
 import io.rtmlocks.shard.storage.LogUnavailableException;
@@ -266,8 +265,7 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
 
     /**
      * Whether this replica votes, or did when it stopped. A {@linkplain GroupMembership#isStranded stranded} replica, which can never be
-     * elected, still counts as a voter if its state is on disk. Otherwise the cluster would consider this copy of the shard lost, and
-     * recover from an older one.
+     * elected, still counts as a voter if its state is on disk, because that copy of the shard is not lost.
      */
     @Override
     public boolean isVoter() {
@@ -383,16 +381,6 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
     public void setMayServeAlone(boolean mayServe) {
         if (log != null && storage != null) {
             log.setMayServeAlone(mayServe);
-        }
-    }
-
-    @Override
-    public void setSuspension(Suspension suspension) {
-        if (storage != null) {
-            storage.saveSuspension(suspension);
-        }
-        if (log != null) {
-            log.setSuspended(!suspension.isActive());
         }
     }
 

@@ -36,9 +36,8 @@ import org.jspecify.annotations.Nullable;
  * ELECTED  | a later term, or no quorum responds | FOLLOWER   |
  * LEADER   | append                              | LEADER     | ACCEPTED, or BUSY when too many commands are pending
  * LEADER   | a later term, or no quorum responds | FOLLOWER   | onCommandsDropped for each pending command, onFollower
- * LEADER   | suspended, or may not serve alone   | FOLLOWER   | as for a later term
+ * LEADER   | it may not serve alone              | FOLLOWER   | as for a later term
  * LEADER   | endTerm                             | FOLLOWER   | after a transfer of leadership, or a second
- * any      | a message arrives while suspended   | the same   | drops it, so that the replica is part of no majority
  * any      | an entry is committed               | the same   | applies its commands
  * any      | the group removes this endpoint     | (ended)    | onRemoved
  * any      | it lacks what it has acknowledged   | (ended)    | onOutdated
@@ -96,7 +95,6 @@ public final class ReplicatedLog {
     private @Nullable WaitingTransfer waitingTransfer;
     private boolean isFirstBatchApplied;
     private boolean mayServeAlone;
-    private boolean isSuspended;
     private List<Long> followerLags = List.of();
 
     /**
@@ -159,7 +157,6 @@ public final class ReplicatedLog {
                 this::onRemoved);
         this.lastIndexAtStart = raft.lastIndex();
         this.mayServeAlone = lastIndexAtStart == 0;
-        this.isSuspended = storage != null && !storage.suspension().isActive();
         this.readBarrier = new ReadBarrier(raft, executor, reads, stateMachine::onCommandsDropped);
         this.quorumCheck = new QuorumCheck(raft);
         this.membership = new GroupMembership(raft, settings.learnerLagEntriesMax());
@@ -269,7 +266,7 @@ public final class ReplicatedLog {
         try {
             RaftMessage message = RaftMessageCodec.decode(bytes);
             boolean isOfShard = message.getGroupId().equals(raft.node().getGroupId());
-            if (isOfShard && !isSuspended) {
+            if (isOfShard) {
                 liveness.onMessage(message, state == State.LEADER);
                 executor.execute(() -> messageHandler.handle(message));
             }
@@ -329,13 +326,8 @@ public final class ReplicatedLog {
         executor.runUnlessStopped(this::updateServing);
     }
 
-    void setSuspended(boolean suspended) {
-        isSuspended = suspended;
-        executor.runUnlessStopped(this::updateServing);
-    }
-
     private boolean mayServe() {
-        return !isSuspended && (mayServeAlone || raft.voters().size() > 1);
+        return mayServeAlone || raft.voters().size() > 1;
     }
 
     private void updateServing() {

@@ -32,8 +32,6 @@
  *   <li>A replica's whole state is deleted when the group has committed the removal of the replica ({@link ReplicaSupervisor},
  *       {@code DiscardReason.REMOVED}).
  *   <li>It is also deleted when a leader's message shows that the disk was rolled back ({@code DiscardReason.OUTDATED}).
- *   <li>It is also deleted when the shard has another bootstrap and a backup of the folder is durable ({@code ReplicaRecovery},
- *       {@code DiscardReason.SET_ASIDE}).
  *   <li>If the process ended in the middle of one of these, the rest is deleted at the next start ({@code ReplicaStorage.restore}).
  *   <li>Entries at the end are deleted if they conflict with the leader's log, because they were never committed ({@link RaftStateStore}).
  *   <li>Entries, the previous snapshot and segments are deleted once a snapshot or a moved entry that replaces them is durable
@@ -42,9 +40,8 @@
  *       damage ({@code LogOpening}).
  * </ul>
  *
- * <p>A node reports a stopped replica to the others. {@code BootstrapProtocol} then neither abandons the shard nor recovers it from a
- * single copy. While the shard has a leader with a loaded table, {@code PlacementPlan} leaves the node out, so the leader removes the
- * replica.
+ * <p>A node reports a stopped replica to the others. While the shard has a leader with a loaded table, {@code PlacementPlan} leaves
+ * the node out, so the leader removes the replica.
  *
  * <p><b>Workarounds for MicroRaft 0.9.</b> The comments in these classes say what the library does and what the replica does instead. They
  * reach its implementation classes only through {@link RaftInternals}.

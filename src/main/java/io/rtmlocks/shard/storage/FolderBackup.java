@@ -12,7 +12,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToLongFunction;
 
@@ -51,18 +50,13 @@ public final class FolderBackup {
      * @throws StorageException if the folder holds no log, if the log is damaged, or if the target cannot be used or would harm a node
      */
     public static FolderCheck create(Path folder, Path target) throws StorageException {
-        return create(folder, target, Set.of());
-    }
-
-    /** As {@link #create(Path, Path)}, for a folder in which these shards are known to be damaged. They are copied as they are. */
-    public static FolderCheck create(Path folder, Path target, Set<Integer> damagedShards) throws StorageException {
         Path absolute = target.toAbsolutePath();
         FolderBackup backup = new FolderBackup(folder, absolute);
         if (Files.exists(absolute, LinkOption.NOFOLLOW_LINKS)) {
             throw new StorageException(target + " already exists: choose a new folder, which may be inside it", null);
         }
         try {
-            return backup.copyTo(absolute, damagedShards);
+            return backup.copyTo(absolute);
         } catch (StorageException e) {
             throw e;
         } catch (IOException e) {
@@ -70,7 +64,7 @@ public final class FolderBackup {
         }
     }
 
-    private FolderCheck copyTo(Path target, Set<Integer> damagedShards) throws IOException {
+    private FolderCheck copyTo(Path target) throws IOException {
         Disk log = LocalDigitsFolder.viewOf(source);
         if (log.list().stream().noneMatch(LogFile::isNumbered)) {
             throw LogFile.notADataFolder(source);
@@ -79,7 +73,7 @@ public final class FolderBackup {
         deleteAbandoned(Objects.requireNonNull(target.getParent()));
         checkSpace(Objects.requireNonNull(NewFolders.firstMissing(target).getParent()));
         try {
-            FolderCheck check = copyUntilWhole(damagedShards);
+            FolderCheck check = copyUntilWhole();
             FolderDisk.renameFolder(unfinished, target);
             return check;
         } finally {
@@ -127,12 +121,12 @@ public final class FolderBackup {
         }
     }
 
-    private FolderCheck copyUntilWhole(Set<Integer> damagedShards) throws IOException {
+    private FolderCheck copyUntilWhole() throws IOException {
         for (int attempt = 1; ; attempt++) {
             delete(unfinished);
             if (copyAll()) {
                 FolderCheck check = FolderCheck.of(unfinished);
-                if (check.isWholeExcept(damagedShards)) {
+                if (check.isWhole()) {
                     return check;
                 }
             }

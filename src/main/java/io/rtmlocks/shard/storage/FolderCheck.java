@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +24,6 @@ public record FolderCheck(
     /** Whether no shard is damaged. */
     public boolean isWhole() {
         return hidden == null && shards.values().stream().allMatch(shard -> shard.damage() == null);
-    }
-
-    /** Whether no shard other than these is damaged. */
-    public boolean isWholeExcept(Set<Integer> damaged) {
-        return damaged.isEmpty()
-                ? isWhole()
-                : shards.entrySet().stream()
-                        .allMatch(each -> each.getValue().damage() == null || damaged.contains(each.getKey()));
     }
 
     /**

@@ -84,7 +84,7 @@
  *   <li>0 to 1,023: the entries and snapshot of that shard, and how far they have been applied, by which release. In a cluster, also its
  *       Raft endpoint, initial members, term and vote.
  *   <li>1,024: the node's number of shards, whether it is in a cluster, the id of the folder, and the secret from which the keys for resume
- *       tokens and tickets are derived.
+ *       tokens and tickets are derived. A second value holds the cluster's ID and the state of its pause of grants.
  *   <li>2,048 + shard: in a cluster, how the shard was bootstrapped, how often the replica has restarted, and whether it votes.
  * </ul>
  *

@@ -69,39 +69,14 @@ class ShardStreamTest {
     }
 
     @Test
-    void leaderOfANewBootstrap_isFollowedAtAnyTerm() {
-        bus.shared().setBootstrapId(SHARD, "z");
-        announceLeader("z", 7, "node.a");
-        leaderTimesOut();
-
-        bus.shared().setBootstrapId(SHARD, "b");
-        announceLeader("b", 1, "node.b");
-
-        assertThat(stream.hasLeader()).isTrue();
-        assertThat(resyncCount).isEqualTo(2);
-    }
-
-    /** The term and the leader may be the same as in the former bootstrap. */
-    @Test
-    void sameLeaderAfterNewBootstrap_getsAResync() {
-        bus.shared().setBootstrapId(SHARD, "a");
-        announceLeader("a", 1, "node.a");
-        bus.shared().setBootstrapId(SHARD, "b");
-        announceLeader("b", 1, "node.a");
-        assertThat(resyncCount).isEqualTo(2);
-    }
-
-    @Test
     void leaderOfAnotherBootstrap_isIgnored() {
-        bus.shared().setBootstrapId(SHARD, "a");
-        announceLeader("a", 1, "node.a");
         bus.shared().setBootstrapId(SHARD, "b");
         announceLeader("b", 1, "node.b");
 
         announceLeader("a", 9, "node.a");
         announceLeader("c", 9, "node.c");
 
-        assertThat(resyncCount).isEqualTo(2);
+        assertThat(resyncCount).isOne();
         leaderTimesOut();
         announceLeader("a", 9, "node.a");
         assertThat(stream.hasLeader()).isFalse();
@@ -209,26 +184,6 @@ class ShardStreamTest {
 
             assertThat(refused).containsExactly(sinceFormat17);
         }
-    }
-
-    /** Former owners may trust locks that the shard does not know any more. */
-    @Test
-    void shardHoldsGrants_onlyRequestsForLocksAreRefused() {
-        Command.ClientRequest acquire = new Command.ClientRequest(CALLER, Requests.acquire(CHANNEL, "l", true, 10));
-        Command release = new Command.ClientRequest(CALLER, Requests.release(CHANNEL, "l"));
-        bus.shared().setBootstrapId(SHARD, "a");
-        announceLeader("a", 1, "node.a");
-        bus.shared().setGrantsPaused(SHARD, true);
-
-        stream.add(acquire, null);
-        stream.add(release, null);
-        stream.flush();
-        assertThat(refused).containsExactly(acquire);
-
-        bus.shared().setGrantsPaused(SHARD, false);
-        stream.add(acquire, null);
-        stream.flush();
-        assertThat(refused).hasSize(1);
     }
 
     @Test

@@ -76,10 +76,14 @@ class AdminTest {
                             .error())
                     .contains("no webhook");
         }
+        assertThat(operator.post("init", EMPTY_BODY).getBoolean("changed")).isFalse();
+        assertThat(operator.post("resume-grants", EMPTY_BODY).getBoolean("changed")).isFalse();
         operator.post("nodes/node-1/drain", EMPTY_BODY);
         assertThat(fieldValues(operator.get("actions"), "actions", "action"))
                 .containsExactly(
                         "drain",
+                        "resume_grants",
+                        "init",
                         "resend_event",
                         "skip_event",
                         "remove_node",

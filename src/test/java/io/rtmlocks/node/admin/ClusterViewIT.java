@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
+import io.rtmlocks.cluster.IdentityKeeper;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.gateway.GatewayUsers;
 import io.rtmlocks.gateway.budget.Accounts;
@@ -16,7 +17,6 @@ import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.lock.model.TableLimits;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.ShardMeters;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.webhook.Webhooks;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.Meters;
@@ -96,7 +96,6 @@ class ClusterViewIT {
                             TableLimits.STANDARD,
                             () -> NodeClocks.SYSTEM.clock(15_000),
                             new ShardMeters(Meters.unexported(), System::nanoTime),
-                            EarlierGrants.NONE,
                             Webhooks.of(List.of(), Meters.unexported())),
                     NodeClocks.SYSTEM);
             Futures.await(admin.start());
@@ -145,6 +144,11 @@ class ClusterViewIT {
 
     /** A node without clients. */
     private static final class IdleAdminNode implements AdminNode {
+        @Override
+        public IdentityKeeper identity() {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public Future<Status> status() {
             return Future.succeededFuture(new Status("1", "", "", ServiceState.READY, 2, 1));

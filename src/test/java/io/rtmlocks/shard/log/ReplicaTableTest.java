@@ -416,20 +416,6 @@ class ReplicaTableTest {
     }
 
     @Test
-    void holdOnGrants_survivesARebuild() {
-        replica.table.table().pauseGrantsUntil(nowMillis + 5_000);
-        start(FormatVersion.CURRENT);
-        send("bob", Requests.acquire(CHANNEL, "l", true, 0));
-        failReleasesOf("alice");
-
-        send("alice", Requests.release(CHANNEL, "l"));
-
-        assertThat(owners()).isEmpty();
-        runFor(5_000);
-        assertThat(owners()).containsExactly("bob");
-    }
-
-    @Test
     void earlierVersion_recordsNothingNew() {
         start(EARLIER_VERSION);
 

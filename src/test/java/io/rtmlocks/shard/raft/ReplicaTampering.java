@@ -8,6 +8,12 @@ import io.microraft.model.message.RaftMessage;
 import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.log.ReplicaGroup;
+import io.rtmlocks.shard.log.Suspension;
+import io.rtmlocks.shard.storage.DurableLog;
+import io.rtmlocks.shard.storage.ShardStorage;
+import io.rtmlocks.wire.binary.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
@@ -41,5 +47,24 @@ public final class ReplicaTampering {
         return new ReplicaMessage(
                 message.shard(),
                 new ReplicaEnvelope(envelope.bootstrapId(), envelope.sender(), envelope.receiver(), content).encode());
+    }
+
+    public static void discard(ReplicaStorage storage) {
+        storage.discard(ReplicaStorage.DiscardReason.REMOVED, storage.restarts());
+    }
+
+    /** Writes a suspension under the keys that release 1.4.0 uses. */
+    public static void storeSuspension(DurableLog log, int shard, Suspension.State state) {
+        ShardStorage identity = log.shard(2_048 + shard, Runnable::run);
+        if (state == Suspension.State.SUSPENDED) {
+            identity.saveState(1, "rival".getBytes(StandardCharsets.UTF_8));
+        } else {
+            Suspension stored = new Suspension(state, "rival");
+            identity.saveState(
+                    2,
+                    new BinaryWriter()
+                            .value(stored, BinaryCodecs.of(Suspension.class))
+                            .toBytes());
+        }
     }
 }

@@ -4,6 +4,8 @@ package io.rtmlocks.sim.past;
 import io.rtmlocks.bus.NodeMessages;
 import io.rtmlocks.bus.ReplicaMessage;
 import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.node.DataRestore;
+import io.rtmlocks.node.SimulatedFolder;
 import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.shard.storage.SimulatedDisk;
 import io.rtmlocks.sim.Defect;
@@ -11,6 +13,7 @@ import io.rtmlocks.sim.runtime.Network;
 import io.rtmlocks.sim.runtime.SimulatedProcess;
 import io.rtmlocks.sim.runtime.SimulatedVertx;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
+import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.Failures;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,6 +29,7 @@ import java.util.function.Supplier;
 /** The machines of a {@link PastSimulation}, with their network and a supervisor for each node. */
 final class PastCluster implements SimulatedNode.Surroundings {
     static final int REPLICAS = 3;
+    static final int SHARD = 0;
 
     private static final long START_UTC_MILLIS = 1_800_000_000_000L;
     private static final int RESTART_MILLIS = 2_000;
@@ -72,11 +76,28 @@ final class PastCluster implements SimulatedNode.Surroundings {
         installedVersion = FormatVersion.CURRENT;
     }
 
-    Folder emptyFolder(String node) {
-        return new Folder(node, "f" + ++folders, new SimulatedDisk());
+    SimulatedFolder emptyFolder(String node) {
+        return new SimulatedFolder(node, node, "f" + ++folders, new SimulatedDisk());
     }
 
-    void start(Folder folder) {
+    /** Starts a cluster as an earlier release began it. With one initial member, it is one that was recovered from a single disk. */
+    void begin(String bootstrapId, List<String> initialMembers) {
+        List<SimulatedFolder> begun =
+                initialMembers.stream().map(this::emptyFolder).toList();
+        SimulatedFolder.beginWithoutId(begun, 1, bootstrapId);
+        begun.forEach(this::start);
+    }
+
+    /** Starts these nodes with folders that the current release has restored from the backups. */
+    void restore(List<SimulatedFolder> backups, List<String> names) {
+        installCurrentRelease();
+        List<SimulatedFolder> restored = names.stream().map(this::emptyFolder).toList();
+        NodeClocks clocks = new NodeClocks(this::utcMillis, () -> 0, new Random(random.nextLong()));
+        SimulatedFolder.restore(backups, restored, 1, DataRestore.Purpose.REPLACE, clocks);
+        restored.forEach(this::start);
+    }
+
+    void start(SimulatedFolder folder) {
         SimulatedProcess process =
                 new SimulatedProcess(scheduler, folder.node(), ++starts, random.nextInt(1_000_000), START_UTC_MILLIS);
         PastNode node = new PastNode(this, process, folder, new Random(random.nextLong()));
@@ -85,13 +106,13 @@ final class PastCluster implements SimulatedNode.Surroundings {
         node.start();
     }
 
-    void startFromImage(Folder image) {
+    void startFromImage(SimulatedFolder image) {
         start(image.copy());
         reverted.add(nodes.get(image.node()));
     }
 
     /** Cuts the node's power, and takes its disk out of the cluster. */
-    Folder stop(PastNode node) {
+    SimulatedFolder stop(PastNode node) {
         node.process().kill();
         nodes.remove(node.name());
         return node.folder.afterPowerCut(new Random(random.nextLong()));

@@ -5,11 +5,11 @@ import io.rtmlocks.bus.NodeBus;
 import io.rtmlocks.cluster.Member;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.lock.model.TableLimits;
+import io.rtmlocks.node.SimulatedFolder;
 import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.shard.HostedShards;
 import io.rtmlocks.shard.ShardMeters;
 import io.rtmlocks.shard.ShardVerticle;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ReplicaStatus;
 import io.rtmlocks.shard.log.ShardLog;
@@ -33,18 +33,18 @@ import org.jspecify.annotations.Nullable;
 
 /** A node of a {@link PastCluster}: one real shard, and no gateway. */
 final class PastNode extends SimulatedNode {
-    private static final int SHARD = Folder.SHARD;
+    private static final int SHARD = PastCluster.SHARD;
     private static final Config CONFIG = memberConfig(PastCluster.REPLICAS, 1, "40s");
     private static final RaftSettings RAFT = new RaftSettings(4, 500, 20, 4_096, 16, 150, 50_000, 8_192, 20);
     private static final Meters METERS = Meters.unexported();
 
-    final Folder folder;
+    final SimulatedFolder folder;
     final ReplicaStorage storage;
 
     private final PastCluster machines;
     private @Nullable ShardVerticle shard;
 
-    PastNode(PastCluster machines, SimulatedProcess process, Folder folder, Random random) {
+    PastNode(PastCluster machines, SimulatedProcess process, SimulatedFolder folder, Random random) {
         super(
                 machines,
                 process,
@@ -67,7 +67,6 @@ final class PastNode extends SimulatedNode {
                 TableLimits.STANDARD,
                 () -> clocks.clock(ObservedNode.OFFLINE_AFTER_MILLIS),
                 new ShardMeters(METERS, clocks.nanos()),
-                EarlierGrants.NONE,
                 new Webhooks(Map.of(), METERS, clocks));
         join(bus, new SupervisedReplicas(shards), RAFT);
         process().every(SimulatedMembership.HEARTBEAT_MILLIS, () -> cluster().setService(!status().isStopped(), 1));
@@ -125,7 +124,7 @@ final class PastNode extends SimulatedNode {
 
     /** Whether its disk has entries or a snapshot. */
     boolean hasCopy() {
-        return storage.hasStateOfOther(new byte[0]);
+        return storage.hasState();
     }
 
     @Override

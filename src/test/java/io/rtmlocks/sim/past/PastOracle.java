@@ -23,8 +23,8 @@ import java.util.function.BooleanSupplier;
  *
  * <ul>
  *   <li>ClusterHeals: without an operator, the cluster gets three equal replicas again, and any node may stop.
- *   <li>WritesSurvive: those replicas have every acknowledged write, except for the latest ones before most disks were lost.
- *   <li>ShardsKeepTheirState: the shard gets one new bootstrap for each such loss, and no other.
+ *   <li>WritesSurvive: those replicas have every acknowledged write, except for the latest ones before a restore.
+ *   <li>ShardsKeepTheirState: the shard gets one new bootstrap for each restore, and no other.
  *   <li>CopiesAreKept: a node deletes its copy only while two others have one.
  * </ul>
  */
@@ -46,7 +46,7 @@ final class PastOracle {
         this.cluster = cluster;
     }
 
-    void onMostDisksLost() {
+    void onRestore() {
         bootstrapsMax++;
         acknowledged.retainAll(onAllReplicas);
     }
@@ -64,7 +64,8 @@ final class PastOracle {
     }
 
     private void writeIfDue(PastNode node) {
-        if (cluster.scheduler.nowMillis() % WRITE_MILLIS == 0 && node.status().term() > 0) {
+        if (cluster.scheduler.nowMillis() % WRITE_MILLIS < STEP_MILLIS
+                && node.status().term() > 0) {
             String lock = "l" + ++writes;
             ChannelKey channel = new ChannelKey(ChannelType.MESSAGE, "c" + writes / LOCKS_PER_CHANNEL);
             node.process()

@@ -1,18 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.sim.past;
 
-import io.rtmlocks.cluster.Member;
-import io.rtmlocks.cluster.ShardBootstrap;
-import io.rtmlocks.lock.Snapshot;
 import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.node.SimulatedFolder;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.raft.ReplicaTampering;
 import io.rtmlocks.shard.raft.ReplicatedLog;
-import io.rtmlocks.shard.raft.StoredReplica;
 import io.rtmlocks.sim.Defect;
 import io.rtmlocks.sim.invariant.ConsensusFailures;
 import io.rtmlocks.sim.runtime.InjectedFailure;
+import io.rtmlocks.telemetry.ServiceState.Condition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -58,7 +56,7 @@ final class PastSimulation {
     private final List<Event> history = new ArrayList<>();
 
     /** A snapshot of each disk from before each event. */
-    private final List<Folder> images = new ArrayList<>();
+    private final List<SimulatedFolder> images = new ArrayList<>();
 
     PastSimulation(long seed, Defect defect) {
         networkRandom = new SplittableRandom(seed);
@@ -70,7 +68,7 @@ final class PastSimulation {
     /** @return what has happened */
     List<Event> run() {
         ConsensusFailures.reset();
-        NAMES.subList(0, PastCluster.REPLICAS).forEach(name -> cluster.start(cluster.emptyFolder(name)));
+        cluster.begin("first@1", NAMES.subList(0, PastCluster.REPLICAS));
         oracle.awaitHealing();
         for (int left = random.nextInt(EVENTS_MAX); left >= 0; left--) {
             liveThrough(any(Stream.of(Event.values()).filter(this::isPossible).toList()));
@@ -104,7 +102,18 @@ final class PastSimulation {
             System.out.println(cluster.scheduler.nowMillis() + " " + event + " in " + cluster.nodes());
         }
         carryOut(event);
+        oracle.runFor(BOOT_MILLIS);
+        emptyReplacedNodes();
         oracle.awaitHealing();
+    }
+
+    /** As their health says. */
+    private void emptyReplacedNodes() {
+        for (PastNode node : cluster.nodes()) {
+            if (node.cluster().problems().containsKey(Condition.REPLACED)) {
+                cluster.start(cluster.emptyFolder(cluster.stop(node).node()));
+            }
+        }
     }
 
     private void carryOut(Event event) {
@@ -136,7 +145,7 @@ final class PastSimulation {
 
     /** Without the operator's command, the cluster gives the dead node up after a while. */
     private void replace(PastNode dead) {
-        Folder successor = cluster.emptyFolder(any(freeNames()));
+        SimulatedFolder successor = cluster.emptyFolder(any(freeNames()));
         images.add(cluster.stop(dead));
         cluster.start(successor);
         oracle.runFor(BOOT_MILLIS);
@@ -149,12 +158,16 @@ final class PastSimulation {
         List<PastNode> lost = some(oracle.voters(), count);
         lost.forEach(cluster::stop);
         oracle.runFor(BOOT_MILLIS);
-        if (count > 1) {
-            oracle.onMostDisksLost();
-        }
         for (PastNode node : lost) {
             cluster.start(cluster.emptyFolder(node.name()));
             oracle.runFor(random.nextInt(BOOT_MILLIS));
+        }
+        if (count > 1) {
+            oracle.await(
+                    "health to name the restore",
+                    () -> cluster.nodes().stream()
+                            .anyMatch(each -> each.cluster().problems().containsKey(Condition.DATA_LOST)));
+            restore();
         }
     }
 
@@ -165,26 +178,11 @@ final class PastSimulation {
     }
 
     private void restore() {
-        Snapshot table = any(oracle.voters()).folder.restoredTable(cluster.utcMillis());
+        SimulatedFolder backup = any(oracle.voters()).folder.copy();
         cluster.nodes().forEach(cluster::stop);
         oracle.runFor(BOOT_MILLIS);
-        oracle.onMostDisksLost();
-        List<Folder> folders = some(NAMES, PastCluster.REPLICAS).stream()
-                .map(cluster::emptyFolder)
-                .toList();
-        ShardBootstrap bootstrap = new ShardBootstrap(
-                "restore@" + cluster.utcMillis(),
-                folders.stream().map(each -> new Member(each.node(), each.id())).toList());
-        for (Folder folder : folders) {
-            folder.edit(storage -> StoredReplica.write(
-                    storage,
-                    bootstrap.encode(),
-                    folder.node(),
-                    bootstrap.initialMembersOf(Folder.SHARD),
-                    table,
-                    () -> {}));
-            cluster.start(folder);
-        }
+        oracle.onRestore();
+        cluster.restore(List.of(backup), some(NAMES, PastCluster.REPLICAS));
     }
 
     private void upgrade() {
@@ -200,13 +198,13 @@ final class PastSimulation {
 
     private void storeStaleGroup() {
         ReplicaGroup stale = new ReplicaGroup(1_000_000, some(NAMES, PastCluster.REPLICAS), List.of());
-        List<Folder> folders = some(
+        List<SimulatedFolder> folders = some(
                         cluster.nodes(), 1 + random.nextInt(cluster.nodes().size()))
                 .stream()
                 .map(cluster::stop)
                 .toList();
-        for (Folder folder : folders) {
-            folder.edit(storage -> ReplicaTampering.storeGroup(storage, stale));
+        for (SimulatedFolder folder : folders) {
+            folder.edit(PastCluster.SHARD, storage -> ReplicaTampering.storeGroup(storage, stale));
             oracle.runFor(random.nextInt(FAULT_MILLIS_MAX));
             cluster.start(folder);
         }
@@ -239,7 +237,7 @@ final class PastSimulation {
                 .toList();
     }
 
-    private List<Folder> imagesOf(List<String> nodes) {
+    private List<SimulatedFolder> imagesOf(List<String> nodes) {
         return images.stream().filter(each -> nodes.contains(each.node())).toList();
     }
 

@@ -68,14 +68,6 @@ final class GroupNode extends SimulatedNode implements LocalReplicas {
     }
 
     @Override
-    public Future<Void> stop(IntStream shards) {
-        if (replica != null) {
-            log().stop();
-        }
-        return Future.succeededFuture();
-    }
-
-    @Override
     public Map<Integer, ReplicaStatus> replicas() {
         if (replica == null) {
             return Map.of();

@@ -24,11 +24,6 @@ public class ForwardingReplicas implements LocalReplicas {
     }
 
     @Override
-    public Future<Void> stop(IntStream shards) {
-        return target.stop(shards);
-    }
-
-    @Override
     public Map<Integer, ReplicaStatus> replicas() {
         return target.replicas();
     }

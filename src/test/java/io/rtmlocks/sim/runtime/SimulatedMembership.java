@@ -25,8 +25,8 @@ public final class SimulatedMembership implements MemberSource {
     private final ToIntFunction<String> versions;
     private final Function<String, NodeAddresses> addresses;
 
-    /** The last heartbeat of each node. */
-    private final Map<String, Heartbeat> heartbeatsByNode = new TreeMap<>();
+    /** The last heartbeat from each machine. */
+    private final Map<String, Heartbeat> heartbeatsByMachine = new TreeMap<>();
 
     private List<Member> present = List.of();
     private Predicate<Member> hasPulse = member -> false;
@@ -55,17 +55,17 @@ public final class SimulatedMembership implements MemberSource {
     }
 
     private void dropSilentNodes() {
-        heartbeatsByNode
+        heartbeatsByMachine
                 .values()
                 .removeIf(each -> process.monotonicMillis() - each.receivedMillis > NodePulses.ABSENT_MILLIS);
-        onHeartbeat(self);
+        onHeartbeat(process.name(), self);
     }
 
     /** Like those of Hazelcast, heartbeats never take a detour. */
-    public void onHeartbeat(Member sender) {
-        heartbeatsByNode.put(sender.name(), new Heartbeat(sender, process.monotonicMillis()));
+    public void onHeartbeat(String machine, Member sender) {
+        heartbeatsByMachine.put(machine, new Heartbeat(sender, process.monotonicMillis()));
         List<Member> listed =
-                heartbeatsByNode.values().stream().map(Heartbeat::member).toList();
+                heartbeatsByMachine.values().stream().map(Heartbeat::member).toList();
         List<Member> next = PresentMembers.next(present, listed, hasPulse);
         if (!next.equals(present)) {
             present = next;
@@ -75,7 +75,7 @@ public final class SimulatedMembership implements MemberSource {
 
     @Override
     public NodeAddresses addresses() {
-        return addresses.apply(self.name());
+        return addresses.apply(process.name());
     }
 
     @Override

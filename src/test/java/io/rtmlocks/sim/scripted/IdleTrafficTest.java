@@ -6,15 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.bus.CommandBatch;
 import io.rtmlocks.bus.LiveNodes;
 import io.rtmlocks.bus.NodeBus;
-import io.rtmlocks.cluster.ClusterState;
-import io.rtmlocks.cluster.Member;
-import io.rtmlocks.config.Config;
-import io.rtmlocks.harness.Tags;
 import io.rtmlocks.lock.model.TableLimits;
-import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.ShardMeters;
 import io.rtmlocks.shard.ShardVerticle;
-import io.rtmlocks.shard.log.EarlierGrants;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import io.rtmlocks.shard.log.ShardLog;
 import io.rtmlocks.shard.raft.RaftSettings;
@@ -25,14 +19,12 @@ import io.rtmlocks.sim.runtime.SimulatedVertx;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
 import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.Meters;
-import io.rtmlocks.wire.binary.BadMessageException;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an idle node sends to one other node does not depend on the size of the cluster, so its traffic grows linearly at most. */
@@ -40,42 +32,10 @@ class IdleTrafficTest {
 
     private static final int SMALL = 3;
     private static final int LARGE = 18;
-    private static final int SHARDS_PER_NODE = 5;
     private static final long IDLE_MILLIS = 20_000;
 
     private static List<String> names(int nodes) {
         return IntStream.range(0, nodes).mapToObj(i -> "n" + (100 + i)).toList();
-    }
-
-    @Test
-    @Tag(Tags.SLOW)
-    void memberReports_doNotGrowWithNodesOrShards() throws BadMessageException {
-        assertThat(idleReportBytes(LARGE)).isLessThan(idleReportBytes(SMALL) + 10);
-    }
-
-    /** @return the size of the last report of a cluster that has begun */
-    private static int idleReportBytes(int size) throws BadMessageException {
-        Config config = Config.of(Map.of("cluster.shards", "" + size * SHARDS_PER_NODE));
-        List<Member> members =
-                names(size).stream().map(name -> new Member(name, "first")).toList();
-        List<ClusterState> nodes = members.stream()
-                .map(member -> new ClusterState(member, config, size, Map.of(), () -> "id"))
-                .toList();
-        nodes.forEach(node -> node.onMembers(members));
-        byte[] report = {};
-        for (int tick = 0; tick < 6; tick++) {
-            for (int from = 0; from < size; from++) {
-                for (int to = 0; to < size; to++) {
-                    if (to != from) {
-                        report = nodes.get(from).report(members.get(to).name(), FormatVersion.CURRENT);
-                        nodes.get(to).onReport(report);
-                    }
-                }
-                nodes.get(from).onTick(tick * 500L, Map.of(), true);
-            }
-        }
-        assertThat(nodes).allMatch(node -> node.map().bootstraps().size() == size * SHARDS_PER_NODE);
-        return report.length;
     }
 
     @Test
@@ -87,7 +47,7 @@ class IdleTrafficTest {
 
     private static long announcedBytes(int size) {
         CountedNode node = new CountedNode(size);
-        ShardVerticle shard = node.host(ShardLog.Factory.inMemory(EarlierGrants.NONE));
+        ShardVerticle shard = node.host(ShardLog.Factory.inMemory());
         for (String other : names(size).subList(1, size)) {
             for (String gateway : List.of(NodeBus.addressOf(other), "1." + NodeBus.addressOf(other))) {
                 shard.onCommands(new CommandBatch(0, gateway, 1, 0, List.of(), List.of(), null, 0));
@@ -156,7 +116,6 @@ class IdleTrafficTest {
                     bus,
                     logs,
                     meters,
-                    EarlierGrants.NONE,
                     Webhooks.of(List.of(), Meters.unexported()));
             platform.deploy(shard);
             return shard;

@@ -3,278 +3,251 @@ package io.rtmlocks.sim.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.rtmlocks.sim.scripted.Meetings.History;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.node.DataRestore.Purpose;
+import io.rtmlocks.node.SimulatedFolder;
+import io.rtmlocks.shard.log.Suspension;
+import io.rtmlocks.telemetry.ServiceState.Condition;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which cluster goes on in the meetings that the manual names. A text such as "034" stands for the nodes n0, n3 and n4. */
+/** What happens when two clusters meet, or a cluster and the data of another. {@link ClusterLifeSimulationTest} draws the order. */
 class MeetingsTest {
-    private static final int SHARDS = 5;
+    private static final List<Integer> FIRST = List.of(0, 1, 2);
+    private static final List<Integer> SECOND = List.of(3, 4, 5);
 
-    private final Meetings meetings = new Meetings(0, SHARDS, true);
+    private final Machines machines = new Machines(Long.getLong("rtm.seed", 0), 2);
 
-    private static List<Integer> nodes(String digits) {
-        return digits.chars().mapToObj(digit -> digit - '0').toList();
+    /** Gives the second machines the names of the first, as after a restore on new machines. */
+    private void reuseNames() {
+        SECOND.forEach(machine -> machines.cluster.setName(machine, "n" + (machine - SECOND.get(0))));
+    }
+
+    private void assertReplaced(List<Integer> nodes) {
+        machines.awaitCondition(nodes, Condition.REPLACED);
+        machines.runFor(5_000);
+        for (int machine : nodes) {
+            assertThat(machines.stateOf(machine).reason()).contains("data restore");
+            assertThat(machines.stateOf(machine).isServing()).isFalse();
+            assertThat(machines.stateOf(machine).needsOperator()).isTrue();
+            assertThat(machines.leads(machine)).isFalse();
+        }
+    }
+
+    private void assertServes(List<Integer> nodes, String... leases) {
+        machines.awaitService(nodes);
+        assertThat(machines.leasesAt(nodes.get(0))).containsExactlyInAnyOrder(leases);
+    }
+
+    private List<SimulatedFolder> beginAndBackUp(boolean hasId) {
+        if (hasId) {
+            machines.begin(FIRST, "first");
+        } else {
+            machines.beginWithoutId(FIRST, "first");
+        }
+        return machines.backUp(FIRST);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "2"})
-    void olderStrayNodeMeetsAClusterOfThree_theClusterGoesOn(String restarting) {
-        meetings.begin("stray", nodes("3"));
-        History production = meetings.begin("production", nodes("012"));
-        nodes(restarting).forEach(meetings::stop);
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void allOldNodesReturnToOneRestoredNode_theyStopForGood_andKeepTheirData(boolean hasId, boolean isNameReused) {
+        List<SimulatedFolder> backups = beginAndBackUp(hasId);
+        machines.start(FIRST);
+        machines.awaitService(FIRST);
+        machines.grant(0, "after-the-backup");
+        machines.stop(FIRST);
+        if (isNameReused) {
+            reuseNames();
+        }
+        machines.restore(backups, List.of(3), Purpose.REPLACE);
+        machines.start(List.of(3));
+        machines.awaitService(List.of(3));
+        machines.grant(3, "restored");
 
-        meetings.meet();
-        meetings.runFor(8_000);
+        machines.start(FIRST);
+        assertReplaced(FIRST);
+        assertServes(List.of(3), "first", "restored");
 
-        assertThat(meetings.granting()).containsExactly(production);
-        meetings.startInTurn(nodes(restarting));
-        meetings.assertGoesOn(production);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"012, 0", "345, 3", "34567, 3", "3, 3", "013, 3"})
-    void oneRestoredFolderStartsBesideProduction_productionGoesOn(String names, int started) {
-        History production = meetings.begin("production", nodes("012"));
-        meetings.restore(production, 1, nodes(names), List.of(started));
-
-        meetings.meet();
-        meetings.start(started);
-
-        meetings.assertGoesOn(production);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"1", "12"})
-    void oldNodesReturnToAClusterThatWasRestoredOnOthers_theyJoinIt(String returning) {
-        History old = meetings.begin("old", nodes("012"));
-        History restored = meetings.restore(old, 0, nodes("034"), nodes("034"));
-        nodes("12").forEach(meetings::stop);
-        meetings.meet();
-        meetings.startInTurn(nodes("034"));
-
-        nodes(returning).forEach(meetings::start);
-
-        meetings.assertGoesOn(restored);
-        assertThat(meetings.nodesOf(restored)).containsAll(nodes(returning));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shardHasRecoveredOrRestartedEmpty_itsClusterStillOutranksAnOlderStrayNode(boolean hasFolders) {
-        Meetings withLoss = new Meetings(0, SHARDS, hasFolders);
-        withLoss.begin("stray", nodes("3"));
-        History production = withLoss.begin("production", nodes("012"));
-        withLoss.loseMostOfFirstShard(production, nodes("012"));
-
-        withLoss.meet();
-
-        withLoss.assertGoesOn(production);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"012", "210", "0142", "03142", "01234"})
-    void threeOfFiveNodesAreRestored_theOldOnesJoinThemInAnyOrder(String startOrder) {
-        History old = meetings.begin("old", nodes("01234"));
-        History restored = meetings.restore(old, 0, nodes("012"), nodes("012"));
-        nodes(startOrder).forEach(meetings::stop);
-        meetings.meet();
-
-        meetings.startInTurn(nodes(startOrder));
-
-        meetings.assertGoesOn(restored);
-        assertThat(meetings.nodesOf(restored)).hasSize(5);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"012", "021", "03142", "04132"})
-    void oneRestoredNodeStartsWithAnEmptyFolder_itJoinsTheRestoredCluster(String startOrder) {
-        History old = meetings.begin("old", nodes("01234"));
-        History restored = meetings.restore(old, 0, nodes("012"), nodes("012"));
-        meetings.loseDisk(1);
-        nodes(startOrder).forEach(meetings::stop);
-        meetings.meet();
-
-        meetings.startInTurn(nodes(startOrder));
-
-        meetings.assertGoesOn(restored);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"012, 345, 2, true", "012, 345, 5, true", "01, 234, 4, false", "012, 3456, 6, false"})
-    void unrelatedClustersMeetWhileANodeRestarts_theVerdictIsThatOfAllNodes(
-            String olderNodes, String laterNodes, int restarting, boolean olderWins) {
-        History older = meetings.begin("older", nodes(olderNodes));
-        History later = meetings.begin("later", nodes(laterNodes));
-        History winner = olderWins ? older : later;
-        meetings.stop(restarting);
-
-        meetings.meet();
-        meetings.runFor(10_000);
-
-        assertThat(meetings.granting()).containsExactly(winner);
-        meetings.start(restarting);
-        meetings.assertGoesOn(winner);
+        machines.stop(List.of(3));
+        machines.restart(FIRST);
+        assertReplaced(FIRST);
+        assertThat(machines.haveLease(machines.backUp(FIRST), "after-the-backup"))
+                .isTrue();
     }
 
     @Test
-    void twoNodesOfALostClusterOfFiveReturn_theyWaitAndProductionGoesOn() {
-        meetings.begin("lost", nodes("01234"));
-        History production = meetings.begin("production", nodes("567"));
-        nodes("234").forEach(meetings::stop);
+    void replacedNode_tellsTheOthersOfItsCluster() {
+        List<SimulatedFolder> backups = beginAndBackUp(true);
+        machines.stop(FIRST);
+        machines.restore(backups, SECOND, Purpose.REPLACE);
+        machines.start(SECOND);
+        machines.awaitService(SECOND);
+        machines.start(List.of(0));
+        assertReplaced(List.of(0));
+        machines.stop(SECOND);
 
-        meetings.meet();
+        machines.start(FIRST);
 
-        meetings.assertGoesOn(production);
-        assertThat(meetings.reasonOf(0)).contains("The verdict is not final");
+        assertReplaced(FIRST);
     }
 
-    /** The lost node n0 would make it a tie, which the older cluster wins. */
     @Test
-    void mostOldNodesReturnToAClusterRestoredUnderNewNames_theyPauseEvenWhileItIsDown() {
-        History restored = restoreUnderNewNames();
-        meetings.startInTurn(nodes("12"));
-        meetings.assertGoesOn(restored);
+    void oneBackupIsRestoredTwice_theLaterRestoreGoesOn() {
+        List<SimulatedFolder> backups = beginAndBackUp(true);
+        machines.stop(FIRST);
+        machines.restore(backups, FIRST, Purpose.REPLACE);
+        machines.restore(backups, List.of(3), Purpose.REPLACE);
 
-        nodes("45").forEach(meetings::stop);
-        meetings.runFor(10_000);
-        assertThat(meetings.granting()).isEmpty();
+        machines.start(List.of(0, 1, 2, 3));
 
-        nodes("312").forEach(meetings::stop);
-        meetings.startInTurn(nodes("12"));
-        assertThat(meetings.granting()).isEmpty();
-
-        meetings.startInTurn(nodes("345"));
-        meetings.assertGoesOn(restored);
+        assertReplaced(FIRST);
+        assertServes(List.of(3), "first");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", "34"})
-    void twoFoldersOfADrillStartWhileANodeRestarts_productionResumesWithThatNode(String stoppedMeanwhile) {
-        History production = meetings.begin("production", nodes("012"));
-        meetings.restore(production, 0, nodes("345"), nodes("34"));
-        meetings.stop(2);
-        meetings.meet();
-        meetings.startInTurn(nodes("34"));
-        assertThat(meetings.hasStopped(0)).isTrue();
-        nodes(stoppedMeanwhile).forEach(meetings::stop);
-
-        meetings.start(2);
-
-        meetings.runFor(10_000);
-        assertThat(meetings.granting()).containsExactly(production);
-        assertThat(meetings.hasStopped(0)).isFalse();
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"0123", "01234"})
-    void productionNodeRestartsBesideTwoNodesOfALostCluster_productionGoesOn(String lostNodes) {
-        meetings.begin("lost", nodes(lostNodes));
-        History production = meetings.begin("production", nodes("567"));
-        nodes(lostNodes.substring(2)).forEach(meetings::stop);
-        meetings.runFor(6_000);
-        meetings.meet();
-        meetings.assertGoesOn(production);
-
-        meetings.stop(7);
-        meetings.runFor(10_000);
-
-        assertThat(meetings.granting()).containsExactly(production);
-        meetings.start(7);
-        meetings.assertGoesOn(production);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"134, 3", "012, 0", "034, 0"})
-    void productionNodeReturnsEmptyDuringADrill_itJoinsProduction(String names, int started) {
-        History production = meetings.begin("production", nodes("012"));
-        meetings.restore(production, 1, nodes(names), List.of(started));
-        meetings.loseDisk(1);
-        meetings.runFor(6_000);
-        meetings.meet();
-
-        meetings.startInTurn(List.of(started, 1));
-
-        meetings.assertGoesOn(production);
-        assertThat(meetings.nodesOf(production)).contains(1);
-    }
-
-    private History restoreUnderNewNames() {
-        History old = meetings.begin("old", nodes("012"));
-        History restored = meetings.restore(old, 0, nodes("345"), nodes("345"));
-        nodes("012").forEach(meetings::stop);
-        meetings.meet();
-        meetings.startInTurn(nodes("345"));
-        return restored;
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "12"})
-    void restoredClusterRecoversFromOneDisk_itStillOutranksTwoOldNodes(String returningFirst) {
-        History restored = restoreUnderNewNames();
-        meetings.startInTurn(nodes(returningFirst));
-        nodes("45").forEach(meetings::loseDisk);
-        meetings.runFor(6_000);
-        meetings.startInTurn(nodes("45"));
-        meetings.runFor(60_000);
-
-        meetings.startInTurn(nodes("12"));
-
-        meetings.assertGoesOn(restored);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"0, 345", "0, 45", "3, 345"})
-    void emptyNodesStartBesidePausedOldNodes_theRestoredClusterStillGoesOn(String empty, String down) {
-        History restored = restoreUnderNewNames();
-        meetings.startInTurn(nodes("12"));
-        nodes(down).forEach(meetings::stop);
-        nodes(empty).forEach(meetings::loseDisk);
-        meetings.runFor(6_000);
-
-        meetings.startInTurn(nodes(empty));
-        meetings.runFor(45_000);
-
-        assertThat(meetings.granting()).isEmpty();
-        meetings.startInTurn(nodes(down));
-        meetings.assertGoesOn(restored);
-    }
-
-    /** After its restart, the paused node has forgotten the restored ones, so all nodes that it knows are up. */
     @Test
-    void onlyOnePausedOldNodeHasItsDisk_itDoesNotRecover() {
-        History restored = restoreUnderNewNames();
-        meetings.startInTurn(nodes("1"));
-        nodes("1345").forEach(meetings::stop);
-        nodes("02").forEach(meetings::loseDisk);
-        meetings.runFor(6_000);
+    void replacedNodesAreRestoredFromTheirFolders_theyTakeOverAgain() {
+        machines.restore(beginAndBackUp(true), SECOND, Purpose.REPLACE);
+        machines.grant(0, "after-the-backup");
+        machines.start(SECOND);
+        assertReplaced(FIRST);
 
-        meetings.startInTurn(nodes("102"));
-        meetings.runFor(45_000);
+        machines.restore(machines.backUp(FIRST), FIRST, Purpose.REPLACE);
+        machines.start(FIRST);
 
-        assertThat(meetings.granting()).isEmpty();
-        meetings.startInTurn(nodes("345"));
-        meetings.assertGoesOn(restored);
+        assertReplaced(SECOND);
+        assertServes(FIRST, "first", "after-the-backup");
     }
 
-    /** To the nodes, this looks the same as two old nodes that return to a restored cluster. */
+    @ParameterizedTest
+    @CsvSource({"true, COPY, 3", "false, COPY, 3", "true, REPLACE, 1", "false, REPLACE, 1"})
+    void copyOrRestoreWithoutQuorumStartsBesideProduction_productionGoesOn(
+            boolean hasId, Purpose purpose, int started) {
+        List<SimulatedFolder> backups = beginAndBackUp(hasId);
+        List<Integer> production = FIRST.subList(0, hasId ? 3 : 2);
+        reuseNames();
+        machines.restore(backups, SECOND, purpose);
+        machines.start(SECOND.subList(0, started));
+        machines.runFor(10_000);
+
+        machines.restart(production);
+
+        assertServes(production, "first");
+        machines.grant(0, "production");
+        assertThat(machines.stateOf(0).has(Condition.OTHER_CLUSTER)).isTrue();
+        assertThat(machines.mapOf(0).nodes()).hasSize(3);
+    }
+
     @Test
-    void twoFoldersOfADrillStartWhileANodeIsLost_productionPausesUntilItIsRestoredFromItsFolders() {
-        History production = meetings.begin("production", nodes("012"));
-        meetings.restore(production, 0, nodes("345"), nodes("34"));
-        meetings.loseDisk(2);
-        meetings.meet();
-        meetings.startInTurn(nodes("34"));
-        nodes("34").forEach(meetings::stop);
-        meetings.runFor(10_000);
-        assertThat(meetings.reasonOf(0)).contains("'data restore' on this one's folders");
+    void clustersOfDifferentLineagesMeet_bothGoOn_andReportIt() {
+        machines.cutOff(FIRST);
+        machines.begin(FIRST, "first");
+        machines.begin(List.of(3), "second");
 
-        History restored = meetings.restoreFromFolders(production, 0, nodes("012"));
-        meetings.startInTurn(nodes("012"));
+        machines.meet();
+        machines.awaitCondition(List.of(0, 1, 2, 3), Condition.OTHER_CLUSTER);
+        machines.runFor(30_000);
 
-        meetings.assertGoesOn(restored);
+        assertServes(FIRST, "first");
+        assertServes(List.of(3), "second");
+        assertThat(machines.stateOf(3).reason()).contains("[n0, n1, n2]");
+        assertThat(machines.mapOf(3).nodes()).hasSize(1);
+    }
+
+    @Test
+    void clusterIsUpgradedOneNodeAtATime_itAgreesOnItsIdAtTheEnd() {
+        machines.beginWithoutId(FIRST, "first");
+        machines.cluster.installFormat(FormatVersion.PREVIOUS);
+        machines.start(FIRST);
+        machines.cluster.installFormat(FormatVersion.CURRENT);
+
+        for (int machine : FIRST) {
+            machines.awaitService(FIRST);
+            assertThat(machines.backUp(FIRST))
+                    .allMatch(folder -> folder.identity().id() == null);
+            machines.restart(List.of(machine));
+        }
+
+        assertServes(FIRST, "first");
+        assertThat(machines.grants(0)).isTrue();
+        machines.runFor(2_000);
+        assertThat(machines.backUp(FIRST).stream()
+                        .map(folder -> folder.identity().id())
+                        .distinct())
+                .singleElement()
+                .isNotNull();
+    }
+
+    @Test
+    void foldersWithoutAnIdMeetAnUnrelatedClusterWithOne_theyDoNotServe() {
+        machines.beginWithoutId(FIRST, "first");
+        machines.begin(SECOND, "second");
+
+        machines.start(FIRST);
+
+        assertReplaced(FIRST);
+        assertServes(SECOND, "second");
+    }
+
+    @Test
+    void twoClustersWithoutAnIdMeet_neitherServesWhileBothHaveAQuorum() {
+        machines.beginWithoutId(FIRST, "first");
+        machines.beginWithoutId(SECOND, "second");
+        List<Integer> all = List.of(0, 1, 3, 4);
+
+        machines.start(all);
+        machines.awaitCondition(all, Condition.SECOND_CLUSTER);
+        machines.runFor(20_000);
+        assertThat(all)
+                .noneMatch(machines::leads)
+                .allMatch(each -> machines.stateOf(each).needsOperator());
+
+        machines.stop(List.of(4));
+        assertServes(List.of(0, 1), "first");
+    }
+
+    @Test
+    void disksFromBeforeARecoveryByAnEarlierReleaseReturn_theyDoNotServe() {
+        machines.beginWithoutId(FIRST, "first");
+        machines.install(SECOND);
+        SimulatedFolder.beginWithoutId(
+                SECOND.stream().map(machines.cluster::folder).toList(), machines.shards, "earlier1@1+recovery@2");
+
+        machines.start(List.of(0, 1, 3));
+
+        assertReplaced(List.of(0, 1));
+    }
+
+    @ParameterizedTest
+    @EnumSource(value = Suspension.State.class, names = "ACTIVE", mode = EnumSource.Mode.EXCLUDE)
+    void folderThatAnEarlierReleaseHasSuspended_doesNotServe_untilItIsEmptied(Suspension.State state) {
+        machines.beginWithoutId(FIRST, "first");
+        machines.cluster.folder(2).suspend(1, state);
+
+        machines.start(FIRST);
+        assertReplaced(List.of(2));
+        assertServes(List.of(0, 1), "first");
+
+        machines.empty(2);
+        assertServes(FIRST, "first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void mostDisksAreLost_theClusterGoesOnFromARestoreOfTheRest(int size) {
+        List<Integer> nodes = FIRST.subList(0, size);
+        machines.begin(nodes, "first");
+        machines.stop(nodes.subList(1, size));
+        machines.runFor(5_000);
+        nodes.stream().skip(1).forEach(machines::empty);
+        machines.awaitCondition(List.of(0), Condition.DATA_LOST);
+
+        machines.restore(machines.backUp(List.of(0)), nodes, Purpose.REPLACE);
+        machines.start(nodes);
+
+        assertServes(nodes, "first");
     }
 }

@@ -13,6 +13,7 @@ import io.rtmlocks.harness.TestSettings;
 import io.rtmlocks.lock.model.ChannelKey;
 import io.rtmlocks.lock.model.ChannelType;
 import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.node.SimulatedFolder;
 import io.rtmlocks.node.SimulatedNode;
 import io.rtmlocks.node.ops.Scrape;
 import io.rtmlocks.shard.log.ReplicaStatus;
@@ -33,6 +34,7 @@ import io.rtmlocks.sim.runtime.SimulatedVertx;
 import io.rtmlocks.sim.runtime.SimulatedWebSocket;
 import io.rtmlocks.sim.runtime.Stub;
 import io.rtmlocks.sim.runtime.VirtualScheduler;
+import io.rtmlocks.support.time.NodeClocks;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
@@ -42,7 +44,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.HostAndPort;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +56,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes n0, n1 and so on of a cluster of up to three, in the thread of a test and in virtual time. There are no faults and no clients
@@ -79,14 +79,14 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
     private final Map<String, String> settings = new HashMap<>();
     private final Map<String, WebhookEndpoint> webhooks;
     private final Map<Integer, SimulatedNode> nodes = new TreeMap<>();
-    private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
-    private final Map<Integer, String> folderIds = new HashMap<>();
+    private final Map<Integer, SimulatedFolder> folders = new HashMap<>();
+    private final Map<Integer, String> names = new HashMap<>();
     private final Map<String, Handler<Object>> repliers = new HashMap<>();
     private final List<SimulatedWebSocket> sockets = new ArrayList<>();
     private final Map<String, Integer> formats = new HashMap<>();
     private Function<String, NodeAddresses> addresses = node -> NodeAddresses.NONE;
     private int installedFormat = FormatVersion.CURRENT;
-    private @Nullable Path notes;
+    private int createdFolders;
 
     /** @param settings of every node, keys and values in turn; with any {@code data.dir}, each node gets a simulated disk */
     public static SimulatedCluster of(int size, String... settings) {
@@ -118,11 +118,6 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
 
     // --- nodes
 
-    /** The nodes that start from now on note the longest ttl in this folder, as real ones do among the temporary files. */
-    void keepNotesIn(Path folder) {
-        notes = folder;
-    }
-
     /** Changes a setting for the nodes that start from now on. */
     void configure(String key, String value) {
         settings.put(key, value);
@@ -130,18 +125,33 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
 
     /** Gives a stopped node an empty disk. */
     void replaceDisk(int number) {
-        disks.remove(number);
-        folderIds.remove(number);
+        folders.remove(number);
     }
 
     /** Gives a stopped node a disk that was prepared elsewhere. */
-    void installDisk(int number, String folderId, SimulatedDisk disk) {
-        disks.put(number, disk);
-        folderIds.put(number, folderId);
+    void installDisk(int number, SimulatedFolder folder) {
+        folders.put(number, folder);
     }
 
-    SimulatedDisk disk(int number) {
-        return disks.get(number);
+    /** The folder of a machine, which is empty until a node has run there. */
+    SimulatedFolder folder(int number) {
+        return folders.computeIfAbsent(
+                number,
+                key -> new SimulatedFolder("n" + number, nameOf(number), "f" + ++createdFolders, new SimulatedDisk()));
+    }
+
+    /** Gives the node on a machine another {@code node.name}, from its next empty folder on. */
+    void setName(int number, String name) {
+        names.put(number, name);
+    }
+
+    private String nameOf(int number) {
+        return names.getOrDefault(number, "n" + number);
+    }
+
+    /** The clocks of a machine on which no node runs. */
+    NodeClocks clocks() {
+        return new NodeClocks(() -> startUtcMillis + scheduler.nowMillis(), () -> 0, new Random(random.nextLong()));
     }
 
     /** The nodes that start from now on have this {@link FormatVersion}. */
@@ -149,7 +159,7 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
         installedFormat = version;
     }
 
-    /** Changes what the nodes find when they look up their addresses, by the name of the node. */
+    /** Changes what the nodes find when they look up their addresses, by the name of the machine. */
     void setAddresses(Function<String, NodeAddresses> byNode) {
         addresses = byNode;
     }
@@ -166,9 +176,9 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
         SimulatedProcess process =
                 new SimulatedProcess(scheduler, "n" + number, starts + 1, random.nextInt(1_000_000), startUtcMillis);
         Map<String, String> own = new HashMap<>(settings);
-        own.put("node.name", process.name());
-        SimulatedDisk disk =
-                disks.compute(number, (key, used) -> used == null ? new SimulatedDisk() : used.afterKill());
+        SimulatedFolder folder = folders.containsKey(number) ? folder(number).afterKill() : folder(number);
+        folders.put(number, folder);
+        own.put("node.name", folder.node());
         Config config = TestSettings.config(own);
         Random nodeRandom = new Random(random.nextLong());
         String start = "i" + process.startNumber();
@@ -176,16 +186,15 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
         SimulatedNode node = new SimulatedNode(
                 this,
                 process,
-                hasFolder
-                        ? Member.withFolder(
-                                process.name(), folderIds.computeIfAbsent(number, key -> "f" + start), start)
-                        : new Member(process.name(), start),
+                hasFolder ? Member.withFolder(folder.node(), folder.id(), start) : new Member(folder.node(), start),
                 config,
-                hasFolder ? new SimulatedDataFolder(process, disk, nodeRandom, process::kill, process::kill) : null,
+                hasFolder
+                        ? new SimulatedDataFolder(process, folder.disk(), nodeRandom, process::kill, process::kill)
+                        : null,
                 nodeRandom);
         nodes.put(number, node);
-        formats.put(process.name(), installedFormat);
-        node.startWhole(webhooks, notes);
+        formats.put(folder.node(), installedFormat);
+        node.startWhole(webhooks);
         runFor(0);
     }
 
@@ -276,12 +285,14 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
     }
 
     long syncs() {
-        return disks.values().stream().mapToLong(SimulatedDisk::syncs).sum();
+        return folders.values().stream()
+                .mapToLong(folder -> folder.disk().syncs())
+                .sum();
     }
 
     /** The disk of a node has no more space than it uses now. */
     void fillDisk(int number) {
-        disks.get(number).setCapacity(disks.get(number).usedBytes());
+        folder(number).disk().setCapacity(folder(number).disk().usedBytes());
     }
 
     /** Makes the replicas of a shard on these nodes give up their state at the same moment. */
@@ -363,7 +374,24 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
         return call(nodes.get(number).core().admin(), method, "/admin/api/v1/" + path, "");
     }
 
+    /** Sends a POST to the administration API without waiting. Completes as {@link #startApiCall} does. */
+    Future<JsonObject> startAdminCall(int number, String path, JsonObject body) {
+        Promise<JsonObject> response = Promise.promise();
+        SimulatedNode node = nodes.get(number);
+        node.process()
+                .run(() -> startCall(node.core().admin(), HttpMethod.POST, "/admin/api/v1/" + path, "", body.encode())
+                        .onComplete(response));
+        return response.future();
+    }
+
     private JsonObject call(Handler<HttpServerRequest> server, HttpMethod method, String path, String query) {
+        JsonObject response = resultOf(startCall(server, method, path, query, ""));
+        assertThat(response.remove("httpStatus")).as(response.encode()).isEqualTo(200);
+        return response;
+    }
+
+    private static Future<JsonObject> startCall(
+            Handler<HttpServerRequest> server, HttpMethod method, String path, String query, String requestBody) {
         AtomicInteger status = new AtomicInteger();
         Promise<String> body = Promise.promise();
         HttpServerResponse response = new Stub()
@@ -378,7 +406,7 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
                     return null;
                 })
                 .as(HttpServerResponse.class);
-        server.handle(SimulatedPost.requestWith("", response)
+        server.handle(SimulatedPost.requestWith(requestBody, response)
                 .answer("method", none -> method)
                 .answer("path", none -> path)
                 .answer("query", none -> query)
@@ -387,9 +415,7 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
                 .answer("getHeader", given -> given[0].equals("Content-Type") ? "application/json" : null)
                 .run("exceptionHandler", given -> {})
                 .as(HttpServerRequest.class));
-        String text = resultOf(body.future());
-        assertThat(status).as(text).hasValue(200);
-        return new JsonObject(text);
+        return body.future().map(text -> new JsonObject(text).put("httpStatus", status.get()));
     }
 
     Scrape metrics(int number) {
@@ -454,8 +480,8 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
     }
 
     @Override
-    public NodeAddresses addressesOf(String node) {
-        return addresses.apply(node);
+    public NodeAddresses addressesOf(String machine) {
+        return addresses.apply(machine);
     }
 
     @Override
@@ -473,7 +499,9 @@ public final class SimulatedCluster implements SimulatedNode.Surroundings {
         for (SimulatedNode node : nodes.values()) {
             if (node.process() != sender) {
                 network.sendInOrder(
-                        sender.name(), node.name(), () -> node.process().run(() -> message.accept(node)));
+                        sender.name(),
+                        node.process().name(),
+                        () -> node.process().run(() -> message.accept(node)));
             }
         }
     }

@@ -1,0 +1,244 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.cluster;
+
+import io.rtmlocks.bus.SharedNodeState;
+import io.rtmlocks.cluster.ClusterIdentity.Replacement;
+import io.rtmlocks.config.Config;
+import io.rtmlocks.lock.version.FormatVersion;
+import io.rtmlocks.support.time.NodeClocks;
+import io.rtmlocks.telemetry.LogEvent;
+import java.time.Instant;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Owns the {@link ClusterIdentity} of a node, alone or in a cluster. It stores each change, and tells the shards whether to pause grants.
+ * Thread-safe.
+ *
+ * <pre>
+ * state      | input                                                       | next state
+ * -----------+-------------------------------------------------------------+----------------------------------------
+ * empty      | it begins a cluster                                         | identified, with a new lineage
+ * empty      | it joins a cluster                                          | that of the cluster
+ * without ID | all nodes are upgraded, or one of them has the ID           | identified
+ * without ID | a node has recovered one of its shards from a single disk   | replaced
+ * has begun  | a node of its own cluster is replaced                       | replaced
+ * has begun  | a cluster that has had a quorum replaces it                 | replaced
+ * identified | its first quorum                                            | identified; a pending pause starts
+ * identified | a node that it replaces has served since the pause started  | identified; the pause starts again
+ * identified | an operator ends the pause                                  | identified
+ * replaced   | any                                                         | replaced
+ * </pre>
+ */
+public final class IdentityKeeper {
+
+    /** How long an operator's {@link InitRequest} lasts unless it is repeated, so that a command that has failed begins nothing later. */
+    public static final long REQUEST_MILLIS = 400;
+
+    /** Times are stored rounded up to this step, so that they cause a write only this often. */
+    private static final long STEP_MILLIS = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityKeeper.class);
+
+    /** The identity in a data folder. Called on any thread, and never blocks. */
+    public interface Store {
+        /** The identity with which the node started; null if the folder had none. */
+        @Nullable
+        ClusterIdentity storedIdentity();
+
+        /** Writes the identity ahead of all later writes to the folder. Returns false if the disk takes no writes now. */
+        boolean save(ClusterIdentity identity);
+    }
+
+    private final Config config;
+    private final NodeClocks clocks;
+    private final SharedNodeState shared;
+    private final @Nullable Store store;
+    private ClusterIdentity identity;
+    private ClusterIdentity saved;
+    private boolean hasBegun;
+    private long countedMillis;
+    private @Nullable InitRequest request;
+    private long requestedMillis;
+
+    /**
+     * @param store null for a node that keeps everything in memory
+     * @param hasBegun whether the node has started with the data of a cluster
+     */
+    public IdentityKeeper(
+            Config config, NodeClocks clocks, SharedNodeState shared, @Nullable Store store, boolean hasBegun) {
+        this.config = config;
+        this.clocks = clocks;
+        this.shared = shared;
+        this.store = store;
+        this.hasBegun = hasBegun;
+        ClusterIdentity stored = store == null || !hasBegun ? null : store.storedIdentity();
+        identity = stored == null ? ClusterIdentity.NONE : stored;
+        saved = identity.withPause(identity.pause().roundedUp(STEP_MILLIS));
+        countedMillis = clocks.monotonicMillis();
+        change(identity);
+    }
+
+    public synchronized ClusterIdentity identity() {
+        return identity;
+    }
+
+    /** False while the node is empty. */
+    public synchronized boolean hasBegun() {
+        return hasBegun;
+    }
+
+    public synchronized void requestInit(InitRequest wish) {
+        request = wish;
+        requestedMillis = clocks.monotonicMillis();
+    }
+
+    /** The wish of this node to begin a cluster; null if it has none, or has begun. */
+    public synchronized @Nullable InitRequest initRequest() {
+        if (hasBegun) {
+            return null;
+        }
+        if (isInitRequestedByOperator()) {
+            return request;
+        }
+        Instant initBefore = config.cluster().initBefore();
+        boolean isInitDue = initBefore != null && utcMillis() < initBefore.toEpochMilli();
+        return isInitDue || store == null ? InitRequest.AUTOMATIC : null;
+    }
+
+    synchronized boolean isInitRequestedByOperator() {
+        return request != null && clocks.monotonicMillis() - requestedMillis < REQUEST_MILLIS;
+    }
+
+    /** Begins a lineage. */
+    public synchronized void begin(InitRequest wish) {
+        ClusterId id = new ClusterId(newUniqueName(clocks), ClusterId.Origin.INIT, utcMillis());
+        join(ClusterIdentity.beginning(id, wish.isNew() ? GrantPause.NONE : GrantPause.PENDING));
+    }
+
+    /** A name for a lineage or a bootstrap. */
+    public static String newUniqueName(NodeClocks clocks) {
+        return new UUID(clocks.random().nextLong(), clocks.random().nextLong()).toString();
+    }
+
+    /** Takes the identity of a cluster that has begun. */
+    synchronized void join(ClusterIdentity cluster) {
+        hasBegun = true;
+        countedMillis = clocks.monotonicMillis();
+        change(new ClusterIdentity(cluster.id(), cluster.hasHadQuorum(), cluster.pause(), 0, null));
+    }
+
+    /** Gives the data of an earlier release its ID. */
+    public synchronized void identify(ClusterId id) {
+        change(identity.withId(id));
+    }
+
+    /** Takes what a node of the same cluster has reported. */
+    synchronized void onOwnCluster(ClusterIdentity peer) {
+        change(countedDown().merge(peer));
+        if (peer.replacement() != null) {
+            replace(peer.replacement());
+        }
+    }
+
+    /**
+     * Takes what a node of another cluster has reported.
+     *
+     * @param servedUtcMillis its {@link ClusterIdentity#servedUtcMillis}, on the clock of this node
+     */
+    synchronized void onOtherCluster(String node, ClusterIdentity other, long servedUtcMillis) {
+        ClusterId successor = other.replacement() == null ? null : other.latestId();
+        // A node without an ID cannot tell whether that successor is its own cluster.
+        if (successor != null && identity.id() != null && successor.replaces(identity.id())) {
+            replace(new Replacement(node, successor));
+        } else if (other.replaces(identity)) {
+            replace(new Replacement(node, other.id()));
+        }
+        boolean mayHaveOwners = servedUtcMillis > identity.pause().startedUtcMillis()
+                && utcMillis() - servedUtcMillis < pauseLengthMillis();
+        if (mayHaveOwners && identity.replaces(other)) {
+            startPause(pauseLengthMillis());
+        }
+    }
+
+    synchronized void replace(Replacement cause) {
+        if (identity.replacement() == null) {
+            LogEvent.CLUSTER_REPLACED.log(LOG, "node", cause.node());
+            change(identity.replacedAt(utcMillis(), cause));
+        }
+    }
+
+    /**
+     * Lets time pass. Call it at least once a second.
+     *
+     * @param hasLeader whether any shard of this node's cluster has a leader
+     */
+    public synchronized void onTick(boolean hasLeader) {
+        ClusterIdentity next = countedDown();
+        boolean serves = hasLeader && identity.replacement() == null;
+        // Only nodes of a cluster meet others, and have to say when they last served.
+        if (serves && !config.cluster().isSingleNode() && utcMillis() >= next.servedUtcMillis()) {
+            next = next.servingUntil(utcMillis() + STEP_MILLIS);
+        }
+        change(next);
+        if (serves && identity.pause().isPending()) {
+            startPause(pauseLengthMillis());
+        }
+    }
+
+    /** Must precede a merge: the peer's count already includes the time since this node last counted. */
+    private ClusterIdentity countedDown() {
+        long elapsedMillis = clocks.monotonicMillis() - countedMillis;
+        countedMillis += elapsedMillis;
+        return identity.withPause(identity.pause().after(elapsedMillis));
+    }
+
+    /** For how long no lock is granted; 0 if locks are granted now. */
+    public synchronized long pauseLeftMillis() {
+        return identity.pause().isPending()
+                ? pauseLengthMillis()
+                : identity.pause().leftMillis();
+    }
+
+    /** Ends the pause in the whole cluster. */
+    public synchronized void endPause() {
+        if (pauseLeftMillis() > 0) {
+            startPause(0);
+        }
+    }
+
+    private void startPause(long lengthMillis) {
+        countedMillis = clocks.monotonicMillis();
+        change(identity.withPause(identity.pause().restarted(utcMillis(), lengthMillis)));
+    }
+
+    private long pauseLengthMillis() {
+        return TimeUnit.SECONDS.toMillis(config.grantPauseSeconds());
+    }
+
+    private long utcMillis() {
+        return clocks.utcMillis().getAsLong();
+    }
+
+    private void change(ClusterIdentity next) {
+        if (identity.id() == null && next.id() != null) {
+            LogEvent.CLUSTER_BEGAN.log(LOG, "id", next.id());
+        }
+        identity = next;
+        ClusterIdentity toSave = next.withPause(next.pause().roundedUp(STEP_MILLIS));
+        if (store != null && !toSave.equals(saved) && store.save(toSave)) {
+            saved = toSave;
+        }
+        if (next.id() != null) {
+            shared.onVersionUsed(FormatVersion.CLUSTER_IDS);
+        }
+        boolean isPaused = next.pause().leftMillis() > 0;
+        if (isPaused && !shared.areGrantsPaused()) {
+            LogEvent.GRANTS_HELD.log(LOG, "forMs", pauseLeftMillis());
+        }
+        shared.setGrantsPaused(isPaused);
+    }
+}

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.node;
+
+import io.rtmlocks.cluster.ClusterIdentity;
+import io.rtmlocks.shard.storage.LogUnavailableException;
+import io.rtmlocks.shard.storage.ShardContents;
+import io.rtmlocks.shard.storage.ShardStorage;
+import io.rtmlocks.shard.storage.StorageException;
+import io.rtmlocks.wire.binary.BadMessageException;
+import io.rtmlocks.wire.binary.BinaryCodec;
+import io.rtmlocks.wire.binary.BinaryCodecs;
+import io.rtmlocks.wire.binary.BinaryReader;
+import io.rtmlocks.wire.binary.BinaryWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link ClusterIdentity} of a data folder, which is stored beside its {@link NodeState}. A new folder gets one without an ID at once,
+ * because only a folder of an earlier release may lack it.
+ */
+final class StoredIdentity {
+
+    private static final int KEY = 2;
+    private static final BinaryCodec<ClusterIdentity> CODEC = BinaryCodecs.of(ClusterIdentity.class);
+
+    private StoredIdentity() {}
+
+    /**
+     * @param node what the folder has under {@link NodeState#STORAGE}
+     * @return null if the folder has none
+     */
+    static @Nullable ClusterIdentity read(ShardContents node) throws StorageException {
+        byte[] found = node.state().get(KEY);
+        try {
+            return found == null ? null : CODEC.decode(new BinaryReader(found));
+        } catch (BadMessageException e) {
+            throw NodeState.ofLaterRelease(e);
+        }
+    }
+
+    /** @return false if the disk takes no writes now */
+    static boolean write(ShardStorage node, ClusterIdentity identity) {
+        try {
+            node.saveState(KEY, new BinaryWriter().value(identity, CODEC).toBytes());
+            return true;
+        } catch (LogUnavailableException e) {
+            return false;
+        }
+    }
+}

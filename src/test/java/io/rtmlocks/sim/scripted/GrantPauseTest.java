@@ -1,0 +1,149 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.rtmlocks.sim.scripted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.rtmlocks.harness.TestClient;
+import io.rtmlocks.node.DataRestore.Purpose;
+import io.rtmlocks.telemetry.ServiceState.Condition;
+import io.rtmlocks.telemetry.ServiceState.Status;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A cluster that may lack earlier grants makes no new ones for the longest ttl, or for {@code data.waitAfterLossSeconds}. */
+class GrantPauseTest {
+    private static final List<Integer> OLD = List.of(0, 1, 2);
+    private static final List<Integer> RESTORED = List.of(3, 4, 5);
+    private static final long PAUSE = Machines.PAUSE_SECONDS;
+
+    private final Machines machines = new Machines(Long.getLong("rtm.seed", 0), 1);
+
+    private long secondsUntilGranted(int machine) {
+        long startMillis = machines.nowMillis();
+        machines.await("a grant", () -> machines.grants(machine));
+        return (machines.nowMillis() - startMillis) / 1_000;
+    }
+
+    private void restore(Purpose purpose) {
+        machines.cutOff(OLD);
+        machines.begin(OLD, "seat");
+        machines.restore(machines.backUp(OLD), RESTORED, purpose);
+    }
+
+    private void startRestored() {
+        machines.start(RESTORED);
+        machines.awaitService(RESTORED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPLACE, 0, 20", "REPLACE, 80, 80", "COPY, 80, 0"})
+    void restore_pausesUnlessItIsACopy(Purpose purpose, String setting, long seconds) {
+        restore(purpose);
+        machines.cluster.configure("data.waitAfterLossSeconds", setting);
+        machines.start(RESTORED);
+
+        assertThat(secondsUntilGranted(3)).isBetween(seconds, seconds + 5);
+    }
+
+    @Test
+    void initWithoutNew_pauses() {
+        machines.install(OLD);
+        machines.start(OLD);
+
+        assertThat(machines.init(2).getLong("grantsPausedMs")).isEqualTo(PAUSE * 1_000);
+        assertThat(secondsUntilGranted(0)).isBetween(PAUSE, PAUSE + 5);
+    }
+
+    @Test
+    void pause_countsFromTheFirstQuorum_andWorksWithANodeDown() {
+        restore(Purpose.REPLACE);
+        machines.start(List.of(3));
+        machines.runFor(60_000);
+
+        machines.start(List.of(4));
+
+        assertThat(secondsUntilGranted(3)).isBetween(PAUSE, PAUSE + 5);
+    }
+
+    @Test
+    void restartOfAllNodes_doesNotSkipThePause_andALateNodeDoesNotRepeatIt() {
+        restore(Purpose.REPLACE);
+        machines.start(List.of(3, 4));
+        machines.runFor(5_000);
+        machines.stop(RESTORED);
+        machines.runFor(60_000);
+
+        machines.start(List.of(3, 4));
+        assertThat(secondsUntilGranted(3)).isBetween(PAUSE - 5, PAUSE + 5);
+
+        startRestored();
+        machines.restart(RESTORED);
+        machines.awaitService(RESTORED);
+        assertThat(RESTORED).allMatch(machine -> machines.stateOf(machine).status() == Status.READY);
+    }
+
+    @Test
+    void duringThePause_onlyNewGrantsAreRefused_andHealthSaysWhenItEnds() {
+        restore(Purpose.REPLACE);
+        startRestored();
+        TestClient bob = machines.cluster.login(4, "bob");
+
+        bob.callLock("setLock", "l");
+        JsonObject refusal =
+                bob.callRefused(-14009, bob.lockRequest("acquireLock", "l").put("retry", true));
+
+        assertThat(refusal.getJsonObject("detail").getString("cause")).isEqualTo("GRANTS_PAUSED");
+        assertThat(machines.leasesAt(3)).containsExactly("seat");
+        assertThat(machines.stateOf(3).isServing()).isTrue();
+        assertThat(machines.stateOf(3).problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.condition()).isEqualTo(Condition.GRANTS_HELD);
+            assertThat(problem.remainingMillis()).isBetween(1L, PAUSE * 1_000);
+        });
+    }
+
+    @Test
+    void operatorEndsThePauseAtOneNode_itEndsOnAll() {
+        restore(Purpose.REPLACE);
+        startRestored();
+
+        machines.cluster.resultOf(machines.cluster.startAdminCall(5, "resume-grants", new JsonObject()));
+        machines.runFor(1_000);
+
+        assertThat(RESTORED).allMatch(machines::grants);
+    }
+
+    @Test
+    void replacedNodesWereStillServing_thePauseStartsAgain_butOwnersRenew() {
+        restore(Purpose.REPLACE);
+        startRestored();
+        secondsUntilGranted(3);
+        TestClient bob = machines.cluster.login(4, "bob");
+        bob.callLock("acquireLock", "l", "create", true);
+
+        machines.meet();
+        machines.runFor(2_000);
+
+        bob.callLock("acquireLock", "l");
+        assertThat(secondsUntilGranted(3)).isBetween(PAUSE - 2, PAUSE + 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, true", "40, false"})
+    void replacedNodesReturn_thePauseStartsAgainOnlyIfTheyHaveServedRecently(long downSeconds, boolean pauses) {
+        restore(Purpose.REPLACE);
+        startRestored();
+        secondsUntilGranted(3);
+        machines.stop(OLD);
+        machines.runFor(downSeconds * 1_000);
+
+        machines.meet();
+        machines.start(OLD);
+        machines.awaitCondition(OLD, Condition.REPLACED);
+        machines.runFor(1_000);
+
+        assertThat(machines.grants(3)).isNotEqualTo(pauses);
+    }
+}
