@@ -2,7 +2,6 @@
 package io.rtmlocks.config;
 
 import java.io.File;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -40,7 +39,7 @@ public final class NodeAccess {
 
     /** The file in which the node keeps its token if it has no {@code management.token}. */
     public ManagementTokenFile tokenFile() {
-        String folder = settings.validText(ConfigKey.DATA_DIR);
+        String folder = settings.valueText(ConfigKey.DATA_DIR);
         return new ManagementTokenFile(Path.of(folder.isEmpty() ? USUAL_DATA_FOLDER : folder));
     }
 
@@ -50,7 +49,7 @@ public final class NodeAccess {
      */
     public Optional<String> managementToken(String host) {
         boolean isThisMachine = HostAddress.isLoopback(host)
-                || host.equals(URI.create(managementUrl()).getHost())
+                || host.replaceAll("[\\[\\]]", "").equals(settings.valueText(ConfigKey.MANAGEMENT_HOST))
                 || HostAddress.ofThisMachine().contains(host);
         if (!isThisMachine) {
             return Optional.empty();
