@@ -47,17 +47,11 @@ public final class PackagedJar {
     /** The jar that {@code -Drtm.earlier.jar} names, or else the one from the Git history. Empty if the history lacks it. */
     public static Optional<Path> findPreviousRelease() throws IOException, InterruptedException {
         String jar = System.getProperty("rtm.earlier.jar");
-        return jar == null ? buildRelease("") : Optional.of(Path.of(jar));
+        return jar == null ? buildPreviousRelease() : Optional.of(Path.of(jar));
     }
 
-    /** The jar of any release, from the Git history. */
-    public static Path release(String commit) throws IOException, InterruptedException {
-        return buildRelease(commit).orElseThrow(() -> new AssertionError("The Git history lacks " + commit));
-    }
-
-    /** @param commit empty for the previous release */
-    private static Optional<Path> buildRelease(String commit) throws IOException, InterruptedException {
-        ProcessBuilder script = new ProcessBuilder("src/build/previous-release.sh", commit);
+    private static Optional<Path> buildPreviousRelease() throws IOException, InterruptedException {
+        ProcessBuilder script = new ProcessBuilder("src/build/previous-release.sh");
         String jar = Programs.run(script.redirectError(Redirect.INHERIT)).strip();
         return jar.isEmpty() ? Optional.empty() : Optional.of(Path.of(jar));
     }

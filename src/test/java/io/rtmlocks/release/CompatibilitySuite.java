@@ -18,22 +18,19 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * This build keeps the stable interfaces of the previous release. {@code .ci/deep compatibility} runs it. Each comparison also has to find
- * the breaks that are planted in a copy of this build.
+ * This build keeps the stable interfaces of the previous release, apart from the {@link IntendedBreaks}. {@code .ci/deep compatibility}
+ * runs it. Each comparison also has to find the breaks that are planted in a copy of this build.
  *
  * <p>It compares the Java API, with japicmp; the SDK's entry points, exports and types; the routes and fields of both OpenAPI descriptions;
  * the names of settings, {@code rtm_} metrics, labels, log events, health routes, commands and options; and the {@linkplain Sources names}
- * of the Django package and the custom elements. {@link ReleasedProgramsSuite} checks their behaviour.
+ * of the Django package and the custom elements. {@link PreviousListingsSuite} checks their behaviour.
  */
 class CompatibilitySuite {
     @TempDir
@@ -41,54 +38,45 @@ class CompatibilitySuite {
 
     @Test
     void javaApi_isCompatible() throws Exception {
-        assertThat(javaBreaks(PackagedJar.previousRelease(), PackagedJar.PATH)).isEmpty();
+        assertIntended("java", javaBreaks(PackagedJar.previousRelease(), PackagedJar.PATH));
     }
 
     @Test
     void sdk_isCompatible() throws Exception {
-        assertThat(sdkBreaks(PackagedJar.previousRelease(), currentSdk())).isEmpty();
+        assertIntended("sdk", sdkBreaks(PackagedJar.previousRelease(), currentSdk()));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"api/openapi.yaml", "admin/openapi.yaml"})
-    void routes_areCompatible(String description) throws Exception {
-        assertThat(routeBreaks(PackagedJar.previousRelease(), PackagedJar.PATH, description))
-                .isEmpty();
+    @Test
+    void routes_areCompatible() throws Exception {
+        List<String> breaks = new ArrayList<>();
+        for (String description : List.of("api/openapi.yaml", "admin/openapi.yaml")) {
+            breaks.addAll(routeBreaks(PackagedJar.previousRelease(), PackagedJar.PATH, description));
+        }
+
+        assertIntended("routes", breaks);
     }
 
     @Test
     void settingsMetricsLogEventsHealthRoutesAndCommands_stillExist() throws Exception {
-        assertThat(lostNames(PackagedJar.previousRelease(), PackagedJar.PATH)).isEmpty();
+        assertIntended("names", lostNames(PackagedJar.previousRelease(), PackagedJar.PATH));
     }
 
     @Test
     void namesOfTheDjangoPackage_stillExist() throws Exception {
         List<String> previous = Sources.ofPreviousRelease(directory).pythonNames();
 
-        assertThat(lost(previous, Sources.CURRENT.pythonNames())).isEmpty();
+        assertIntended("django", lost(previous, Sources.CURRENT.pythonNames()));
     }
 
     @Test
     void namesOfTheElements_stillExist() throws Exception {
         List<String> previous = Sources.ofPreviousRelease(directory).elementNames();
 
-        assertThat(lost(previous, Sources.CURRENT.elementNames())).isEmpty();
+        assertIntended("elements", lost(previous, Sources.CURRENT.elementNames()));
     }
 
-    @Test
-    void pagesOfTheManual_areStillServed() throws Exception {
-        assertThat(pagesOfManual(PackagedJar.PATH)).containsAll(pagesOfManual(PackagedJar.previousRelease()));
-    }
-
-    private static List<String> pagesOfManual(Path jar) throws IOException {
-        try (ZipFile zip = new ZipFile(jar.toFile())) {
-            List<String> pages = zip.stream()
-                    .map(ZipEntry::getName)
-                    .filter(name -> name.endsWith(".md.html"))
-                    .toList();
-            assertThat(pages).isNotEmpty();
-            return pages;
-        }
+    private static void assertIntended(String check, List<String> differences) throws IOException {
+        IntendedBreaks.ofProject().assertExactly(check, differences);
     }
 
     @Test

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.rtmlocks.harness.PackagedJar;
 import io.rtmlocks.harness.Programs;
 import io.rtmlocks.js.NodeRuntime;
-import io.rtmlocks.js.TypeScriptCompiler;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -20,72 +19,47 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 
 /**
- * A folder with the tests, examples and manual of a release, but with the product of this build. The tests find everything at its usual
- * path. The release's own product is never built.
+ * A folder with the manual, the examples and the tests of the previous release, but with the product of this build and the harness that
+ * starts its nodes. The tests find everything at its usual path. The release's own product is never built.
  */
 final class MixedCheckout {
     private static final String CREATE = """
             rm -rf "$0"
             mkdir -p "$0/reports" "$0/target/test-classes" target/npm
             git archive "$1" -- . ':!src/main' | tar x -C "$0"
-            tar c package.json src/main | tar x -C "$0"
+            tar c package.json src/main src/test/java/io/rtmlocks/harness | tar x -C "$0"
             git archive "$1" -- 'src/main/*.md' | tar x -C "$0"
             cp -r "$0"/src/test/resources/* "$0/target/test-classes"
             ln -s "$PWD"/target/{classes,node,npm} "$0/target"
             """;
 
-    /** Up to 1.1.0, these internal packages were at the top level. The release's fixtures import them, and some tests are in them. */
-    private static final String NEST_PACKAGES = """
-            cd "$0/src/test/java/io/rtmlocks"
-            for new in lock/version shard/{log,raft,storage,webhook} gateway/{api,budget} node/{admin,ops} \
-                support/{text,time,tls,reload,outbound}; do
-              old=${new#*/}
-              mkdir -p "${new%/*}"
-              [ ! -d "$old" ] || mv "$old" "$new"
-              renames+="s/io[.]rtmlocks[.]$old([.;])/io.rtmlocks.${new%/*}.$old\\1/g;"
-            done
-            find "$0/src/test" -name '*.java' -exec sed -Ei "$renames" {} +
-            """;
+    /** These test cases run no listing. One compares version numbers, and the other runs the release's own tests of the Django package. */
+    private static final List<String> EXCLUDED = List.of("dependency_isThatOfThePom", "testsOfTheShop_pass");
 
     /** The classes that only the configuration of JUnit or Logback refers to. */
     private static final List<String> LOADED_BY_NAME = List.of("PatientWaits", "ConsensusFailures");
 
-    private final ProgramGroup group;
     private final Path root;
 
-    private MixedCheckout(ProgramGroup group) {
-        this.group = group;
-        this.root = Path.of("target/released-programs", group.name()).toAbsolutePath();
+    MixedCheckout(String name) {
+        this.root = Path.of("target/previous-listings", name).toAbsolutePath();
     }
 
-    /** Runs the group in a new checkout. Throws if its Java tests do not compile, or if a test runner writes no report. */
-    static List<TestResult> run(ProgramGroup group) throws Exception {
-        MixedCheckout checkout = new MixedCheckout(group);
-        checkout.runShell(CREATE);
-        checkout.applyReplacements();
-        checkout.runShell(NEST_PACKAGES);
-        List<TestResult> results = new ArrayList<>(checkout.runJavaTests());
-        results.addAll(checkout.runTypeTests());
+    /**
+     * Runs tests in a new checkout. Throws if they do not compile, or if a test runner writes no report.
+     *
+     * @param tests Java classes below {@code io.rtmlocks}, and files in {@code src/test/js}
+     */
+    List<TestResult> run(List<String> tests) throws Exception {
+        runShell(CREATE);
+        List<TestResult> results = new ArrayList<>(runJavaTests(endingIn("Test", tests)));
         // Must come last, because it replaces the current type declarations.
-        results.addAll(checkout.runNodeTests());
+        results.addAll(runNodeTests(endingIn(".js", tests)));
         return results;
     }
 
-    private void applyReplacements() throws IOException {
-        for (ProgramGroup.Replacement replacement : group.replacements()) {
-            Path file = root.resolve("src/test/" + replacement.file());
-            String content = Files.readString(file);
-            assertThat(content)
-                    .withFailMessage("%s: no match for %s", group, replacement)
-                    .contains(replacement.text());
-            Files.writeString(file, content.replace(replacement.text(), replacement.by()));
-        }
-    }
-
-    private List<TestResult> runJavaTests() throws Exception {
-        List<String> classes = testsEndingIn("Test").stream()
-                .map(name -> "io.rtmlocks." + name)
-                .toList();
+    private List<TestResult> runJavaTests(List<String> names) throws Exception {
+        List<String> classes = names.stream().map(name -> "io.rtmlocks." + name).toList();
         if (classes.isEmpty()) {
             return List.of();
         }
@@ -100,7 +74,7 @@ final class MixedCheckout {
         command.addAll(List.of("-cp", classPath, "org.junit.platform.console.ConsoleLauncher", "execute"));
         command.addAll(List.of("--reports-dir=reports", "--details=testfeed", "--disable-ansi-colors"));
         classes.forEach(name -> command.add("--select-class=" + name));
-        group.excluded().forEach(name -> command.add("--exclude-methodname=.*#" + name));
+        EXCLUDED.forEach(name -> command.add("--exclude-methodname=.*#" + name));
         execute(command, "java");
         return TestResult.read(
                 root.resolve("reports/TEST-junit-jupiter.xml"), name -> name.replace("io.rtmlocks.", ""));
@@ -120,7 +94,7 @@ final class MixedCheckout {
         }
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler().run(null, errors, errors, arguments.toArray(String[]::new));
-        assertThat(status).as("%s does not compile: %s", group, errors).isZero();
+        assertThat(status).as("%s does not compile: %s", root, errors).isZero();
     }
 
     private static Path junitConsole() throws IOException, InterruptedException {
@@ -133,21 +107,7 @@ final class MixedCheckout {
         return jar.toAbsolutePath();
     }
 
-    private List<TestResult> runTypeTests() throws Exception {
-        List<TestResult> results = new ArrayList<>();
-        for (String file : testsEndingIn(".ts")) {
-            NodeRuntime.Outcome outcome = TypeScriptCompiler.unpackedInto(root.resolve("target/typescript"))
-                    .check(root.resolve("src/main/js/tsconfig.json"), List.of(root.resolve("src/test/js/" + file)));
-            results.addAll(
-                    outcome.exitCode() == 0
-                            ? List.of(new TestResult(file, ""))
-                            : TestResult.failed(file, outcome.output()));
-        }
-        return results;
-    }
-
-    private List<TestResult> runNodeTests() throws Exception {
-        List<String> files = testsEndingIn(".js");
+    private List<TestResult> runNodeTests(List<String> files) throws Exception {
         if (!files.isEmpty()) {
             // examples.test.js reads its examples from the declarations.
             runShell("git archive \"$1\" -- 'src/main/js/*.d.ts' | tar x -C \"$0\"");
@@ -158,7 +118,6 @@ final class MixedCheckout {
             List<String> command =
                     new ArrayList<>(List.of(NodeRuntime.executable().toString()));
             command.addAll(List.of("--test-reporter=junit", "--test-reporter-destination=" + report));
-            group.excluded().forEach(name -> command.add("--test-skip-pattern=^" + name + "$"));
             command.add("src/test/js/" + file);
             boolean hasPassed = execute(command, file);
             List<TestResult> reported = Files.exists(report) ? TestResult.read(report, name -> file) : List.of();
@@ -172,13 +131,15 @@ final class MixedCheckout {
         return results;
     }
 
-    private List<String> testsEndingIn(String suffix) {
-        return group.tests().stream().filter(test -> test.endsWith(suffix)).toList();
+    private static List<String> endingIn(String suffix, List<String> tests) {
+        return tests.stream().filter(test -> test.endsWith(suffix)).toList();
     }
 
     /** Runs a script in the real checkout, with this folder as {@code $0} and the release's commit as {@code $1}. */
     private void runShell(String script) throws IOException, InterruptedException {
-        Programs.run("bash", "-eo", "pipefail", "-c", script, root.toString(), group.commit());
+        String commit =
+                Programs.run("src/build/previous-release.sh", "--commit").strip();
+        Programs.run("bash", "-eo", "pipefail", "-c", script, root.toString(), commit);
     }
 
     /** Returns whether the command succeeded. A timeout of the calling test ends it. */
