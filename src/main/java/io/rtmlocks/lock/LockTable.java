@@ -250,7 +250,7 @@ public final class LockTable {
         return limits;
     }
 
-    /** The limits that would be in force after a command with these. They differ in what the journal {@linkplain Journal#retaining retains}. */
+    /** The limits in force after a command with these. They include what the journal {@linkplain Journal#retaining retains}. */
     public TableLimits limitsAfter(TableLimits wanted) {
         TableLimits known = wanted.forVersion(version);
         return version < FormatVersion.RETAINED_JOURNAL ? known : known.withJournal(journal.retaining(known.journal()));

@@ -102,7 +102,7 @@ public final class Journal {
             List<Coverage> coverages, Position last, Position dropped, List<WebhookBacklog.State> backlogs) {
 
         /**
-         * The state after a restore from a backup. No channel counts as being recorded completely, because the events since the backup are lost.
+         * The state after a restore from a backup. No channel is being recorded, because the events since the backup are lost.
          */
         public State afterRestore() {
             return new State(coverages.stream().filter(each -> each.end != null).toList(), last, dropped, backlogs);
