@@ -9,3 +9,8 @@
   step: The metric `rtm_idempotency_key_seconds` is gone
   differences:
     - metric rtm_idempotency_key_seconds
+
+- check: names
+  step: The log event `tokens-unrestricted` is gone
+  differences:
+    - log event tokens-unrestricted
