@@ -14,3 +14,16 @@
   step: The log event `tokens-unrestricted` is gone
   differences:
     - log event tokens-unrestricted
+
+- check: names
+  step: The condition `members_incomplete` is gone, and so are the log events
+  differences:
+    - log event members-incomplete
+    - log event begins-alone
+    - log event shards-began
+    - log event shards-lost
+    - log event shards-recovered
+    - log event cluster-lost
+    - log event data-set-aside
+    - log event leases-unprotected
+    - log event earlier-grants-unknown
