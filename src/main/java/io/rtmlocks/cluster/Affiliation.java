@@ -10,7 +10,7 @@ import io.rtmlocks.support.time.NodeClocks;
 import io.rtmlocks.telemetry.ServiceState.Condition;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -41,7 +41,7 @@ final class Affiliation {
     private final InitProtocol init;
     private final DuplicateNames duplicateNames;
     private final boolean isSuspended;
-    private final SortedMap<Integer, ShardBootstrap> bootstraps = new TreeMap<>();
+    private final NavigableMap<Integer, ShardBootstrap> bootstraps = new TreeMap<>();
     private InitProtocol.Wait waiting = new InitProtocol.Wait(IdentityProblems.NO_CLUSTER);
     private List<Member> activeMembers = List.of();
     private List<Peer> rivals = List.of();

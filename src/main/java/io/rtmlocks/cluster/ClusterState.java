@@ -17,7 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -36,7 +36,7 @@ final class ClusterState {
     private final Peers peers;
     private final Affiliation affiliation;
     private final Map<Integer, StoredBootstrap> stored;
-    private final SortedMap<Integer, ShardTracker> trackers = new TreeMap<>();
+    private final NavigableMap<Integer, ShardTracker> trackers = new TreeMap<>();
     private final Roster roster;
     private final HealthExchange healthExchange = new HealthExchange();
     private final SyncRequests syncRequests = new SyncRequests();
@@ -50,7 +50,7 @@ final class ClusterState {
     private ClusterHealth health = ClusterHealth.UNKNOWN;
     private Map<Condition, String> problems = Map.of();
     private @Nullable PlanInput planInput;
-    private SortedMap<Integer, Set<String>> plan = new TreeMap<>();
+    private NavigableMap<Integer, Set<String>> plan = new TreeMap<>();
 
     /**
      * @param stopped by shard, the nodes whose replica has stopped or cannot start. Only shards with a leader are included, because only
@@ -181,8 +181,8 @@ final class ClusterState {
         hasNews = false;
         updateMembers();
         updateTrackers(nowMillis, replicas);
-        SortedMap<Integer, ReplicaGroup> groups = new TreeMap<>();
-        SortedMap<Integer, String> leaders = new TreeMap<>();
+        NavigableMap<Integer, ReplicaGroup> groups = new TreeMap<>();
+        NavigableMap<Integer, String> leaders = new TreeMap<>();
         Map<Integer, Set<String>> stopped = new HashMap<>();
         Set<String> replicaNodes = new HashSet<>();
         Set<Integer> unconfirmedShards = new HashSet<>();

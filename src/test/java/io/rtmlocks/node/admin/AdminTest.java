@@ -77,7 +77,8 @@ class AdminTest {
                     .contains("no webhook");
         }
         assertThat(operator.post("init", EMPTY_BODY).getBoolean("changed")).isFalse();
-        assertThat(operator.post("resume-grants", EMPTY_BODY).getBoolean("changed")).isFalse();
+        assertThat(operator.post("resume-grants", EMPTY_BODY).getBoolean("changed"))
+                .isFalse();
         operator.post("nodes/node-1/drain", EMPTY_BODY);
         assertThat(fieldValues(operator.get("actions"), "actions", "action"))
                 .containsExactly(
