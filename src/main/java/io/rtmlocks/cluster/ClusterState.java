@@ -51,7 +51,7 @@ final class ClusterState {
     private ClusterHealth health = ClusterHealth.UNKNOWN;
     private Map<Condition, String> problems = Map.of();
     private @Nullable PlanInput planInput;
-    private NavigableMap<Integer, Set<String>> plan = new TreeMap<>();
+    private SortedMap<Integer, Set<String>> plan = new TreeMap<>();
 
     /**
      * @param stopped by shard, the nodes whose replica has stopped or cannot start. Only shards with a leader are included, because only
@@ -182,8 +182,8 @@ final class ClusterState {
         hasNews = false;
         updateMembers();
         updateTrackers(nowMillis, replicas);
-        NavigableMap<Integer, ReplicaGroup> groups = new TreeMap<>();
-        NavigableMap<Integer, String> leaders = new TreeMap<>();
+        SortedMap<Integer, ReplicaGroup> groups = new TreeMap<>();
+        SortedMap<Integer, String> leaders = new TreeMap<>();
         Map<Integer, Set<String>> stopped = new HashMap<>();
         Set<String> replicaNodes = new HashSet<>();
         Set<Integer> unconfirmedShards = new HashSet<>();
