@@ -52,11 +52,11 @@ final class AdminApiOptions extends ConsoleCommand {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description =
-                    "The node's management.token. Prefer the environment variable RTM_MANAGEMENT_TOKEN or"
-                            + " RTM_MANAGEMENT_TOKEN_FILE, because"
-                            + " other users of this machine can read process arguments. Default for a node on this machine: the token in the"
-                            + " configuration, or the one that the node keeps in data.dir (or in /var/lib/rtm-locks, if that is not set).")
+            description = "The node's management.token. Prefer the environment variable RTM_MANAGEMENT_TOKEN or"
+                    + " RTM_MANAGEMENT_TOKEN_FILE, because"
+                    + " other users of this machine can read process arguments. Default for a node on this machine: the token in"
+                    + " the configuration, or the one that the node keeps in data.dir (or in /var/lib/rtm-locks, if that is not"
+                    + " set).")
     private @Nullable String token;
 
     private @Nullable ManagementClient client;
@@ -74,20 +74,16 @@ final class AdminApiOptions extends ConsoleCommand {
         JsonArray entries = new JsonArray();
         JsonObject page;
         Gaps gaps = Gaps.NONE;
-        int shardsWithoutLeader = 0;
         String cursorParameter = "";
         do {
             page = get(list + "?limit=" + Math.min(PAGE_SIZE, entriesMax - entries.size()) + "&" + query
                     + cursorParameter);
             entries.addAll(page.getJsonArray(list));
             gaps = gaps.plus(Gaps.of(page));
-            shardsWithoutLeader = Math.max(shardsWithoutLeader, page.getInteger("shardsWithoutLeader"));
             cursorParameter = "&after=" + urlEncode(page.getString("next", ""));
         } while (page.containsKey("next") && entries.size() < entriesMax);
         return gaps.addTo(page.put(list, entries))
-                .put(
-                        "shardsWithoutLeader",
-                        Math.max(shardsWithoutLeader, gaps.missingShards().size()));
+                .put("shardsWithoutLeader", gaps.missingShards().size());
     }
 
     /**

@@ -65,8 +65,8 @@ final class TokenCommand extends ConsoleCommand implements Runnable {
                 names = "--allow",
                 paramLabel = "PATTERN=OPS",
                 description = {
-                    "The rights of the token. Default: those in auth.defaultAllow, usually none. PATTERN is a channel or CHANNEL/LOCK; * matches any "
-                            + "text. OPS is a comma-separated list of subscribe, get, create, set, acquire, release, revoke, "
+                    "The rights of the token. Default: those in auth.defaultAllow, usually none. PATTERN is a channel or CHANNEL/LOCK; "
+                            + "* matches any text. OPS is a comma-separated list of subscribe, get, create, set, acquire, release, revoke, "
                             + "remove, storage.read and storage.write, or * for all of these. The HTTP API also has delegate, "
                             + "journal and signOut, which * does not include. A subscription to storage also needs "
                             + "storage.read. The option can be repeated."

@@ -36,8 +36,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this node's {@link ClusterState}: exchanges its periodic reports with the other nodes, and publishes the result. This verticle's state
- * is confined to its context; the public methods can be called on any context.
+ * Runs this node's {@link ClusterState}: exchanges its periodic reports with the other nodes, and publishes the result. This verticle's
+ * state is confined to its context; the public methods can be called on any context.
  */
 public final class Cluster extends VerticleBase {
 
@@ -397,8 +397,7 @@ public final class Cluster extends VerticleBase {
         for (Member member : contacts) {
             String address = NodeBus.addressOf(member.id());
             int version = bus.liveNodes().versionFor(address);
-            // The bus knows only the formats of the active members, so a foreign node of the previous release gets
-            // nothing.
+            // The bus knows only the formats of active members, so a foreign node of 1.4.0 gets nothing.
             if (!member.equals(self) && version <= membership.versionOf(member)) {
                 bus.send(address, new MemberMessage(state.report(member, version)));
             }

@@ -101,7 +101,9 @@ final class ClusterState {
     Runnable onReport(byte[] bytes) throws BadMessageException {
         MemberReport report = MemberReport.decode(bytes);
         MemberReport.Changes changes = report.changes();
-        if (changes == null) {
+        MemberReport.Health reportedHealth = report.health();
+        MemberReport.Disk disk = report.disk();
+        if (changes == null || reportedHealth == null || disk == null) {
             throw new BadMessageException("the report has the format of an older release");
         }
         boolean hearsThisNode = peers.exchange().acknowledgesMore(report.member(), changes);
@@ -113,9 +115,9 @@ final class ClusterState {
             return null;
         }
         roster.onReport(report);
-        healthExchange.onReport(report, hearsThisNode);
-        fitnessOfOthers.put(report.member(), report.fitness());
-        return syncRequests.onReport(report.member(), report.disk());
+        healthExchange.onReport(report.member(), reportedHealth, hearsThisNode);
+        fitnessOfOthers.put(report.member(), disk.fitness());
+        return syncRequests.onReport(report.member(), disk);
     }
 
     /** Whether a node has reported for the first time since the last tick, or has joined or left a cluster. */

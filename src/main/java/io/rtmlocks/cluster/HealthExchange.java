@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /** Keeps the {@link Health} that this node reports, and what each other node has recently reported. Pure; confined to one context. */
 final class HealthExchange {
@@ -34,17 +33,14 @@ final class HealthExchange {
     }
 
     /**
-     * A node whose release reports no health counts as ready.
-     *
      * @param hearsThisNode whether the report proves that its sender receives this node's reports. Only such a report keeps its sender's
      *     health from expiring
      */
-    void onReport(MemberReport report, boolean hearsThisNode) {
-        Health health = Objects.requireNonNullElse(report.health(), new Health(true, 0, List.of()));
+    void onReport(Member sender, Health health, boolean hearsThisNode) {
         if (hearsThisNode) {
-            byMember.put(report.member(), new Received(health, tickMillis));
+            byMember.put(sender, new Received(health, tickMillis));
         } else {
-            byMember.computeIfPresent(report.member(), (member, earlier) -> new Received(health, earlier.atMillis));
+            byMember.computeIfPresent(sender, (member, earlier) -> new Received(health, earlier.atMillis));
         }
     }
 

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A <em>promise</em> lists the folders with which the node agrees to begin. Only the first of them begins the cluster, so there is one
- * cluster even if several nodes have a request. A promise need not be stored: if the node dies, its folder is still an initial member. Pure;
- * confined to one context.
+ * cluster even if several nodes have a request. A promise need not be stored: if the node dies, its folder is still an initial member.
+ * Pure; confined to one context.
  */
 final class InitProtocol {
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The state of a member, which it sends periodically to each other one.
  *
  * @param shardStatuses always empty; components are encoded by position, so it cannot be removed
- * @param isDraining whether the member is not {@link Fitness#FAST}, for formats before 20
+ * @param isDraining whether the member is not {@link Fitness#FAST}; nobody reads it
  * @param beginSize its {@code cluster.size}, for release 1.4.0
  * @param zone the member's zone, an empty text for none
  * @param leaving the members that are being removed
@@ -45,13 +45,6 @@ record MemberReport(
     MemberReport {
         shardStatuses = List.copyOf(shardStatuses);
         leaving = List.copyOf(leaving);
-    }
-
-    Fitness fitness() {
-        if (disk != null) {
-            return disk.fitness;
-        }
-        return isDraining ? Fitness.UNFIT : Fitness.FAST;
     }
 
     /**

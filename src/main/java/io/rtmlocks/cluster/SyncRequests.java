@@ -49,18 +49,15 @@ final class SyncRequests {
         return new Disk(fitness, ownRequest, peer == null ? 0 : peer.confirmedHere);
     }
 
-    /**
-     * @param disk null from a release that cannot be asked. Such a node counts as confirmed
-     * @return if the report has a new request, the action that confirms it; otherwise null
-     */
+    /** @return if the report has a new request, the action that confirms it; otherwise null */
     @Nullable
-    Runnable onReport(Member sender, @Nullable Disk disk) {
+    Runnable onReport(Member sender, Disk disk) {
         Requests peer = peersByName.get(sender.name());
         if (peer == null || !peer.member.equals(sender)) {
             return null;
         }
-        peer.confirmedThere = disk == null ? ownRequest : Math.max(peer.confirmedThere, disk.confirmedRequest());
-        if (disk == null || disk.syncRequest() <= peer.request) {
+        peer.confirmedThere = Math.max(peer.confirmedThere, disk.confirmedRequest());
+        if (disk.syncRequest() <= peer.request) {
             return null;
         }
         peer.request = disk.syncRequest();

@@ -44,8 +44,8 @@ public final class NodeAccess {
     }
 
     /**
-     * The management token for a request to this host: the one in the settings, or else the one in the {@link #tokenFile}. Empty if there is
-     * none, or if the host is another machine, which must not learn the token of this machine's node.
+     * The management token for a request to this host: the one in the settings, or else the one in the {@link #tokenFile}. Empty if there
+     * is none, or if the host is another machine, which must not learn the token of this machine's node.
      */
     public Optional<String> managementToken(String host) {
         boolean isThisMachine = HostAddress.isLoopback(host)

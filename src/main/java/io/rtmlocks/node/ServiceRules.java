@@ -214,7 +214,8 @@ final class ServiceRules {
             reasons.put(
                     Condition.GRANTS_HELD,
                     "granting no locks for another " + (node.grantPauseMillis + 999) / 1_000
-                            + " s, because clients may still rely on locks of the earlier cluster. If none can, run 'rtm-locks resume-grants'");
+                            + " s, because clients may still rely on locks of the earlier cluster. If none can, run"
+                            + " 'rtm-locks resume-grants'");
         }
         if (node.shards.diskFull() > 0) {
             reasons.put(

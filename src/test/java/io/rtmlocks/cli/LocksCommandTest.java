@@ -101,16 +101,16 @@ class LocksCommandTest {
     }
 
     @Test
-    void shardsWithoutLeaderAtAnEarlierRelease_listAndWatchSayOnceThatLocksAreMissing() throws IOException {
-        String reply = "{'locks':[],'shardsWithoutLeader':16,'silentNodes':[]}";
+    void shardsWithoutLeader_listAndWatchSayOnceThatLocksAreMissing() throws IOException {
+        String reply = "{'locks':[],'complete':false,'missingShards':[3]}";
 
         assertThat(runAgainst(List.of(reply), "locks list")).isEqualTo(ExitStatus.FAILED);
         assertThat(err.toString().lines())
                 .singleElement()
                 .asString()
-                .contains("Incomplete: no answer from some shards", "nodes list");
+                .contains("Incomplete: no answer from shard 3", "nodes list");
 
-        runAgainst(List.of(reply, reply, "{'locks':[],'shardsWithoutLeader':0}"), "locks watch --every 10ms --times 3");
+        runAgainst(List.of(reply, reply, "{'locks':[],'complete':true}"), "locks watch --every 10ms --times 3");
         assertThat(err.toString().lines()).hasSize(2);
     }
 

@@ -254,7 +254,7 @@ public final class ShardStream {
         rights = new ArrayList<>();
     }
 
-    /** Removes the requests that the shard's format does not support yet. No earlier copy is in effect, because a format never goes down. */
+    /** Removes the requests that the shard's format does not support yet. No earlier copy is in effect, since a format never goes down. */
     private List<Command.ClientRequest> removeRefused() {
         List<Command.ClientRequest> refused = new ArrayList<>();
         commands.removeIf(command -> {

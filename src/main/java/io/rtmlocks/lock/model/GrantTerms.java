@@ -86,11 +86,6 @@ public record GrantTerms(
                 lease);
     }
 
-    /** How long the lock stays taken as a lease or a kept lock, without needing an online session; 0 for other grants. */
-    public long secondsWithoutSession() {
-        return lease == null ? Math.max(keepSeconds, minHoldSeconds) : maxHoldSeconds;
-    }
-
     boolean outlivesSession() {
         return keepSeconds > 0 || minHoldSeconds > 0;
     }

@@ -18,17 +18,11 @@ public record Gaps(boolean isComplete, List<Integer> missingShards, List<String>
 
     public static final Gaps NONE = new Gaps(true, List.of(), List.of());
 
-    /**
-     * Reads the gaps from a response. A node of an earlier release reports only the number of missing shards, and only in the lists of
-     * locks and channels. The command line can be pointed at such a node.
-     */
     public static Gaps of(JsonObject body) {
-        List<String> silentNodes = listOf(body, "silentNodes", String.class);
-        Integer missingCount = body.getInteger("shardsWithoutLeader");
         return new Gaps(
-                body.getBoolean("complete", missingCount == null ? silentNodes.isEmpty() : missingCount == 0),
+                body.getBoolean("complete", true),
                 listOf(body, "missingShards", Integer.class),
-                silentNodes);
+                listOf(body, "silentNodes", String.class));
     }
 
     private static <T> List<T> listOf(JsonObject body, String field, Class<T> type) {
@@ -67,7 +61,7 @@ public record Gaps(boolean isComplete, List<Integer> missingShards, List<String>
 
     /** Describes the gaps for an error message, such as {@code no answer from shards 3, 7 and node n2}. */
     public String reason() {
-        StringJoiner missing = new StringJoiner(" and ").setEmptyValue("some shards");
+        StringJoiner missing = new StringJoiner(" and ");
         addNames(missing, "shard", missingShards);
         addNames(missing, "node", silentNodes);
         return "no answer from " + missing;

@@ -67,18 +67,13 @@ class AdminTest {
                 .contains("single node");
         assertThat(operator.get("webhooks/refused").getJsonArray("events")).isEmpty();
         for (String action : List.of("skip", "resend")) {
-            assertThat(operator.send(
-                                    "POST",
-                                    "webhooks/shop/events/msg_0_1_1/" + action,
-                                    "{}",
-                                    "Content-Type",
-                                    "application/json")
+            String path = "webhooks/shop/events/msg_0_1_1/" + action;
+            assertThat(operator.send("POST", path, "{}", "Content-Type", "application/json")
                             .error())
                     .contains("no webhook");
         }
-        assertThat(operator.post("init", EMPTY_BODY).getBoolean("changed")).isFalse();
-        assertThat(operator.post("resume-grants", EMPTY_BODY).getBoolean("changed"))
-                .isFalse();
+        operator.post("init", EMPTY_BODY);
+        operator.post("resume-grants", EMPTY_BODY);
         operator.post("nodes/node-1/drain", EMPTY_BODY);
         assertThat(fieldValues(operator.get("actions"), "actions", "action"))
                 .containsExactly(

@@ -6,12 +6,10 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/** A folder on a disk that a test fills, so that files cannot grow, lets hang, so that no sync returns, or breaks. */
+/** A folder on a disk that a test fills, so that files cannot grow, or lets hang, so that no sync returns. */
 public final class SmallDisk extends ForwardingDisk {
     private volatile boolean isFull;
-    private final AtomicInteger syncsLeft = new AtomicInteger(Integer.MAX_VALUE);
     private boolean hangs;
     private volatile long syncMillis;
 
@@ -25,11 +23,6 @@ public final class SmallDisk extends ForwardingDisk {
 
     public void setSyncMillis(long millis) {
         syncMillis = millis;
-    }
-
-    /** All syncs fail after so many more. */
-    public void breakAfter(int syncs) {
-        syncsLeft.set(syncs);
     }
 
     public synchronized void setHanging(boolean hangs) {
@@ -76,10 +69,6 @@ public final class SmallDisk extends ForwardingDisk {
         @Override
         public void sync() throws IOException {
             awaitAnswer();
-            if (syncsLeft.getAndDecrement() <= 0) {
-                syncsLeft.set(0);
-                throw new IOException("the test has broken the disk");
-            }
             file.sync();
         }
     }

@@ -148,13 +148,6 @@ public final class SimulatedDataFolder implements LogThreads, StorageListener {
         });
     }
 
-    /** Runs the pending tasks at once, for a caller that would block until they are done. */
-    public void finishTasks() {
-        while (!pendingTasks.isEmpty()) {
-            pendingTasks.remove(0).run();
-        }
-    }
-
     private void run(Runnable task) {
         try {
             task.run();

@@ -30,8 +30,8 @@ import java.util.stream.IntStream;
  *   <li>ClusterServes: health leads back to a cluster that serves.
  * </ul>
  *
- * <p>The first two of the limits in {@code guarantees.md} bound what is drawn and checked: old nodes that reach no node that knows of the restore
- * go on serving, and no folder goes back in time.
+ * <p>The first two of the limits in {@code guarantees.md} bound what is drawn and checked: old nodes that reach no node that knows of the
+ * restore go on serving, and no folder goes back in time.
  */
 final class ClusterLifeSimulation {
     private static final int SIZE_MAX = 5;
