@@ -34,6 +34,9 @@ class FolderRecorder {
     /** A journal drops its entries after a year at most. With this date, no test finds them too old. */
     private static final String DATE = "2070-01-01";
 
+    /** From this format on, a restore needs a flag. A copy grants locks without a pause. */
+    private static final int FIRST_FORMAT_WITH_COPY = 22;
+
     private final int format = Integer.getInteger("rtm.format", 0);
     private final Path jar = Path.of(System.getProperty("rtm.jar", PackagedJar.PATH.toString()));
 
@@ -51,8 +54,7 @@ class FolderRecorder {
 
         record(SINGLE, 1, Map.of(SINGLE, "backups/single"));
         record(CLUSTER, NODES.size(), Map.of());
-        Programs.run(
-                release("data", "restore", "backups/single", "--to", RESTORED, "--nodes", String.join(",", NODES)));
+        restoreCluster();
         // At least one of two nodes has every acknowledged write.
         record(
                 RESTORED,
@@ -60,6 +62,15 @@ class FolderRecorder {
                 Map.of("restored/node-1", "backups/node-1", "restored/node-2", "backups/node-2"));
 
         RecordedFolders.pack(root, format);
+    }
+
+    private void restoreCluster() throws IOException, InterruptedException {
+        ProcessBuilder restore =
+                release("data", "restore", "backups/single", "--to", RESTORED, "--nodes", String.join(",", NODES));
+        if (format >= FIRST_FORMAT_WITH_COPY) {
+            restore.command().add("--copy");
+        }
+        Programs.run(restore);
     }
 
     /** @param backups the folders to back up while the nodes run, and where to */
