@@ -119,7 +119,7 @@ final class Affiliation {
         ClusterId id = keeper.identity().id();
         if (id != null && !id.isOfUpgrade()) {
             // All shards have the same bootstrap, but a crash may have left only some of them on the disk.
-            fillBootstraps(bootstraps.get(bootstraps.firstKey()));
+            fillBootstraps(bootstraps.firstEntry().getValue());
         }
         for (Peer peer : others) {
             keeper.onOtherCluster(peer.name(), peer.identity(), peer.servedUtcMillis());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
+import java.util.Objects;
 import io.rtmlocks.cluster.MemberReport.ShardStatus;
 import io.rtmlocks.cluster.MemberReport.Standing;
 import java.util.List;
@@ -68,7 +69,7 @@ record Peer(
         List<Integer> common =
                 bootstraps.keySet().stream().filter(cluster::containsKey).toList();
         return !common.isEmpty()
-                && common.stream().allMatch(shard -> bootstraps.get(shard).equals(cluster.get(shard)));
+                && common.stream().allMatch(shard -> Objects.equals(bootstraps.get(shard), cluster.get(shard)));
     }
 
     /** Whether an earlier release has recovered any shard of that cluster from a single disk, and this node runs the result. */

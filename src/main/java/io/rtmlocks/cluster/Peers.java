@@ -91,12 +91,14 @@ final class Peers {
      * @param own this node's bootstraps; empty while it is empty, and may still join any cluster
      */
     List<Member> candidates(Map<Integer, ShardBootstrap> own) {
-        List<Peer> foreign = own.isEmpty() ? List.of() : foreignTo(own);
+        List<Member> excluded = all().stream()
+                .filter(peer -> !peer.isEmpty() && (peer.isRetired() || !(own.isEmpty() || peer.belongsTo(own))))
+                .map(Peer::member)
+                .toList();
         Comparator<Member> withDataFirst =
                 Comparator.comparing(member -> member.equals(self) ? own.isEmpty() : !hasData(member));
         return present.stream()
-                .filter(member -> !hasData(member) || !reported.get(member).isRetired())
-                .filter(member -> foreign.stream().map(Peer::member).noneMatch(member::equals))
+                .filter(member -> !excluded.contains(member))
                 .sorted(withDataFirst)
                 .toList();
     }
