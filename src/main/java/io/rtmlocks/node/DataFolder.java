@@ -56,9 +56,6 @@ final class DataFolder extends VerticleBase implements MemberStorage {
     private static final int SNAPSHOT_EVERY_BYTES_MAX = 4 * 1024 * 1024;
     private static final int SLOW_START_SECONDS = 10;
 
-    /** Releases up to 1.4.0 have a value under this key while they recover shards from a copy in the subfolder {@code set-aside}. */
-    private static final int RECOVERY_KEY = 1;
-
     private final DurableLog log;
     private final ShardStorage nodeStorage;
     private volatile NodeState state;
@@ -77,11 +74,10 @@ final class DataFolder extends VerticleBase implements MemberStorage {
         ShardContents stored = nodeStorage.restore();
         this.state = readOrCreate(stored, config.cluster());
         checkState(disk, config.cluster());
-        if (stored.state().getOrDefault(RECOVERY_KEY, new byte[0]).length > 0) {
+        if (stored.state().getOrDefault(NodeState.Key.RECOVERY.ordinal(), new byte[0]).length > 0) {
             throw new StorageException(
                     "an earlier release was stopped while it recovered shards in " + disk
-                            + ": start it once more to finish"
-                            + " that, or run 'data restore' on the latest folder in set-aside",
+                            + ": start it once more to finish that, or run 'data restore' on the latest folder in set-aside",
                     null);
         }
         if (state.isClusterMember()) {

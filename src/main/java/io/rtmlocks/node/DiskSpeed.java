@@ -21,7 +21,6 @@ final class DiskSpeed {
     /** A stalled disk that has finished no sync for this long may never finish one, so even a slow disk serves better. */
     static final long HUNG_MILLIS = 10_000;
 
-    private static final int TEST_RECORD_KEY = 2;
     private static final int SAMPLES = 5;
     private static final long SAMPLE_MILLIS_MAX = 3 * SLOW_MILLIS;
 
@@ -59,7 +58,7 @@ final class DiskSpeed {
     /** Writes an empty record to the node's own part of the log, and tells on the log's thread whether its sync was fast. */
     Future<Boolean> syncsFast(ShardStorage nodeStorage) {
         try {
-            nodeStorage.saveState(TEST_RECORD_KEY, new byte[0]);
+            nodeStorage.saveState(NodeState.Key.SYNC_TEST.ordinal(), new byte[0]);
         } catch (LogUnavailableException e) {
             return Future.succeededFuture(false);
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredIdentity {
 
-    private static final int KEY = 2;
+    private static final int KEY = NodeState.Key.IDENTITY.ordinal();
     private static final BinaryCodec<ClusterIdentity> CODEC = BinaryCodecs.of(ClusterIdentity.class);
 
     private StoredIdentity() {}

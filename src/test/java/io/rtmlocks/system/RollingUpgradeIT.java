@@ -2,6 +2,7 @@
 package io.rtmlocks.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.rtmlocks.harness.PackagedJar;
@@ -10,6 +11,10 @@ import io.rtmlocks.harness.TestClient;
 import io.rtmlocks.harness.TestSize;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,6 +57,7 @@ class RollingUpgradeIT {
                 tokens.put("held" + i, acquire(alice, "held" + i));
             }
             for (int node = 0; node < cluster.size(); node++) {
+                awaitStoppable(cluster, node);
                 cluster.drain(node);
                 cluster.configure(node, ProcessCluster.JAR, "");
                 cluster.restart(node);
@@ -67,6 +73,15 @@ class RollingUpgradeIT {
                         "releaseLock", "channel", held.getKey(), "lockName", "l", "fencingToken", held.getValue());
             }
         }
+    }
+
+    /** The manual's first step. It makes the other nodes write to their folders. */
+    private static void awaitStoppable(ProcessCluster cluster, int node) {
+        URI check = URI.create("http://127.0.0.1:" + cluster.managementPort(node) + "/health/stoppable");
+        HttpRequest request = HttpRequest.newBuilder(check).build();
+        HttpClient http = HttpClient.newHttpClient();
+        await().atMost(2, TimeUnit.MINUTES)
+                .until(() -> http.send(request, BodyHandlers.discarding()).statusCode() == 200);
     }
 
     /** The client goes on at the node that has just been upgraded, and still owns all its locks. */
