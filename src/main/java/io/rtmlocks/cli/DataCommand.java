@@ -128,8 +128,8 @@ final class DataCommand extends ConsoleCommand implements Runnable {
         if (nodes != null) {
             restore.writeCluster(folder, nodes, purpose);
         } else if (restore.isOfCluster()) {
-            throw usageError(
-                    "This is a backup of a cluster: list its nodes with --nodes, and choose --replace or --copy");
+            throw usageError("This is a backup of a cluster: list its nodes with --nodes"
+                    + (replaces || copies ? "" : ", and choose --replace or --copy"));
         } else {
             restore.writeSingleNode(folder, purpose);
         }
@@ -163,7 +163,8 @@ final class DataCommand extends ConsoleCommand implements Runnable {
         if (node.isNodeKnown()) {
             out.println("shards    " + node.shardCount()
                     + (node.isClusterMember() ? " of a cluster" : " of a single node"));
-            out.println("cluster   " + node.clusterId().orElse("without an ID"));
+            out.println("cluster   " + node.clusterId().orElse("without an ID")
+                    + (node.isReplaced() ? ", replaced by a later one" : ""));
             node.lastChange().ifPresent(time -> out.println("changed   " + time.truncatedTo(ChronoUnit.SECONDS)));
         } else {
             out.println("shards    unknown: the node's metadata is damaged");

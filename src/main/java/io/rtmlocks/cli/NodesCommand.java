@@ -54,8 +54,9 @@ final class NodesCommand extends ConsoleCommand implements Runnable {
     }
 
     private void warnOfNeededNodes(List<JsonObject> nodes) {
+        boolean isAnyReady = nodes.stream().anyMatch(node -> node.getBoolean("ready"));
         for (JsonObject node : nodes) {
-            if (nodes.size() > 1 && !node.getBoolean("stoppable", true)) {
+            if (nodes.size() > 1 && isAnyReady && !node.getBoolean("stoppable", true)) {
                 err().println("Do not stop " + node.getString("node") + " now: " + node.getString("whyNeeded") + ".");
             }
         }

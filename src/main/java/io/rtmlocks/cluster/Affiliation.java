@@ -132,7 +132,8 @@ final class Affiliation {
 
     private void findMembers() {
         List<Member> candidates = peers.candidates(bootstraps);
-        List<Member> active = duplicateNames.activeMembers(isRetired() ? List.of(self) : candidates);
+        List<Member> active = duplicateNames.activeMembers(
+                isRetired() ? List.of(self) : candidates, member -> member.equals(self) || peers.get(member) != null);
         isNameTaken = candidates.contains(self) && !active.contains(self);
         activeMembers = isIsolated() ? List.of(self) : active;
     }

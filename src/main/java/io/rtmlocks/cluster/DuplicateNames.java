@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,14 +32,15 @@ final class DuplicateNames {
      * Logs each duplicate once.
      *
      * @param members the present members, the oldest first
+     * @param isKnown whether a member has said which cluster it belongs to. Until then, its name may be no mistake, and is not logged
      * @return the active members, in the same order
      */
-    List<Member> activeMembers(List<Member> members) {
+    List<Member> activeMembers(List<Member> members, Predicate<Member> isKnown) {
         Map<String, Member> firstByName = new LinkedHashMap<>();
         Set<Member> duplicates = new HashSet<>();
         for (Member each : members) {
             Member first = firstByName.putIfAbsent(each.name(), each);
-            if (first != null) {
+            if (first != null && isKnown.test(first) && isKnown.test(each)) {
                 duplicates.add(each);
                 logDuplicate(first, each);
             }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.cluster;
 
-import java.util.Objects;
 import io.rtmlocks.cluster.MemberReport.ShardStatus;
 import io.rtmlocks.cluster.MemberReport.Standing;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

@@ -101,6 +101,10 @@ public final class DataRestore {
         for (Path backup : backups) {
             StoredNode node = read(backup);
             nodes.add(node);
+            if (node.isReplaced()) {
+                warnings.add("A later cluster has replaced that of " + backup
+                        + ". Starting a restore with --replace stops it for good.");
+            }
             ClusterId id = node.identity().latestId();
             if (id != null && (sourceId == null || id.beganUtcMillis() > sourceId.beganUtcMillis())) {
                 sourceId = id;

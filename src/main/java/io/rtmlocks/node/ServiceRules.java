@@ -107,6 +107,11 @@ final class ServiceRules {
             return Stream.of(Condition.NO_CLUSTER, Condition.REPLACED, Condition.SECOND_CLUSTER)
                     .anyMatch(problems::containsKey);
         }
+
+        /** Whether starting the missing nodes would help. Otherwise that advice would contradict the way out of the real problem. */
+        boolean awaitsNodes() {
+            return !isOutsideAnyCluster() && !problems.containsKey(Condition.DATA_LOST);
+        }
     }
 
     /** @param startMillis when the node started, on the same clock as the times that are passed to {@link #evaluate} */
@@ -128,7 +133,7 @@ final class ServiceRules {
                 nowMillis - sinceMillis.computeIfAbsent(condition, any -> nowMillis),
                 condition == Condition.GRANTS_HELD ? node.grantPauseMillis : 0)));
         ServiceState state = new ServiceState(problems, isServing(node, nowMillis), node.peers.health.stopProblem());
-        logMissingNodes(node.peers.isOutsideAnyCluster() ? Set.of() : node.peers.missingNodes, nowMillis);
+        logMissingNodes(node.peers.awaitsNodes() ? node.peers.missingNodes : Set.of(), nowMillis);
         logOutage(state, nowMillis);
         return state;
     }
@@ -189,7 +194,7 @@ final class ServiceRules {
         if (!peers.olderFormat.isEmpty()) {
             reasons.put(
                     Condition.WAITING_FOR_NODES, peers.olderFormat + " are too old; " + FormatVersion.UPGRADE_ROUTE);
-        } else if (!peers.isOutsideAnyCluster()) {
+        } else if (peers.awaitsNodes()) {
             addOutageOfShards(node, reasons, hint);
         }
     }
@@ -234,7 +239,7 @@ final class ServiceRules {
                     Condition.DISK_SLOW,
                     "the disk with data.dir is slow: its syncs take " + DiskSpeed.SLOW_MILLIS + " ms or more");
         }
-        if (!node.peers.missingNodes.isEmpty() && !node.peers.isOutsideAnyCluster()) {
+        if (!node.peers.missingNodes.isEmpty() && node.peers.awaitsNodes()) {
             reasons.put(
                     Condition.UNDER_REPLICATED,
                     "shards are under-replicated because these nodes are missing: "

@@ -76,6 +76,11 @@ public final class StoredNode {
         return Optional.ofNullable(identity().id()).map(ClusterId::toString);
     }
 
+    /** Whether the node has stopped serving for good, because it has learned of a later cluster. */
+    public boolean isReplaced() throws StorageException {
+        return identity().replacement() != null;
+    }
+
     ClusterIdentity identity() throws StorageException {
         ShardContents node = folder.shards().get(NodeState.STORAGE);
         return Objects.requireNonNullElse(node == null ? null : StoredIdentity.read(node), ClusterIdentity.NONE);

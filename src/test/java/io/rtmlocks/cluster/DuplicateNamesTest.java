@@ -22,14 +22,16 @@ class DuplicateNamesTest {
 
     @Test
     void differentNames_allAreActive() {
-        assertThat(duplicateNames.activeMembers(List.of(A, B))).containsExactly(A, B);
+        assertThat(duplicateNames.activeMembers(List.of(A, B), member -> true)).containsExactly(A, B);
         assertThat(log.events()).isEmpty();
     }
 
     @Test
     void duplicateName_isInactiveAndLoggedOnce() {
-        assertThat(duplicateNames.activeMembers(List.of(A, B, ANOTHER_A))).containsExactly(A, B);
-        assertThat(duplicateNames.activeMembers(List.of(A, ANOTHER_A))).containsExactly(A);
+        assertThat(duplicateNames.activeMembers(List.of(A, B, ANOTHER_A), member -> true))
+                .containsExactly(A, B);
+        assertThat(duplicateNames.activeMembers(List.of(A, ANOTHER_A), member -> true))
+                .containsExactly(A);
 
         assertThat(log.events())
                 .singleElement()
@@ -38,9 +40,18 @@ class DuplicateNamesTest {
     }
 
     @Test
-    void firstMemberGone_duplicateBecomesActive() {
-        var unused = duplicateNames.activeMembers(List.of(A, ANOTHER_A, B));
+    void memberThatMayBelongToAnotherCluster_isNotLogged() {
+        assertThat(duplicateNames.activeMembers(List.of(A, ANOTHER_A), A::equals))
+                .containsExactly(A);
 
-        assertThat(duplicateNames.activeMembers(List.of(ANOTHER_A, B))).containsExactly(ANOTHER_A, B);
+        assertThat(log.events()).isEmpty();
+    }
+
+    @Test
+    void firstMemberGone_duplicateBecomesActive() {
+        var unused = duplicateNames.activeMembers(List.of(A, ANOTHER_A, B), member -> true);
+
+        assertThat(duplicateNames.activeMembers(List.of(ANOTHER_A, B), member -> true))
+                .containsExactly(ANOTHER_A, B);
     }
 }

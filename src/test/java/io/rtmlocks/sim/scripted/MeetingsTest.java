@@ -244,6 +244,7 @@ class MeetingsTest {
         machines.runFor(5_000);
         nodes.stream().skip(1).forEach(machines::empty);
         machines.awaitCondition(List.of(0), Condition.DATA_LOST);
+        assertThat(machines.stateOf(0).problems()).hasSize(1);
 
         machines.restore(machines.backUp(List.of(0)), nodes, Purpose.REPLACE);
         machines.start(nodes);
