@@ -39,10 +39,10 @@ function createField(user, label, changed) {
     autocomplete: "off",
     spellcheck: false,
     onfocus: () => input.readOnly || text.handle?.acquire(),
-    oninput: () => text.handle?.touch(),
+    oninput: () => text.handle?.edit(input.value),
     onblur: () => text.handle?.release(),
   });
-  const text = new SharedText(user, label.toLowerCase(), { read: () => input.value, changed, terms: { wait: false } });
+  const text = new SharedText(user, label.toLowerCase(), { changed, terms: { wait: false } });
   const box = createFlaggedBox(label, input);
   return {
     element: box.element,

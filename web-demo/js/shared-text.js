@@ -25,25 +25,24 @@ export class SharedText {
    * @param {User} user
    * @param {string} lockName
    * @param {object} options
-   * @param {() => string} [options.read] gives the text to save, if the page keeps it. Otherwise the handle loads and keeps the text.
-   * @param {string} [options.firstText] what the handle loads until somebody has written a text
+   * @param {string} [options.firstText] what the handle loads until somebody has written a text. Without it, the handle loads nothing.
    * @param {() => void} options.changed
    * @param {Partial<HandleOptions>} [options.terms] further options of the handle
    */
-  constructor(user, lockName, { read, firstText, changed, terms = {} }) {
+  constructor(user, lockName, { firstText, changed, terms = {} }) {
     const lock = { channel: CHANNEL, lockName };
     user.onTab((/** @type {Tab | undefined} */ tab) => {
       this.handle = this.lock = undefined;
       if (!tab) return;
       const { rtm, lockHandle, held, waiting } = tab;
       const save = async (/** @type {Grant} */ { fencingToken }, /** @type {{ value: string }} */ edited) => {
-        await rtm.storage.setChannelMetadata({ ...lock, fencingToken, data: [{ key: lockName, value: read ? read() : edited.value }] });
+        await rtm.storage.setChannelMetadata({ ...lock, fencingToken, data: [{ key: lockName, value: edited.value }] });
       };
       const load = async () => {
         const { metadata } = await rtm.storage.getChannelMetadata({ channel: CHANNEL });
         return { value: metadata[lockName]?.value ?? firstText };
       };
-      const options = { ...lock, ...terms, manual: true, load: read ? undefined : load, save, saveAfterMs: 0 };
+      const options = { ...lock, ...terms, manual: true, load: firstText ? load : undefined, save, saveAfterMs: 0 };
       const handle = (this.handle = lockHandle(rtm, options));
       handle.subscribe(changed);
       // After a reload, the person carries on with a text that people wait for, and lets go of any other.

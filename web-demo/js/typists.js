@@ -68,7 +68,7 @@ async function fillIn({ label, input, text }, user, mayType) {
   while (text.handle === handle && handle?.status === "pending") await pause(KEY_MS);
   for (let length = 1; length <= phrase.length && goesOn(); length++) {
     input.value = phrase.slice(0, length);
-    handle?.touch();
+    handle?.edit(input.value);
     await pause(KEY_MS * (0.5 + Math.random()));
   }
   // Without network, the person stays in the field, so that the visitor sees what becomes of its lock.

@@ -5,7 +5,7 @@ import { useLock } from "rtm-locks/react";
 import { LockBar } from "rtm-locks/react-bar";
 
 export function Note({ rtm, id }) {
-  const lock = useLock(rtm, { channel: "documents", lockName: id, ...documentAt(`/documents/${id}`), saveAfterMs: 1000 });
+  const lock = useLock(rtm, { channel: "documents", lockName: id, ...documentAt(`/documents/${id}`) });
   return <>
     <LockBar lock={lock} />
     <textarea key={lock.contentKey} value={lock.value ?? ""} readOnly={!lock.editable} onChange={(e) => lock.edit(e.target.value)} />

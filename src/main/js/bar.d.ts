@@ -26,6 +26,7 @@ import type { LockHandle } from "./rtm-locks.js";
  * saveFailed: "Your changes could not be saved. {message}",
  * loadFailed: "The latest version could not be loaded. {message}",
  * conflict: "Your changes were not saved, because the data has changed in the meantime.",
+ * reloaded: "The saved version has been loaded. Check that it has your latest changes.",
  * tokenFailed: "You cannot save at the moment, because you may have been signed out. Sign in again in another tab, and then come back.",
  * refused: "The lock service has refused the request. If this keeps happening, tell your administrator.",
  * unreachable: "You are offline.",
@@ -63,7 +64,7 @@ import type { LockHandle } from "./rtm-locks.js";
 export type BarTextName =
   | "connecting" | "loading" | "editing" | "ending" | "notEditing" | "paused" | "readingWhileTaken" | "waiting" | "waitingForYourself"
   | "saved" | "unsaved" | "unsavedKept" | "saveNow" | "retrying" | "closedSaving" | "closedUnsaved" | "closedLost"
-  | "saveFailed" | "loadFailed" | "conflict" | "tokenFailed" | "refused" | "unreachable" | "offline" | "waitingForThisPage"
+  | "saveFailed" | "loadFailed" | "conflict" | "reloaded" | "tokenFailed" | "refused" | "unreachable" | "offline" | "waitingForThisPage"
   | "wanted" | "wantedWithMessage" | "asked" | "takingOver" | "idleWarning" | "takeOverWarning" | "limitWarning" | "countdown" | "somebody"
   | "ask" | "askMessage" | "takeOver" | "cancelTakeOver" | "moveHere" | "handOver" | "keepEditing" | "resume" | "retry"
   | "drafts" | "unlabelledDraft" | "emptyDraft" | "changedSince" | "useDraft" | "discardDraft"
@@ -125,8 +126,8 @@ export interface BarOptions {
  * **Drafts.** The bar lists the handle's drafts, with one entry for each field of a record that the user has changed. The user can restore
  * an entry unless that would undo a later change, and can always copy from it.
  *
- * **Unsaved changes.** Once a page has shown a bar, the browser asks before the page is left while it has any `unsavedEdits`. If a bar
- * is removed and its changes cannot be saved, an element `<rtm-lock-notice>` in a corner of the window says so.
+ * **Unsaved changes.** If a bar is removed and its changes cannot be saved, an element `<rtm-lock-notice>` in a corner of the window says
+ * so.
  *
  * **Styles.** The bar is an element `<rtm-lock-bar>` with the same `state`, parts and `--rtm-lock-accent` as `<rtm-lock>`. It has no shadow
  * tree, so select a part with `rtm-lock-bar [part~="button"]`. After a warning or the loss of the lock, the bar floats at the top of the

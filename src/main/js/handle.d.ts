@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
 import type {
-  Draft, FunctionalEdit, Grant, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockRef, LockStatus, Loose, NotInferred,
-  StatedOrAny, Versioned,
+  Draft, Grant, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockRef, LockStatus, Loose, NotInferred,
+  Versioned,
 } from "./rtm-locks.js";
 
-export type { Draft, FunctionalEdit, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockStatus, Versioned };
+export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, LockStatus, Versioned };
 
 /**
  * Creates the handle of a lock for a page or a component. Unless it is `manual`, it logs in, waits for the lock, and asks again whenever
@@ -19,26 +19,29 @@ export type { Draft, FunctionalEdit, HandleOptions, HandleState, Loaded, LockHan
  * has sent while trying to save them. Otherwise the edits become a draft, and `error` has the cause `CONFLICT` until the next save. Drafts
  * belong to a user and a lock, so give each separately edited value its own lock.
  *
- * Stored data is compared without regard to the order of keys. If a save got no answer, the handle recognizes it there even if the
- * backend has trimmed its strings, and leaves the user's text as she typed it. It also accepts fields that the backend has set, such as a
- * timestamp, if nobody else has had the lock, the version is a counter that has grown by exactly one, and the save's changes are visible.
- * Those fields are copied into the user's newer edits. If the browser has sent the save twice, they also change `contentKey`, unless you
- * use `mergeResponse` or they are all timestamps (ISO 8601 or Unix time). Whatever could be somebody else's change is a conflict, which
- * includes any other rewriting of the user's fields, such as sorting her tags. But a save that only added white space to the end of a
- * field may be repeated even if that space is gone, because the backend may have trimmed it.
+ * **Confirming a save.** Only a new version, without a redirect, confirms a save. So does the same version if the save changed nothing.
+ * After any other result, and after a lost answer, a load decides. If it has a `saveId`, that alone says whether the save was stored.
+ * Otherwise the version must have changed, and the stored value must equal the save, regardless of the order of keys. If the user has kept
+ * the lock, surrounding space is ignored, and it is enough that a counter has grown by one and the fields that she changed are as sent.
  *
- * A value that equals the stored one is not saved automatically. An empty text or form that is passed to `edit` before the first value has
- * been loaded is ignored, because editors report that when they open. So is a part of the preview, which a form's watcher may pass back.
+ * **Merging.** The fields that your backend sets during a save, such as a timestamp or the `id` of a new row, are taken into `value`. They
+ * come from the answer if that is the whole record, and otherwise from a load (see `mergeResponse`). A field that the user has changed
+ * keeps her value. A field that the record leaves out is kept too, so answer with null to clear one. `contentKey` does not change, so an
+ * editor that keeps its own copy must pass only the changed field to `edit`.
  *
- * **Saving.** The handle saves before `release`, `give`, an `update` to another lock, an idle release, `logout` and a `withLock` that uses
- * the handle's grant, and waits for that save. It also saves two seconds before an announced end of its grant. If the app uses tickets, it
+ * Rows are paired by `id`, by `key`, by equal content, or as the only one left. If a new row cannot be paired, `error` has the cause
+ * `NOT_MERGED`, the handle shows the stored record, and the edits made since that save become a draft.
+ *
+ * **Saving.** The handle saves `saveAfterMs` after an edit. It saves before `release`, `give`, an `update` to another lock, an idle
+ * release, `logout` and a `withLock` that uses the handle's grant, and waits for that save.
+ * It also saves two seconds before an announced end of its grant. If the app uses tickets, it
  * saves five seconds before, because the service issues no tickets in the last three seconds. It also saves when the page is hidden or
  * left. With `autosave: false`, the handle makes none of these saves, and never repeats a save.
  *
  * **Leaving the page.** A save of `documentAt` outlives the page if it has at most 60,000 bytes. In your own `save`, pass `keepalive: true`
  * and no `signal` to `fetch`, and await nothing but `grant.ticket()` before it. If you have asked for a ticket before, as in `load`, the
  * handle keeps a recent one for this moment, and for the last three seconds of a grant. Edits made during a save that is still running
- * cannot be sent, because their version is not known yet. The status bar asks the user before the page is left with unsaved edits.
+ * cannot be sent, because their version is not known yet. The browser asks the user before the page is left with unsaved edits.
  *
  * If a page is left during a save, the tab's next page for that document finds out what was stored, and saves the rest before editing
  * begins. With `autosave: false`, it shows the rest as unsaved edits. This needs a value of plain JSON and, unless you use
@@ -57,31 +60,14 @@ export type { Draft, FunctionalEdit, HandleOptions, HandleState, Loaded, LockHan
  * Any `load` or `save` fails after 30 seconds with the cause `TIMEOUT`. That limit doubles each time, so a slow one succeeds in the end.
  * `documentAt` then aborts its request, and your own `save` can pass `data.signal` to `fetch`. A last save of `documentAt` with at most
  * 60,000 bytes is repeated after 12 seconds without an answer. Its version lets only one attempt succeed.
- *
- * **Keeping the text yourself.** If your editor's content cannot be passed to `edit`, call `touch` for each of the user's changes. Your
- * `load` then shows the text itself, and your `save` reads it from the page; both can still use a version. The handle keeps no drafts, and
- * calls `onConflict` or `onLost` when you should keep a copy. Keep the text read-only unless `editable` is true; it is false while `load`
- * runs. A `load` must not show its result once `grant.signal` has aborted or its time limit has passed.
- *
- * If you use `touch` without `save`, the handle cannot know when your app has saved the edits. It reports them as unsaved before a `load`
- * replaces them, but not when the handle ends. It also does not load after the page's own writes.
  * @example
- * const lock = lockHandle(rtm, { channel: "shop", lockName: "cart", saveAfterMs: 1000, save: (grant, { value }) => save(grant, value) });
+ * const lock = lockHandle(rtm, { channel: "shop", lockName: "cart", save: (grant, { value }) => save(grant, value) });
  * lock.subscribe(render);
  * await lock.acquire();
  * lock.edit("three apples");
  * await lock.release();
  */
-export function lockHandle<Value = any>(
-  rtm: RTM, options?: Loose<HandleOptions<NotInferred<Value>>> | null,
-): FunctionalEdit<Value> & Omit<LockHandle<Value>, "edit">;
-/**
- * Creates the handle of a lock, like the signature above. This overload exists only for `ReturnType<typeof lockHandle>`, which TypeScript
- * takes from the last overload. It gives `value` the type `any` there, instead of `unknown`.
- */
-export function lockHandle<Value = any>(
-  rtm: RTM, options?: Loose<HandleOptions<StatedOrAny<Value>>> | null,
-): FunctionalEdit<StatedOrAny<Value>> & Omit<LockHandle<StatedOrAny<Value>>, "edit">;
+export function lockHandle<Value = any>(rtm: RTM, options?: Loose<HandleOptions<NotInferred<Value>>> | null): LockHandle<Value>;
 
 /** The URL of a document, or a function that returns it for a lock. */
 export type DocumentUrl = string | URL | ((lock: LockRef) => string | URL);
@@ -92,8 +78,8 @@ export interface DocumentOptions {
    * Send and receive the value as JSON; in Express, use `express.json()`. Pass the whole changed record to the handle's `edit`. By default,
    * the value is a string and travels as plain text.
    *
-   * A number that JavaScript rounds, such as a 64-bit ID, is saved with its original digits. If several round to the same value and the
-   * edit leaves unclear which is which, the save fails. Send such IDs as strings if you can.
+   * An integer that JavaScript would round, such as a 64-bit ID, arrives as a string of its digits, and is saved as a number again. A long
+   * decimal arrives rounded, and is saved with its original digits. If two under the same key would round alike, they are strings too.
    */
   json?: boolean;
   /**
@@ -118,7 +104,7 @@ export interface DocumentAccess<Value> {
   /** Makes each grant bring the ticket that `load` needs. */
   withTicket?: boolean;
   /** Reads the document while holding its lock. */
-  load: (grant: Grant) => Promise<Versioned<Value>>;
+  load: (grant: Grant) => Promise<Versioned<Value> & { saveId?: string }>;
   /** Reads the document without the lock. */
   preview: (lock: LockRef) => Promise<Versioned<Value>>;
   /**
@@ -137,10 +123,13 @@ export interface DocumentAccess<Value> {
  * | `preview` | `GET` without a ticket | the same |
  * | `save` | `PUT` of the value, with `Lock-Ticket` and `Document-Version` | the next `Document-Version`; 409 or 412 for a conflict |
  *
+ * A backend should also return the header `Save-Id` with each `GET`: the one of the `PUT` that has made the stored version, or `none` if
+ * other code has. A handle then sends that header, and always recognizes a save whose answer was lost. On another origin, allow and expose
+ * it.
+ *
  * Any other response, including one without `Document-Version`, is an error that has the `status` and the `body` of the response. A
- * redirect can turn a save into a `GET`, so if the final response does not show that the save succeeded, the handle loads the document to
- * see what is stored.
- * @example const lock = lockHandle(rtm, { channel: "documents", lockName: "7", ...documentAt("/documents/7"), saveAfterMs: 1000 });
+ * redirect can turn a save into a `GET`, so the handle then loads the document to see what is stored.
+ * @example const lock = lockHandle(rtm, { channel: "documents", lockName: "7", ...documentAt("/documents/7") });
  */
 export function documentAt(url: DocumentUrl, options?: DocumentOptions & { json?: false }): DocumentAccess<string>;
 /** Returns the `load`, `preview` and `save` for a document that is not a string, and is sent as JSON. */
@@ -154,7 +143,7 @@ export interface UnsavedEdits {
   userId: string;
   /**
    * - `pending`: a handle still has edits, and can save them.
-   * - `givenUp`: no handle will save them. If they were made with `edit`, they are among the `drafts`.
+   * - `givenUp`: no handle will save them. They are among the `drafts`.
    * - `earlierPage`: an earlier page of the tab has left drafts, which no handle has looked at yet. Its last save may have stored them.
    */
   stage: "pending" | "givenUp" | "earlierPage";

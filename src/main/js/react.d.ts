@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import type RTM from "./rtm-locks.js";
 import type {
-  ChannelRef, FunctionalEdit, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, Loose, Name, NotInferred, OwnerState,
-  Profile, RtmError, RTMOptions, StatedOrAny,
+  ChannelRef, HandleOptions, HandleState, LockHandle, LockLostError, LockRef, Loose, Name, NotInferred, OwnerState,
+  Profile, RtmError, RTMOptions,
 } from "./rtm-locks.js";
 
 /** The options of `useLock`, which are those of a handle. You can pass a new object and new callbacks on each render. */
@@ -71,14 +71,7 @@ export function useClient(options: Loose<RTMOptions> | null | undefined): RTM | 
  */
 export function useLock<Value = any>(
   rtm: RTM | null | undefined, options: Loose<HandleOptions<NotInferred<Value>>> | null | undefined,
-): FunctionalEdit<Value> & Omit<LockState<Value>, "edit">;
-/**
- * Works like the signature above. This overload exists only for `ReturnType<typeof useLock>`, which TypeScript takes from the last
- * overload. It gives `value` the type `any` there, instead of `unknown`.
- */
-export function useLock<Value = any>(
-  rtm: RTM | null | undefined, options: Loose<HandleOptions<StatedOrAny<Value>>> | null | undefined,
-): FunctionalEdit<StatedOrAny<Value>> & Omit<LockState<StatedOrAny<Value>>, "edit">;
+): LockState<Value>;
 
 /**
  * Returns who has one lock, without asking for it. The component renders again only when this lock changes.

@@ -1242,31 +1242,21 @@ export interface Versioned<Value = any> {
   version: any;
 }
 
-/**
- * The value type that the app has specified, or `any` if it has specified none. Without this, TypeScript's `ReturnType` and `Parameters`
- * would give the value of a handle the type `unknown`, which the app could not use without a cast.
- */
-export type StatedOrAny<Value> = unknown extends Value ? any : Value;
-
 /** Equals `Value`, but prevents TypeScript from inferring the type argument from this position. */
 export type NotInferred<Value> = [Value][Value extends unknown ? 0 : never];
 
-/**
- * What `load` and `preview` return: the value with its version, only the version, or nothing. The version always goes in the field
- * `version`, because an app that keeps the text itself may return anything from `load`, which the handle must not mistake for a version.
- */
-export type Loaded<Value = any> = { value: Value; version?: any } | { value?: undefined; version?: any } | null | void;
-
-/**
- * The return type of `load` and `preview`.
- *
- * With a value type, as in `lockHandle<string>(…)`, they must return a `Loaded<Value>` or a promise of one. Without a value type, they may
- * return anything. The last member of the union makes that difference: it is `any` if `Value` is `any`, and otherwise matches nothing.
- *
- * The compiler cannot catch one mistake. A database row with a `version` column passes as `{ version }`, so the handle would get no value.
- * Return `{ value: row, version: row.version }` instead.
- */
-type LoadResult<Value> = Loaded<Value> | PromiseLike<Loaded<Value>> | (Value & { value: never; version: never });
+/** What `load` and `preview` return. For a database row, that is `{ value: row, version: row.version }`. */
+export interface Loaded<Value = any> {
+  /** Anything that JSON can represent. For a document that does not exist yet, pass `""`, `null` or a prefilled record. */
+  value: Value;
+  /** Without a version, nothing stops a late save from overwriting a newer one. */
+  version?: any;
+  /**
+   * The `data.saveId` of the save that has made this version, or `"none"` if other code has made it. With it, the handle knows what has
+   * become of a save whose answer was lost.
+   */
+  saveId?: string;
+}
 
 /**
  * A value that the user has edited and that could not be saved. It stays until it is discarded, passed to `edit`, or the handle finds the
@@ -1280,7 +1270,7 @@ export interface Draft<Value = any> {
   /** Whether the draft survives a reload. False if `sessionStorage` is missing or full. */
   stored: boolean;
   /** Replaces the draft with one that has this value and the same `base`, for example to drop a field that the user has restored. */
-  update?(value: Value): void;
+  update(value: Value): void;
   /** Deletes the draft permanently. The method does not use `this`, so you can pass it as a callback. */
   discard(): void;
 }
@@ -1298,46 +1288,40 @@ export interface HandleOptions<Value = any>
    */
   withTicket?: boolean;
   /**
-   * Loads the protected data, and resolves to `{ value, version }`; either may be left out. It runs before the user may edit, and again
+   * Loads the protected data, and resolves to `{ value, version }`. It runs before the user may edit, and again
    * whenever anything else may have written: another owner, another handle, `withLock`, or another page of the tab. If `load` fails or
    * takes 30 seconds before the status is `held`, the handle releases the lock. A temporary failure, such as a network error, is retried
    * first, as `lockHandle` describes.
    *
-   * Any other result, such as the text itself, gives the handle no value. An `edit` is saved all the same, with a warning in the console.
-   * A failed `Response` counts as an error, as it does for `save`.
-   *
-   * If your app uses `touch`, display the data in this function. Edits made before the function has finished count as a conflict.
+   * A result without `value` is an error, and so is a failed `Response`.
    */
-  load?: (grant: Grant) => LoadResult<Value>;
+  load?: (grant: Grant) => Loaded<Value> | PromiseLike<Loaded<Value>>;
   /**
-   * Your function that saves the edits. It should store `data.value` only if the stored data still has `data.version`, and resolve to the
-   * new version. If the versions differ, it should resolve to `"conflict"`. `data` is omitted if the handle knows neither a value nor a
-   * version. `data.value` is a copy. Properties that you add to it or that were null, such as the IDs of new rows, are also set on the
-   * objects that you passed to `edit`, unless the handle has moved to another lock. So create a new object for each blank row: a shared
-   * one would keep the first row's ID.
+   * Your function that saves the edits. It should store `data.value` only if the stored data still has `data.version`. It then resolves to
+   * the new version, to `{ value, version }` with the stored record, or to a `Response` with the header `Document-Version`. If the versions
+   * differ, it should resolve to `"conflict"`. If `load` returns no version, an ok `Response` or no result at all confirms a save too.
    *
-   * The function may also resolve to a `Response`, with the new version in the header `Document-Version`. A response that is not `ok` is a
-   * failed save, and so is any other result with `ok: false` and a numeric `status`. Everything else counts as stored, so throw an error
-   * instead of returning `{ errors }`.
+   * A thrown error, a response that is not `ok`, and any result with `ok: false` and a numeric `status` are a failed save. After a redirect
+   * or any other result, such as `{ errors }`, the handle calls `load` to see what is stored. If the save is not, or there is no `load`,
+   * `error.body` has the result.
+   *
+   * `data.value` is a copy, which you must not change. If you do, `error` has the cause `NOT_MERGED`. Store `data.saveId` with the value,
+   * so that `load` can return it. `data.signal` aborts at the time limit.
    *
    * One save runs at a time. A save that throws or takes 30 seconds is tried again. The handle saves before it releases or hands over the
    * lock, before a logout, before an announced end of its grant, before a `withLock` of the same client uses its grant, and when the page
    * is hidden.
    */
-  save?: (grant: Grant, data: Versioned<Value> & { readonly signal?: AbortSignal }) => unknown;
+  save?: (grant: Grant, data: Versioned<Value> & { readonly signal?: AbortSignal; readonly saveId?: string }) => unknown;
   /**
    * Whether the handle saves by itself. Defaults to true. With false, `save` runs only when you call the handle's `save()`, and edits that
    * are never saved end up in `drafts`. Because no time is reserved for a last automatic save, the user can edit and save until `endsAt`.
    */
   autosave?: boolean;
   /**
-   * Takes the fields that your backend sets during a save into `value`, such as a timestamp, a total or the `id` of a new row. Without
-   * this option, the next save sends their old values again. The backend must answer a save with the whole stored record, as `load` returns
-   * it. Your own `save` resolves to that `Response`, or to `{ value, version }`.
-   *
-   * A field that the user has changed keeps her value, even if the backend has trimmed it. A field that the response leaves out is kept
-   * too, so answer with null to clear one. Rows are recognized by their `id`, or else by their content, and a temporary `id` is replaced.
-   * `contentKey` does not change, so an editor that keeps its own copy must pass only the changed field to `edit`.
+   * Lets the handle call your own `load` after each save whose result lacks the stored record, to learn the fields that your backend has
+   * set. That `load` must not write to the editor. `documentAt` needs no such permission, and neither does a `save` that returns the
+   * record. `lockHandle` describes the merge.
    */
   mergeResponse?: boolean;
   /**
@@ -1345,8 +1329,11 @@ export interface HandleOptions<Value = any>
    * `position` changes. It needs `load`, and never replaces unsaved edits. It gets no grant, so it cannot send a ticket. The `preview` of
    * `documentAt` also runs while the lock is first requested, so that the text appears sooner.
    */
-  preview?: (lock: LockRef) => LoadResult<Value>;
-  /** Also save once the user has made no edit for this long. If the user keeps editing, save after five times this long at the latest. */
+  preview?: (lock: LockRef) => Loaded<Value> | PromiseLike<Loaded<Value>>;
+  /**
+   * Save once the user has made no edit for this long, or after five times this long if the user keeps editing. Defaults to 1000. With
+   * `manual`, there is no default, so the handle saves when it is released.
+   */
   saveAfterMs?: number;
   /** Called once for each of the `drafts`, even after the handle has been released or switched off. */
   onDraft?: (draft: Draft<Value>) => void;
@@ -1370,27 +1357,10 @@ export interface HandleOptions<Value = any>
    */
   idleWarningMs?: number;
   /**
-   * For an app that keeps the text itself and reports edits with `touch`. Return whether the stored data is still what the page showed
-   * before the user's unsaved edits. The handle calls this function before `load`. If it returns true, `load` is skipped and the edits are
-   * saved, so the user can type before the lock arrives. If it returns false, `load` runs. If there is no `load` to run, the handle
-   * releases the lock and reports an error with the cause `CONFLICT`.
-   *
-   * Without `isCurrent`, the handle reports a conflict whenever it has to load while there are unsaved edits. It does so even if another
-   * handle has only saved something else under the same lock, or if a save seemed to fail but did reach your backend.
-   */
-  isCurrent?: (grant: Grant) => boolean | Promise<boolean>;
-  /**
-   * Called when the lock is lost or refused, and when the handle ends with edits that `save` has not stored. If no other error explains the
-   * unsaved edits, the cause is `NOT_SAVED`.
+   * Called when the lock is lost or refused, after a conflict, and when the handle ends with edits that `save` has not stored. If no other
+   * error explains the unsaved edits, the cause is `NOT_SAVED`.
    */
   onLost?: (reason: LockLostError | RtmError) => void;
-  /**
-   * For an app that keeps the text itself and reports edits with `touch`. Called when unsaved edits are given up because they may be based
-   * on old data, or `load` is about to replace them. Keep a copy for the user here. The function is called again for each edit during
-   * `load`. If you omit `onConflict`, `onLost` gets an error with the cause `CONFLICT`, which is also in `error` until the next save. If
-   * you omit `onLost`, `onConflict` is also called when the handle ends with unsaved edits, and the reason goes to the console.
-   */
-  onConflict?: (grant: Grant) => void;
 }
 
 /** The state of a handle. It is a new object after each change, and only then. */
@@ -1479,7 +1449,7 @@ export interface LockHandle<Value = any> {
    * page keeps the lock when a component is mounted twice, or is replaced by another component that uses the same lock.
    */
   update(options: Loose<HandleOptions<Value>> | null): void;
-  /** Asks for the lock. Resolves to the grant when the status is `held`, or to null if it becomes `idle` first. */
+  /** Asks for the lock, and restarts the idle time. Resolves to the grant when the status is `held`, or to null if it is `idle` first. */
   acquire(): Promise<Grant | null>;
   /**
    * Saves and then releases the lock, or leaves the queue. If the user has edited while the status is `pending`, the handle first waits to
@@ -1491,19 +1461,27 @@ export interface LockHandle<Value = any> {
    * Saves now, and keeps the lock. The user can go on editing meanwhile. Resolves to whether the edits made so far are stored: to false
    * after one failed attempt, a conflict or 30 seconds, or if the handle is waiting or idle. `error` then says why.
    *
-   * If the owner has passed the loaded value to `edit` unchanged, this method sends it once, so that she can accept a prefilled record.
+   * An owner's first call sends the loaded value even if it is unchanged, so that she can accept a prefilled record.
    */
   save(): Promise<boolean>;
   /**
+   * Calls the function at once with the newest `value`, and makes its result the edit. Use this to change a part of a record, because a
+   * `value` that you have read earlier, for example before an `await`, lacks what has changed since. The argument is undefined until the
+   * handle has a value.
+   */
+  edit(change: (current: Value) => Value): void;
+  /**
    * Replaces the value with the user's edited value. The handle saves it, or else keeps it as a draft. The idle time starts again, and an
-   * `idle` handle asks for the lock. A value that equals the stored one causes no autosave. Another order of keys is a change, except in
-   * the first second after a load, when a form's watcher may pass the value back in its own order.
+   * `idle` handle asks for the lock. A value that equals the stored one causes no autosave. Neither does a loaded value that a form's
+   * watcher passes back with another order of keys, so reorder keys in a function or in the listener of the user's event.
    *
-   * The handle copies the value, so you can change the same object and pass it again. `save` gets the copy, with the same types. Only an
-   * instance of a class is passed on as it is, if it has not changed since, and so are the elements of a `Map` or a `Set`. If you call
-   * `edit` in a listener for `input`, the handle also picks up the control's field if your framework writes it to that object just
-   * afterwards. It picks up no other field, and none if the object seems to hold another record by then. So if a control also changes
-   * other fields, call `edit` again after that.
+   * Editors also report a change when they open. So an edit before the first load is ignored, unless it comes from an `input` event, the
+   * handle is waiting and shows a preview, or it has `manual` or `value`.
+   *
+   * The handle takes a snapshot, and saves only that, so you can change the same object and pass it again. `save` gets a copy with the same
+   * types. Only an instance of a class is passed on as it is, if it has not changed since, and so are the elements of a `Map` or a `Set`.
+   * If you call `edit` in an `input` event and the object differs just afterwards, `error` has the cause `NOT_RECORDED` until the next
+   * edit.
    */
   edit(value: Value): void;
   /** Like `edit`, for a value that does not come from the editor, such as a draft. It also changes `contentKey`. */
@@ -1511,16 +1489,13 @@ export interface LockHandle<Value = any> {
   /**
    * Drops the unsaved edits and deletes the drafts, for Cancel or Delete. It does not undo a save that has already been sent. If that save
    * has no answer, `value` goes back to the last confirmed one, and the handle loads again once it has the lock and the request has ended.
-   * With the `load` of `documentAt`, it repeats that after ever longer pauses, because the save may arrive late. Your own `load` is not
-   * repeated, because it may write to the editor. To another page or handle, a late save is somebody else's.
+   * With `documentAt` or `mergeResponse`, it repeats that after ever longer pauses, because the save may arrive late.
+   * To another page or handle, a late save is somebody else's.
    */
   discard(): void;
   /**
-   * Reports an edit without passing the value, for an app that keeps the text itself. Once you have called `edit`, `touch` only reports
-   * that the user is active.
-   *
-   * In a component, prefer `edit`. A change that is made together with an unmount or a change of the lock is never rendered, so a `save`
-   * that reads the component's state misses it.
+   * Reports that the user is active: the idle time starts again, and an `idle` handle asks for the lock. It saves nothing. So on a handle
+   * that has `save` and has had no `edit`, it sets an `error` with the cause `NOT_RECORDED`; report activity with `acquire` there.
    */
   touch(): void;
   /** Takes the lock from its owner, ahead of all waiters. A refusal appears in `error`, and the handle keeps its place in the queue. */
@@ -1535,30 +1510,6 @@ export interface LockHandle<Value = any> {
    */
   give(userId: Name): Promise<unknown>;
 }
-
-/** The `edit` of what `lockHandle` and `useLock` return. Your own fakes and wrappers need only that of `LockHandle`. */
-export interface FunctionalEdit<Value = any> {
-  /**
-   * Calls the function at once with the newest `value`, and makes its result the edit. Use this to change a part of a record, because a
-   * `value` that you have read earlier, for example before an `await`, lacks what has changed since. The argument is undefined until the
-   * handle has a value.
-   */
-  edit<Use extends "wrapper" = any>(change: EditArgument<Value>[Use]): void;
-  /** Replaces the value with the user's edited value. See {@link LockHandle.edit}. */
-  edit<Use extends "wrapper" = any>(value: Value): void;
-}
-
-/**
- * The argument of `edit`. A call gets the default of `Use`, and may pass a function. The parameter of a wrapper that is typed as
- * `typeof lock` gets the constraint of `Use`, and stays a plain value. For that, both signatures of `edit` must declare `Use` alike.
- */
-export type EditArgument<Value> = { wrapper: Value } & {
-  /**
-   * The function is declared as a method, so that a hook's result fits that of a wider value type. A `Value` of `any` is spelled out,
-   * because it would swallow the function.
-   */
-  [call: string]: { change(current: Value): Value }["change"] | (unknown extends Value ? {} | null | undefined : Value);
-};
 
 /** Who owns a lock. It is a new object after each change of this lock, and only then. */
 export interface OwnerState {

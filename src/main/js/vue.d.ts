@@ -2,7 +2,7 @@
 import type { Ref } from "vue";
 import type { KeptLockRef, LockState, OwnerOptions, OwnerView } from "./react.js";
 import type RTM from "./rtm-locks.js";
-import type { ChannelRef, FunctionalEdit, HandleOptions, LockRef, Loose, Name, NotInferred, RTMOptions, StatedOrAny } from "./rtm-locks.js";
+import type { ChannelRef, HandleOptions, LockRef, Loose, Name, NotInferred, RTMOptions } from "./rtm-locks.js";
 
 export type { KeptLockRef, LockState, OwnerOptions, OwnerView };
 
@@ -43,14 +43,7 @@ export function useClient(options: OptionsSource<Loose<RTMOptions>>): Readonly<R
  */
 export function useLock<Value = any>(
   rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<NotInferred<Value>>>>,
-): Readonly<Ref<FunctionalEdit<Value> & Omit<VueLockState<Value>, "edit">>>;
-/**
- * Works like the signature above. This overload exists only for `ReturnType<typeof useLock>`, which TypeScript takes from the last
- * overload. It gives the handle's `value` the type `any` there, instead of `unknown`.
- */
-export function useLock<Value = any>(
-  rtm: ClientSource, options: OptionsSource<Loose<HandleOptions<StatedOrAny<Value>>>>,
-): Readonly<Ref<FunctionalEdit<StatedOrAny<Value>> & Omit<VueLockState<StatedOrAny<Value>>, "edit">>>;
+): Readonly<Ref<VueLockState<Value>>>;
 
 /**
  * Returns who has one lock, without asking for it. The ref changes only when this lock does.

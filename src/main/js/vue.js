@@ -33,6 +33,12 @@ function optionsOf(source) {
 }
 
 /**
+ * Whether a component is inside a page that `<KeepAlive>` has hidden. Vue mounts components there too, without deactivating them.
+ * @param {import("./base/internal.js").Json} instance @returns {boolean}
+ */
+const isHidden = (instance) => !!instance && (instance.isDeactivated || isHidden(instance.parent));
+
+/**
  * Reports when the caller's effect scope becomes active or inactive. A component is active while it is mounted and not deactivated by
  * `<KeepAlive>`. Any other scope is active at once, except on a server. That includes a Pinia store, whose setup runs inside whichever
  * component uses it first, and which outlives that component.
@@ -41,8 +47,9 @@ function optionsOf(source) {
 function followScope(report) {
   const scope = getCurrentScope();
   if (scope) onScopeDispose(() => report(false));
-  if (scope && scope === getCurrentInstance()?.scope) {
-    onMounted(() => report(true));
+  const instance = getCurrentInstance();
+  if (scope && scope === instance?.scope) {
+    onMounted(() => report(!isHidden(instance)));
     onActivated(() => report(true));
     onDeactivated(() => report(false));
   } else if (typeof window !== "undefined") report(true);

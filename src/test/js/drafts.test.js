@@ -6,7 +6,6 @@ import { clearDrafts, lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory, sleep } from "./support/in-memory.js";
 import { TabStorage, inWorld } from "./support/page.js";
 import { LOCK, turn } from "./support/scripted-server.js";
-import { sdkModules } from "./support/sdk-modules.js";
 
 const never = () => new Promise(() => {});
 const timeOut = () => Promise.reject(new Error("504"));
@@ -27,16 +26,6 @@ function editor(rtm, { load, save }, options) {
   const handle = lockHandle(rtm, { ...DOC, load, save, saveAfterMs: 1000, onDraft: ({ value }) => told.push(value), ...options });
   const type = (text) => handle.edit(handle.state.value + text);
   return { handle, told, type, drafts: () => handle.state.drafts.map(({ value }) => value) };
-}
-
-/** An editor that keeps its text itself, and has no versions. */
-function textBox(rtm, { stored, write }, options) {
-  const box = { text: "", told: [] };
-  const load = () => sleep(100).then(() => (box.text = stored.value));
-  const save = (...args) => (assert.equal(args.length, 1), void write({ value: box.text }));
-  box.handle = lockHandle(rtm, { ...DOC, load, save, saveAfterMs: 1000, onConflict: () => box.told.push(box.text), ...options });
-  box.type = (text) => ((box.text += text), box.handle.touch());
-  return box;
 }
 
 const inTab = (story) => inMemory(async (scene) => {
@@ -144,19 +133,18 @@ for (const [name, end] of Object.entries({
   anotherLock: ({ handle }) => handle.update({ ...DOC, lockName: "8" }),
   logout: (_, rtm) => rtm.logout(),
 }))
-  for (const [style, open] of Object.entries({ edit: editor, touch: textBox }))
-    test(`handleThatEnds_by_${name}_whileWaiting_tellsOnce_with_${style}`, inTab(async ({ advance, alice, bob, data }) => {
-      const page = open(alice, data);
-      await advance(100);
-      page.type(" mine");
-      await bob.lock.acquireLock({ ...DOC, takeOver: {} });
-      await advance(3000);
-      end(page, alice);
-      await advance(1000);
-      page.handle.update(null);
-      await advance(1000);
-      assert.deepEqual([page.told, await draftsOfNextPage("alice")], [["first mine"], style === "edit" ? ["first mine"] : []]);
-    }));
+  test(`handleThatEnds_by_${name}_whileWaiting_tellsOnce`, inTab(async ({ advance, alice, bob, data }) => {
+    const page = editor(alice, data);
+    await advance(100);
+    page.type(" mine");
+    await bob.lock.acquireLock({ ...DOC, takeOver: {} });
+    await advance(3000);
+    end(page, alice);
+    await advance(1000);
+    page.handle.update(null);
+    await advance(1000);
+    assert.deepEqual([page.told, await draftsOfNextPage("alice")], [["first mine"], ["first mine"]]);
+  }));
 
 test("drafts_stayUntilTheyAreUsedOrDiscarded", inTab(async ({ advance, alice, data, asBob }) => {
   const { handle, type, drafts } = editor(alice, data);
@@ -236,13 +224,6 @@ test("loadThatHangs_releasesTheLock", inTab(async ({ advance, alice, data, owner
   assert.deepEqual([handle.status, handle.state.error.detail.cause, await ownerNow()], ["idle", "TIMEOUT", ""]);
 }));
 
-test("overdueLoad_thatShowsTheTextItself_isAConflictForEachEdit", inTab(async ({ advance, alice, data }) => {
-  const box = textBox(alice, data, { load: () => sleep(40_000).then(() => (box.text = "late")) });
-  await advance(35_000);
-  box.type("mine");
-  assert.deepEqual(box.told, ["mine"]);
-}));
-
 test("saveThatHangs_doesNotBlockLaterOnes", inTab(async ({ advance, alice, data }) => {
   const { type } = editor(alice, data);
   data.troubles.push(never);
@@ -253,7 +234,7 @@ test("saveThatHangs_doesNotBlockLaterOnes", inTab(async ({ advance, alice, data 
 }));
 
 test("saveThatIsAlwaysSlow_succeedsInTheEnd", inTab(async ({ advance, alice, data }) => {
-  const { handle, type } = textBox(alice, data, { save: () => sleep(45_000) });
+  const { handle, type } = editor(alice, data, { load: () => ({ value: "first" }), save: () => sleep(45_000) });
   await advance(100);
   type(" one");
   await advance(180_000);
@@ -262,8 +243,8 @@ test("saveThatIsAlwaysSlow_succeedsInTheEnd", inTab(async ({ advance, alice, dat
 
 test("overdueSaveWithoutAVersion_thatLandsLast_isFollowedByAnother", inTab(async ({ advance, alice, data }) => {
   const delays = [40_000];
-  const save = (_, value = box.text) => sleep(delays.shift() ?? 0).then(() => data.write({ value }));
-  const box = textBox(alice, data, { save });
+  const save = (_, { value }) => sleep(delays.shift() ?? 0).then(() => void data.write({ value }));
+  const box = editor(alice, { load: () => ({ value: data.stored.value }), save });
   await advance(100);
   box.type(" one");
   await advance(2000);
@@ -274,25 +255,23 @@ test("overdueSaveWithoutAVersion_thatLandsLast_isFollowedByAnother", inTab(async
 
 // Other writers of the tab
 
-for (const [style, open] of Object.entries({ edit: editor, touch: textBox })) {
-  test(`twoHandles_seeEachOthersSaves_with_${style}`, inTab(async ({ advance, alice, data }) => {
-    const pages = [open(alice, data), open(alice, data)];
-    for (const [i, text] of [" one", " two", " three"].entries()) await advance(2000).then(() => pages[i % 2].type(text));
-    await advance(2000);
-    assert.deepEqual([data.stored.value, pages.flatMap(({ told }) => told)], ["first one two three", []]);
-  }));
+test("twoHandles_seeEachOthersSaves", inTab(async ({ advance, alice, data }) => {
+  const pages = [editor(alice, data), editor(alice, data)];
+  for (const [i, text] of [" one", " two", " three"].entries()) await advance(2000).then(() => pages[i % 2].type(text));
+  await advance(2000);
+  assert.deepEqual([data.stored.value, pages.flatMap(({ told }) => told)], ["first one two three", []]);
+}));
 
-  test(`withLock_comesAfterTheSave_andBeforeALoad_with_${style}`, inTab(async ({ advance, alice, data }) => {
-    const { told, type } = open(alice, data);
-    await advance(100);
-    type(" one");
-    alice.lock.withLock(DOC, () => data.write({ value: `${data.stored.value} published` }));
-    await advance(500);
-    type(" two");
-    await advance(2000);
-    assert.deepEqual([data.stored.value, told], ["first one published two", []]);
-  }));
-}
+test("withLock_comesAfterTheSave_andBeforeALoad", inTab(async ({ advance, alice, data }) => {
+  const { told, type } = editor(alice, data);
+  await advance(100);
+  type(" one");
+  alice.lock.withLock(DOC, () => data.write({ value: `${data.stored.value} published` }));
+  await advance(500);
+  type(" two");
+  await advance(2000);
+  assert.deepEqual([data.stored.value, told], ["first one published two", []]);
+}));
 
 test("withLock_insideLoadAndSave_isPartOfThem", inTab(async ({ advance, alice, data }) => {
   const calls = [];
@@ -304,33 +283,13 @@ test("withLock_insideLoadAndSave_isPartOfThem", inTab(async ({ advance, alice, d
   assert.deepEqual([calls, data.stored.value], [["load", "save"], "first one"]);
 }));
 
-test("saveButton_withTouch_isToldBeforeALoadReplacesItsText", inTab(async ({ advance, alice, data, asBob }) => {
-  const box = textBox(alice, data, { save: undefined });
-  await advance(100);
-  box.type(" mine");
-  await alice.lock.withLock(DOC, () => {});
-  await advance(2000);
-  assert.deepEqual([box.text, box.told], ["first mine", []]);
-  await asBob(() => data.write({ value: "Bob's" }));
-  await advance(2000);
-  assert.deepEqual([box.text, box.told], ["Bob's", ["first mine"]]);
-  box.type("!");
-  assert.deepEqual([await box.handle.release(), box.handle.state.error], [true, undefined]);
-}));
-
-test("saveButton_withEdit_learnsOfItsOwnSave", inTab(async ({ advance, alice, data }) => {
+test("appThatSavesInATask_learnsOfItsOwnSave", inTab(async ({ advance, alice, data }) => {
   const { handle, told, type } = editor(alice, data, { save: undefined });
-  const press = () => alice.lock.withLock(DOC, (grant) => data.save(grant, handle.state));
   await advance(100);
   type(" one");
-  press();
-  await advance(50);
-  type(" two");
+  const released = alice.lock.withLock(DOC, (grant) => data.save(grant, handle.state)).then(handle.release);
   await advance(1000);
-  assert.deepEqual([data.stored.value, handle.state.unsaved], ["first one", true]);
-  const released = press().then(handle.release);
-  await advance(1000);
-  assert.deepEqual([await released, data.stored.value, told], [true, "first one two", []]);
+  assert.deepEqual([await released, data.stored.value, told], [true, "first one", []]);
 }));
 
 for (const hasOtherPage of [true, false])
@@ -338,7 +297,7 @@ for (const hasOtherPage of [true, false])
     const page = await world.page();
     const held = [{ ...LOCK, fencingToken: 7 }];
     let loads = 0;
-    const handle = lockHandle(await page.loggedIn(), { ...LOCK, load: () => loads++ });
+    const handle = lockHandle(await page.loggedIn(), { ...LOCK, load: () => ({ value: loads++ }) });
     await turn();
     await world.last.grant(world.last.expect("acquireLock"), 7);
     const next = await page.follow("https://app/next");
@@ -480,7 +439,7 @@ for (const hasHeader of [true, false]) {
     await advance(500);
     type("1");
     await advance(1500);
-    assert.equal(handle.state.version, hasHeader ? "2" : 1);
+    assert.equal(handle.state.version, hasHeader ? "2" : 2);
     type("2");
     await advance(3000);
     assert.deepEqual([data.stored.value, drafts()], ["first12", []]);
@@ -494,73 +453,27 @@ test("loadReturnsAFailedResponse_theHandleReleasesTheLock", inTab(async ({ advan
 }));
 
 const MISSHAPEN = {
-  text: "first", emptyText: "", row: { id: 7, body: "first", version: 1 }, rows: [], response: new Response("first"),
-  getter: new (class { get value() { return "first"; } })(),
-  flag: true, notModified: new Response(null, { status: 304 }), rowWithAStatus: { ok: false, status: 2 },
+  nothing: undefined, text: "first", row: { id: 7, body: "first", version: 1 }, rows: [], response: new Response("first"),
+  onlyAVersion: { version: 1 }, misspeltColumn: { value: undefined, version: 1 },
 };
 
 for (const [name, result] of Object.entries(MISSHAPEN)) {
-  for (const manual of [false, true]) {
-    test(`loadReturnsAnotherShape_theEditIsSaved: ${name}, manual ${manual}`, inTab(async ({ advance, alice, data, ownerNow }) => {
-      const { handle, drafts } = editor(alice, { ...data, load: () => result }, { manual });
-      handle.acquire();
-      for (const text of ["x", "y"]) {
-        await advance(500);
-        handle.edit(text);
-        await advance(3000);
-        assert.deepEqual([handle.state.error, handle.state.editable, await ownerNow()], [undefined, true, "alice"]);
-        assert.deepEqual([data.stored.value, drafts()], [text, []]);
-      }
-    }));
-  }
+  test(`loadWithoutAValue_isAnError_andNothingIsSaved: ${name}`, inTab(async ({ advance, alice, data, ownerNow }) => {
+    const { handle } = editor(alice, { ...data, load: () => result });
+    await advance(500);
+    handle.edit("x");
+    await advance(3000);
+    assert.match(handle.state.error.message, /load must resolve to \{ value, version \}/);
+    assert.deepEqual([handle.state.editable, await ownerNow(), data.stored.value], [false, "", "first"]);
+  }));
 }
 
-for (const [result, call, isWarned] of [["first", "edit", true], ["first", "touch", false], [{ version: 1 }, "edit", false]]) {
-  for (const manual of [false, true]) {
-    test(`loadReturnsAnotherShape_onlyAnEditWarns: ${typeof result}, ${call}, manual ${manual}`, inTab(async ({ advance, alice }) => {
-      const warnings = [];
-      // A page prints each warning once, so this test needs its own modules.
-      const load = sdkModules(["console"])({ console: { warn: (text) => warnings.push(text) } });
-      const handle = load("handle.js").lockHandle(alice, { ...DOC, manual, load: () => result, save() {}, onConflict() {} });
-      await advance(500);
-      handle[call]("x");
-      await advance(500);
-      assert.equal(/load did not return \{ value, version \}/.test(warnings.join()), isWarned);
-    }));
-  }
-}
-
-for (const [result, isSaved] of [
-  [{ ok: false, status: 503 }, false], [{ ok: false, status: 503, version: 2 }, false], [{ ok: false, status: 0 }, false],
-  [{ ok: true, status: 200, etag: "2" }, true],
-]) {
-  test(`saveReturnsAnObjectWithAStatus_failsUnlessItIsOk: ${JSON.stringify(result)}`, inTab(async ({ advance, alice, data }) => {
+for (const result of [{ ok: false, status: 503 }, { ok: false, status: 503, version: 2 }, { ok: false, status: 0 }]) {
+  test(`saveReturnsAnObjectThatIsNotOk_fails: ${JSON.stringify(result)}`, inTab(async ({ advance, alice, data }) => {
     const { handle, type } = editor(alice, { ...data, save: () => result });
     await advance(500);
     type("!");
     await advance(1500);
-    assert.deepEqual([handle.state.unsaved, handle.state.version], [!isSaved, isSaved ? result : 1]);
-  }));
-}
-
-test("loadReturnsAnotherShape_withIsCurrent_theEditsAreSaved", inTab(async ({ advance, alice, data }) => {
-  let shownVersion;
-  const load = () => ((shownVersion = data.stored.version), data.stored.value);
-  const { handle, drafts } = editor(alice, { ...data, load }, { isCurrent: () => shownVersion === data.stored.version });
-  for (const text of ["x", "y"]) {
-    await advance(500);
-    handle.edit(text);
-    await advance(3000);
-  }
-  assert.deepEqual([data.stored.value, drafts(), handle.state.error?.detail.cause], ["y", [], undefined]);
-}));
-
-for (const result of [undefined, null, {}, { version: 1 }, { value: undefined, version: 1 }, { id: 7, value: "first" }]) {
-  test(`loadLeavesSomethingOut_theEditIsSaved: ${JSON.stringify(result)}`, inTab(async ({ advance, alice, data }) => {
-    const { handle } = editor(alice, { ...data, load: () => result });
-    await advance(500);
-    handle.edit("second");
-    await advance(1500);
-    assert.deepEqual([data.stored.value, handle.state.error], ["second", undefined]);
+    assert.deepEqual([handle.state.unsaved, handle.state.version, handle.state.error.status], [true, 1, result.status]);
   }));
 }

@@ -18,7 +18,7 @@ for (const [name, goOn] of Object.entries({
 })) {
   story(`formThatIsRefilled_isNotSavedIntoThePreviousRecord: ${name}`, async ({ advance, open }) => {
     const saved = [];
-    const save = async (_, { value }) => (await sleep(100), void saved.push({ ...value }));
+    const save = async (_, { value }) => (await sleep(100), 1 + saved.push({ ...value }));
     const [handle, form] = [await open({ save }), { ...MINE }];
     handle.edit(form);
     goOn(handle, () => Object.assign(form, OTHER));
@@ -74,11 +74,11 @@ for (const [name, values] of Object.entries({
   for (const waits of [true, false]) {
     story(`smallChange_isSaved: ${name}, ${waits ? "after" : "during"} a save`, async ({ open }) => {
       const saved = [];
-      const handle = await open({ save: (_, { value }) => void saved.push(value) });
-      handle.edit(values[0]);
+      const handle = await open({ load: () => ({ value: FIRST }), save: (_, { value }) => void saved.push(value) });
+      handle.edit(() => values[0]);
       const first = handle.save();
       if (waits) await first;
-      handle.edit(values[1]);
+      handle.edit(() => values[1]);
       await handle.save();
       assert.equal(JSON.stringify(saved), JSON.stringify(values));
       assert.equal(saved[1].file, values[1].file);
@@ -87,14 +87,15 @@ for (const [name, values] of Object.entries({
 }
 
 for (const autosave of [true, false]) {
-  for (const [who, afterMs, unsaved] of [
-    ["aWatcher", 0, false],
-    ["theUser", 1000, true],
+  const reordered = { body: FIRST.body, title: FIRST.title };
+  for (const [who, reorder, unsaved] of [
+    ["aWatcher", (handle) => handle.edit(reordered), false],
+    ["aFunction", (handle) => handle.edit(() => reordered), true],
+    ["aClick", (handle) => editDuring({ type: "click", view: null }, handle, reordered), true],
   ]) {
     story(`loadedValue_inAnotherOrderOfKeys: from ${who}, autosave ${autosave}`, async ({ advance, backend, open }) => {
       const handle = await open({ autosave });
-      await advance(afterMs);
-      handle.edit({ body: FIRST.body, title: FIRST.title });
+      reorder(handle);
       assert.equal(handle.state.unsaved, unsaved);
       await advance(5000);
       assert.equal(savedBy(backend).length, unsaved && autosave ? 1 : 0);
@@ -104,7 +105,6 @@ for (const autosave of [true, false]) {
 
 story("loadedValue_thatTheOwnerSaves_isSentOnce", async ({ advance, backend, open }) => {
   const handle = await open();
-  assert.equal(await handle.save(), true);
   handle.edit({ ...FIRST });
   await advance(5000);
   assert.deepEqual([handle.state.unsaved, savedBy(backend)], [false, []]);
@@ -135,19 +135,14 @@ function stampAndRedirect(backend, stamp = STAMPS.time) {
   return (_, { value, version }) => (Number(version) === backend.version && backend.write(value), redirect());
 }
 
-for (const [name, body] of Object.entries({ alone: FIRST.body, whileTheUserTypes: "mine" })) {
-  story(`loadedValue_thatGetsATimestampAndARedirect_isNoConflict: ${name}`, async ({ advance, backend, open }) => {
-    const handle = await open({ save: stampAndRedirect(backend) });
-    const { contentKey } = handle.state;
-    handle.edit({ ...backend.value });
-    const saved = handle.save();
-    await advance(50);
-    handle.edit({ ...handle.state.value, body });
-    await advance(5000);
-    assert.deepEqual([await saved, backend.value.body, handle.state.drafts, handle.state.contentKey], [true, body, [], contentKey]);
-    assert.deepEqual(handle.state.value, backend.value);
-  });
-}
+story("typingDuringAnAcceptance_thatALoadCannotRecognize_becomesADraft", async ({ advance, backend, open }) => {
+  const handle = await open({ save: stampAndRedirect(backend) });
+  handle.save();
+  await advance(50);
+  handle.edit({ ...handle.state.value, body: "mine" });
+  await advance(5000);
+  assert.deepEqual([handle.state.value, handle.state.drafts[0].value.body], [backend.value, "mine"]);
+});
 
 story("loadedValue_thatGetsAnotherFieldAndARedirect_isReplacedWithoutAConflict", async ({ advance, backend, open }) => {
   const handle = await open({ save: stampAndRedirect(backend, STAMPS.counter) });
@@ -176,7 +171,7 @@ story("modelWithPrivateFields_survivesARedirectedSave", async ({ advance, backen
   const handle = await open({ load, save: (grant, { value, version }) => save(grant, { value: value.toJSON(), version }) });
   handle.edit(new Model({ ...backend.value, body: "mine" }));
   await advance(5000);
-  assert.deepEqual([handle.state.value.toJSON(), backend.value.body, handle.state.drafts], [backend.value, "mine", []]);
+  assert.deepEqual([handle.state.value.toJSON().body, backend.value.body, handle.state.drafts], ["mine", "mine", []]);
 });
 
 story("proposal_thatIsNewAtEachLoad_isNotSavedByARedirect", async ({ advance, open }) => {
@@ -248,11 +243,17 @@ story("orderOfKeys_thatTheUserChangesJustAfterARedirectedSave_isSaved", async ({
   assert.deepEqual([Object.keys(backend.value.columns), handle.state.drafts], [["b", "a"], []]);
 });
 
-story("loadedValue_thatIsDiscarded_isNotSent", async ({ backend, open }) => {
-  const handle = await open();
-  handle.edit({ ...FIRST });
-  handle.discard();
-  assert.deepEqual([await handle.save(), savedBy(backend)], [true, []]);
+story("loadedValue_isSentByTheFirstSave_withoutAnEdit", async ({ backend, open }) => {
+  const handle = await open({ autosave: false });
+  assert.deepEqual([await handle.save(), await handle.save(), savedBy(backend)], [true, true, [FIRST]]);
+});
+
+story("loadedValue_isConfirmedByABackendThatKeepsItsVersion", async ({ backend, open }) => {
+  backend.PUT = () => answer(200, backend.value, backend);
+  const handle = await open({ autosave: false });
+  assert.equal(await handle.save(), true);
+  handle.edit(MINE);
+  assert.equal(await handle.save(), false);
 });
 
 /** Opens an editor that shows its preview for the next half second. */
@@ -261,18 +262,18 @@ function openWithSlowLoad({ backend, open }, options) {
   return open(options);
 }
 
-for (const [name, formOf, saves] of [
-  ["whole", (value) => ({ ...value }), []],
-  ["inPart", ({ title }) => ({ title }), []],
-  ["converted", ({ title, body }) => ({ title: [title], body }), [{ ...FIRST, title: [FIRST.title] }]],
-  ["inPartAndConverted", ({ title }) => ({ title: [title] }), []],
+for (const [name, formOf] of [
+  ["whole", (value) => ({ ...value })],
+  ["inPart", ({ title }) => ({ title })],
+  ["converted", ({ title, body }) => ({ title: [title], body })],
+  ["inPartAndConverted", ({ title }) => ({ title: [title] })],
 ]) {
   story(`openingPreview_thatAWatcherPassesBack_isNoConflict: ${name}`, async (scene) => {
     const handle = await openWithSlowLoad(scene);
     handle.edit(formOf(handle.state.value));
     await scene.advance(5000);
     const { editable, error, drafts, unsaved } = handle.state;
-    assert.deepEqual([editable, error, drafts, unsaved, savedBy(scene.backend)], [true, undefined, [], false, saves]);
+    assert.deepEqual([editable, error, drafts, unsaved, savedBy(scene.backend)], [true, undefined, [], false, []]);
   });
 }
 
@@ -301,14 +302,6 @@ for (const [name, edits] of Object.entries({
   });
 }
 
-story("openingPreview_whoseTextBecomesAFlag_isNoConflict", async (scene) => {
-  scene.backend.value = { ...PRODUCT, active: "no" };
-  const handle = await openWithSlowLoad(scene);
-  handle.edit({ ...PRODUCT, active: false });
-  await scene.advance(5000);
-  assert.deepEqual([handle.state.drafts, savedBy(scene.backend)], [[], [{ ...PRODUCT, active: false }]]);
-});
-
 story("openingPreview_thatIsOutdated_isNotSavedOverTheNewerRecord", async (scene) => {
   const handle = await openWithSlowLoad(scene);
   scene.backend.write(OTHER);
@@ -332,106 +325,56 @@ story("loadedValue_thatATaskHasChanged_isNotSent", async ({ alice, backend, open
   assert.deepEqual([await handle.save(), savedBy(backend)], [true, []]);
 });
 
-/** Calls `edit` as a listener for the `input` event of this control does. */
-function editOnInput(handle, form, target) {
-  globalThis.event = { type: "input", target };
+/** Calls `edit` as a listener for this event does. */
+function editDuring(event, handle, form) {
+  globalThis.event = event;
   handle.edit(form);
   delete globalThis.event;
 }
 
-const CHECKBOX = { type: "checkbox", value: "on", checked: true };
-const SELECT = { type: "select-one", value: "Agenda" };
+const editOnInput = (handle, form) => editDuring({ type: "input" }, handle, form);
 
-for (const [name, control, written] of [
-  ["checkbox", CHECKBOX, { isDone: true }],
-  ["select", SELECT, { title: "Agenda" }],
-  ["composedText", { type: "text", value: "日本" }, { body: "日本" }],
-]) {
-  for (const [moment, goOn] of Object.entries({
-    autosave: () => {},
-    save: (handle) => handle.save(),
-    release: (handle) => handle.release(),
-    switch: (handle) => handle.update(null),
-    logout: (_, rtm) => rtm.logout(),
-  })) {
-    story(`fieldThatIsWrittenAfterItsInputEvent_isSaved: ${name}, ${moment}`, async ({ advance, alice, backend, open }) => {
-      const [handle, form] = [await open(), { ...FIRST }];
-      editOnInput(handle, form, control);
-      Object.assign(form, written);
-      goOn(handle, alice);
-      await advance(5000);
-      assert.deepEqual(savedBy(backend), [{ ...FIRST, ...written }]);
-    });
-  }
-}
-
-const selectOf = (type, ...values) => ({ type, selectedOptions: values.map((_value) => ({ _value, value: `${_value}` })) });
-const rowsOf = (...ticks) => ({ rows: ticks.map((isDone, id) => ({ id, isDone })) });
-
-for (const [name, control, form, written, stored = written] of [
-  ["radioButton", { type: "radio", value: "2" }, { size: 1 }, { size: 2 }],
-  ["trimmedText", { type: "text", value: " 日本 " }, { name: "" }, { name: "日本" }],
-  ["trailingSpace", { type: "text", value: "日本 " }, { name: "日本" }, { name: "日本 " }],
-  ["optionWithAnObject", selectOf("select-one", { id: 2 }), { owner: { id: 1 } }, { owner: { id: 2 } }],
-  ["emptyOption", selectOf("select-one", null), { owner: "bob" }, { owner: null }],
-  ["multiSelect", selectOf("select-multiple", 1, 3), { tags: [1, 2] }, { tags: [1, 3] }],
-  ["checkboxOfAList", { ...CHECKBOX, value: "b", checked: false }, { tags: ["a", "b"] }, { tags: ["a"] }],
-  ["checkboxWithOwnValues", { ...CHECKBOX, _trueValue: "yes" }, { isDone: "no" }, { isDone: "yes" }],
-  ["checkboxOfARow", CHECKBOX, rowsOf(true, false), rowsOf(true, true)],
-  ["checkboxOfAllRows", CHECKBOX, rowsOf(false, false), rowsOf(true, true)],
-  ["checkboxAndTotal", CHECKBOX, { isGift: false, total: 5 }, { isGift: true, total: 7 }, { isGift: true, total: 5 }],
-  ["selectAndDependentField", SELECT, FIRST, { title: "Agenda", body: "" }, { ...FIRST, title: "Agenda" }],
-]) {
-  story(`fieldOfTheControl_isSavedAlone: ${name}`, async ({ advance, backend, open }) => {
-    const [handle, live] = [await open(), { ...form }];
-    editOnInput(handle, live, control);
-    Object.assign(live, written);
-    await advance(100);
-    handle.update(null);
+for (const [name, written] of Object.entries({ checkbox: { isDone: true }, file: { file: new File([], "second.pdf") } })) {
+  story(`fieldThatIsWrittenAfterItsInputEvent_isAnError_untilTheNextEdit: ${name}`, async ({ advance, open, sdk }) => {
+    const [handle, form] = [await open(), { ...MINE, file: new File([], "first.pdf") }];
+    editOnInput(handle, form);
+    Object.assign(form, written);
     await advance(5000);
-    assert.deepEqual(savedBy(backend), [stored]);
+    assert.deepEqual([handle.state.error.detail.cause, sdk.unsavedEdits().length], ["NOT_RECORDED", 1]);
+    editOnInput(handle, form);
+    await advance(5000);
+    assert.deepEqual([handle.state.error, sdk.unsavedEdits()], [undefined, []]);
   });
 }
 
+story("fieldThatIsReportedByTheChangeEventToo_isSaved", async ({ advance, backend, open }) => {
+  const [handle, form] = [await open(), { ...FIRST }];
+  editOnInput(handle, form);
+  editDuring({ type: "change" }, handle, Object.assign(form, { isDone: true }));
+  await advance(5000);
+  assert.deepEqual([savedBy(backend), handle.state.error], [[{ ...FIRST, isDone: true }], undefined]);
+});
+
 story("tick_whoseListenerMovesToTheNextRecord_isSaved", async ({ advance, backend, open }) => {
   const [handle, form] = [await open(), { isDone: true, isUrgent: false }];
-  globalThis.event = { type: "input", target: CHECKBOX, eventPhase: 2 };
-  handle.edit(form);
-  delete globalThis.event;
+  editOnInput(handle, form);
   Object.assign(form, { isDone: false, isUrgent: true });
   handle.update(null);
   await advance(5000);
   assert.deepEqual(savedBy(backend), [{ isDone: true, isUrgent: false }]);
 });
 
-story("fileThatIsWrittenAfterItsInputEvent_isSaved", async ({ advance, open }) => {
-  const [saved, form] = [[], { file: new File([], "first.pdf") }];
-  const handle = await open({ save: (_, { value }) => void saved.push(value.file.name) });
-  const files = [new File([], "second.pdf")];
-  editOnInput(handle, form, { type: "file", files });
-  form.file = files[0];
-  await advance(5000);
-  assert.deepEqual(saved, ["second.pdf"]);
-});
-
-const TEXT_BOX = { type: "text", value: "mine" };
-
-for (const [name, control, refill, goOn] of [
-  ["pickerAndSwitch", SELECT, OTHER, (handle) => handle.update(null)],
-  ["pickerAndSlowSwitch", SELECT, OTHER, (handle) => sleep(500).then(() => handle.update(null))],
-  ["pickerAndSave", SELECT, OTHER, (handle) => handle.save()],
-  ["pickerAndLaterSave", SELECT, OTHER, (handle) => sleep(30).then(handle.save)],
-  ["pickerAndNoSwitch", SELECT, OTHER, () => {}],
-  ["pickerOfAnId", { ...SELECT, value: "b" }, { id: "b", body: "" }, () => {}],
-  ["pickerAndOneField", { ...SELECT, value: "a" }, { title: "Agenda" }, () => {}],
-  ["pickerOfANewRecord", { ...SELECT, value: "" }, { title: "", body: null }, () => {}],
-  ["oneFieldAndSave", TEXT_BOX, { body: "theirs" }, (handle) => handle.save()],
-  ["noSwitch", TEXT_BOX, OTHER, () => {}],
-]) {
+for (const [name, goOn] of Object.entries({
+  switch: (handle) => handle.update(null),
+  slowSwitch: (handle) => sleep(500).then(() => handle.update(null)),
+  save: (handle) => handle.save(),
+  laterSave: (handle) => sleep(30).then(handle.save),
+  noSwitch: () => {},
+})) {
   story(`formThatIsRefilledAfterAnInputEvent_isNotSavedIntoThePreviousRecord: ${name}`, async ({ advance, backend, open }) => {
     const [handle, form] = [await open(), { ...MINE }];
-    editOnInput(handle, form, control);
-    Object.assign(form, refill);
+    editOnInput(handle, form);
+    Object.assign(form, OTHER);
     goOn(handle);
     await advance(5000);
     assert.deepEqual(savedBy(backend), [MINE]);
@@ -444,7 +387,7 @@ for (const [name, end, saves] of [
 ]) {
   story(`formThatIsClearedInItsInputListener_isNoEdit: after ${name}`, async ({ advance, backend, open }) => {
     const [handle, form] = [await open(), { ...MINE }];
-    editOnInput(handle, form, CHECKBOX);
+    editOnInput(handle, form);
     end(handle);
     form.body = "";
     await advance(5000);
@@ -452,11 +395,11 @@ for (const [name, end, saves] of [
   });
 }
 
-story("textThatIsTypedBeforeTheFirstLoad_staysADraft", async (scene) => {
+story("textThatIsTypedOverTheOpeningPreview_isSaved", async (scene) => {
   const handle = await openWithSlowLoad(scene);
-  editOnInput(handle, MINE, TEXT_BOX);
+  editOnInput(handle, MINE);
   await scene.advance(5000);
-  assert.deepEqual([handle.state.drafts[0].value, savedBy(scene.backend)], [MINE, []]);
+  assert.deepEqual([handle.state.drafts, savedBy(scene.backend)], [[], [MINE]]);
 });
 
 story("editWithAFunction_changesTheNewestValue", async ({ advance, backend, open }) => {
@@ -476,80 +419,20 @@ story("editWithAFunction_thatAHookRepeats_isAppliedOnce", async ({ advance, alic
   assert.deepEqual(store.get().value, ["a", "b"]);
 });
 
-/** A `save` that gives each new row an ID in its `value`, at once or with the backend's answer. */
-function savingRows({ isLate }) {
-  const [saved, ids] = [[], [1, 2, 3]];
-  async function save(_, { value }) {
-    if (isLate) await sleep(500);
-    for (const part of [value, ...value.rows]) part.id ??= ids.shift();
-    saved.push(structuredClone(value));
-    value.rows.forEach((row) => (row.name = "converted"));
-    await sleep(500);
-  }
-  return { saved, save };
-}
-
-for (const isLate of [false, true]) {
-  story(`idsThatSaveAdds_reachTheForm_andTheNextSave: isLate ${isLate}`, async ({ advance, open }) => {
-    const { saved, save } = savingRows({ isLate });
-    const [handle, form] = [await open({ save }), { rows: [{ id: null, name: "a" }] }];
+for (const hasLoad of [true, false]) {
+  story(`saveThatChangesItsArgument_isAnError_andInsertsNoRowTwice: load ${hasLoad}`, async ({ advance, backend, open }) => {
+    async function save(_, { value }) {
+      await sleep(500);
+      for (const row of value.rows) row.id ??= backend.version;
+      return backend.write(value).version;
+    }
+    const [handle, form] = [await open({ save, ...(!hasLoad && { load: undefined }) }), { rows: [{ name: "a" }] }];
     handle.edit(form);
     await advance(1200);
-    form.rows.unshift({ name: "b" });
-    handle.edit(form);
+    handle.edit({ rows: [{ name: "ab" }] });
     await advance(5000);
-    const expected = {
-      id: 1,
-      rows: [
-        { id: 3, name: "b" },
-        { id: 2, name: "a" },
-      ],
-    };
-    handle.edit(form);
-    assert.deepEqual([form, saved.slice(1), handle.state.unsaved], [expected, [expected], false]);
+    const { value, drafts, error } = handle.state;
+    assert.deepEqual([value, backend.version, error.detail.cause], [{ rows: [{ name: "a", id: 1 }] }, 2, "NOT_MERGED"]);
+    assert.deepEqual([drafts[0].value, form], [{ rows: [{ name: "ab" }] }, { rows: [{ name: "a" }] }]);
   });
 }
-
-story("idThatSaveAdds_isKeptForTheRetry", async ({ advance, open }) => {
-  const ids = [];
-  const save = (_, { value }) => (ids.push((value.id ??= ids.length + 1)) === 1 ? answer(503) : undefined);
-  (await open({ save })).edit(Object.freeze({ ...MINE }));
-  await advance(5000);
-  assert.deepEqual(ids, [1, 1]);
-});
-
-for (const [name, leave] of Object.entries({
-  switch: (handle) => handle.update(null),
-  refill: (_, form) => (form.name = "next"),
-})) {
-  story(`idThatSaveAdds_doesNotReachTheNextRecord: ${name}`, async ({ advance, open }) => {
-    const [handle, form] = [await open({ save: savingRows({ isLate: true }).save }), { name: "first", rows: [] }];
-    handle.edit(form);
-    await advance(1200);
-    leave(handle, form);
-    await advance(5000);
-    assert.equal(form.id, undefined);
-  });
-}
-
-story("idThatSaveAdds_leavesNoEqualEditUnsaved", async ({ advance, open }) => {
-  const { saved, save } = savingRows({ isLate: true });
-  const handle = await open({ save });
-  for (const ms of [1200, 5000]) {
-    handle.edit({ rows: [] });
-    await advance(ms);
-  }
-  assert.deepEqual([saved.length, handle.state.value, handle.state.unsaved], [1, { rows: [], id: 1 }, false]);
-});
-
-story("idThatSaveAdds_isNoConflictAfterALostAnswer", async ({ advance, backend, open, sdk }) => {
-  const access = sdk.documentAt("/7", { json: true });
-  const save = (grant, data) => ((data.value.id ??= 1), access.save(grant, data));
-  const handle = await open({ save });
-  backend.PUT = (serve) => ((backend.PUT = undefined), serve(), answer(504));
-  handle.type("mine");
-  await advance(1200);
-  handle.edit((current) => ({ ...current, body: "mine too" }));
-  await advance(10_000);
-  assert.deepEqual([backend.value, handle.state.drafts], [{ ...FIRST, body: "mine too", id: 1 }, []]);
-});

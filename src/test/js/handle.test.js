@@ -2,7 +2,6 @@
 /** The handle of a page: the rows of the tables in editing.js, departure.js and public-state.js. */
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
 import { lockHandle } from "../../main/js/handle.js";
 import { DOC, inMemory, sleep } from "./support/in-memory.js";
 
@@ -16,13 +15,16 @@ function editor(rtm, options) {
     await sleep(300);
     log.push(signal.aborted ? `${what} too late` : what);
   };
-  const callbacks = { load: slowly("load"), save: slowly("save"), onConflict: () => log.push("conflict") };
+  const stored = { value: "" };
+  const load = (grant) => slowly("load")(grant).then(() => ({ ...stored }));
+  const save = (grant, { value }) => slowly("save")(grant).then(() => void (stored.value = value));
   const onLost = (reason) => log.push(reason.detail?.cause ?? reason.errorCode ?? reason.message);
-  const all = { ...DOC, ...callbacks, onLost, ...options };
+  const all = { ...DOC, load, save, saveAfterMs: 60_000, onLost, ...options };
   const handle = lockHandle(rtm, all);
+  handle.type = () => handle.edit((text = "") => `${text}x`);
   const statuses = [];
   handle.subscribe(({ status }) => status === statuses.at(-1) || statuses.push(status));
-  return { handle, log, statuses, options: all };
+  return { handle, log, statuses, stored, options: all };
 }
 
 const causeOf = ({ state }) => state.lost?.detail.cause;
@@ -34,14 +36,14 @@ test("handle_waits_loads_savesByItself_andReleases", inMemory(async ({ advance, 
   assert.equal(handle.state.position, 1);
   await bob.lock.releaseLock(bobs);
   await advance(500);
-  handle.touch();
+  handle.type();
   await advance(900);
-  handle.touch();
+  handle.type();
   await advance(1200);
   assert.deepEqual([log, handle.state.unsaved], [["load"], true]);
   await advance(200);
   assert.deepEqual([log, handle.state.unsaved], [["load", "save"], false]);
-  handle.touch();
+  handle.type();
   const released = handle.release();
   await advance(299);
   assert.equal(await ownerNow(), "alice");
@@ -50,28 +52,6 @@ test("handle_waits_loads_savesByItself_andReleases", inMemory(async ({ advance, 
   assert.deepEqual(statuses, ["pending", "waiting", "pending", "held", "ending", "idle"]);
 }));
 
-/** By release: what its client offers to a handle. MixedSdkSuite runs the real files of the previous one. */
-const EARLIER_PORTS = {
-  "0.2.0": ({ listeners: { authorized, hidden, logout } }) => ({ listeners: { authorized, hidden, logout } }),
-  "0.3.0": ({ listeners, isOnline, writers }) => ({ listeners, isOnline, writers: { ...writers, register: undefined } }),
-};
-
-for (const [release, partsOf] of Object.entries(EARLIER_PORTS)) {
-  test(`handle_worksWithTheCachedClientOf ${release}`, inMemory(async ({ advance, alice, ownerNow }) => {
-    const { keep, grants, isEnded, now, LockLostError, refusal, waitsForItself, ...rest } = alice.lock[HANDLE_PORT]();
-    const port = { keep, grants, isEnded, now, LockLostError, refusal, waitsForItself, ...partsOf(rest) };
-    alice.lock[HANDLE_PORT] = () => port;
-    const { handle, log } = editor(alice, { saveAfterMs: 1000 });
-    await advance(500);
-    handle.touch();
-    await advance(1400);
-    assert.deepEqual([await ownerNow(), log], ["alice", ["load", "save"]]);
-    handle.update(null);
-    await advance(100);
-    assert.equal(await ownerNow(), "");
-  }));
-}
-
 test("handle_thatIsOffOrManual_sendsNothing_untilTheFirstEdit", inMemory(async ({ advance, alice, ops }) => {
   const off = lockHandle(alice, null);
   off.touch();
@@ -79,50 +59,37 @@ test("handle_thatIsOffOrManual_sendsNothing_untilTheFirstEdit", inMemory(async (
   const { handle } = editor(alice, { manual: true, load: undefined });
   await advance(1000);
   assert.deepEqual(ops(), []);
-  handle.touch();
+  handle.type();
   await advance(1);
   assert.deepEqual([handle.status, handle.state.unsaved], ["held", true]);
 }));
 
-test("editsBeforeTheEndOfALoad_areAConflict_whichGetsTheLatestText", inMemory(async ({ advance, alice }) => {
-  let text = "";
-  const drafts = [];
-  const load = () => sleep(300).then(() => (text = "loaded"));
-  const { handle, log } = editor(alice, { manual: true, load, onConflict: () => drafts.push(text) });
-  for (const letter of "abc") {
-    text += letter;
-    handle.touch();
+test("editsBeforeTheEndOfALoad_areAConflict_whoseDraftHasTheLatestText", inMemory(async ({ advance, alice }) => {
+  const { handle, log, stored } = editor(alice, { manual: true });
+  stored.value = "loaded";
+  for (let i = 0; i < 3; i++) {
+    handle.type();
     await advance(100);
   }
-  assert.deepEqual([drafts, text, handle.state.error.detail.cause, log], [["a", "ab", "abc"], "loaded", "CONFLICT", []]);
-  handle.touch();
+  const { drafts, value, error } = handle.state;
+  assert.deepEqual([drafts.map(({ value }) => value), value, error.detail.cause, log], [["xxx"], "loaded", "CONFLICT", ["load", "CONFLICT"]]);
+  handle.type();
   handle.release();
   await advance(300);
-  assert.deepEqual([log, handle.state.error], [["save"], undefined]);
+  assert.deepEqual([stored.value, handle.state.error], ["loadedx", undefined]);
 }));
 
-test("isCurrent_thatSaysYes_keepsWhatIsTypedMeanwhile_andSkipsTheLoad", inMemory(async ({ advance, alice }) => {
-  const { handle, log } = editor(alice, { manual: true, isCurrent: () => sleep(300).then(() => true) });
-  handle.touch();
-  await advance(200);
-  handle.touch();
-  const released = handle.release();
-  await advance(1000);
-  assert.deepEqual([await released, log, handle.state.error], [true, ["save"], undefined]);
-}));
-
-for (const [name, options, expected] of [["aLoad", {}, ["conflict", "load"]], ["noLoad", { load: undefined }, ["CONFLICT"]]])
-  test(`isCurrent_thatSaysNo_with_${name}_savesNothing`, inMemory(async ({ advance, alice, ownerNow }) => {
-    const { handle, log } = editor(alice, { manual: true, isCurrent: () => sleep(300).then(() => false), ...options });
-    handle.touch();
-    const released = handle.release();
+for (const name of ["isCurrent", "onConflict"])
+  test(`optionOfAnAppThatKeepsItsText_isAnError: ${name}`, inMemory(async ({ advance, alice, ownerNow }) => {
+    const { handle } = editor(alice, { [name]: () => true });
     await advance(1000);
-    assert.deepEqual([await released, log, handle.state.error.detail.cause, await ownerNow()], [false, expected, "CONFLICT", ""]);
+    assert.deepEqual([handle.status, await ownerNow()], ["idle", ""]);
+    assert.match(handle.state.error.message, new RegExp(`no option '${name}'`));
   }));
 
 test("loadOfAGrantThatWasLost_endsBeforeTheUserCanType", inMemory(async ({ service, advance, alice }) => {
   const delays = [10_000, 100];
-  const { handle } = editor(alice, { load: () => sleep(delays.shift()) });
+  const { handle } = editor(alice, { load: () => sleep(delays.shift()).then(() => ({ value: "" })) });
   await advance(100);
   await service.revoke(DOC);
   await advance(9800);
@@ -131,27 +98,41 @@ test("loadOfAGrantThatWasLost_endsBeforeTheUserCanType", inMemory(async ({ servi
   assert.deepEqual([handle.status, delays], ["held", []]);
 }));
 
-test("editsThatAreGivenUp_withoutOnLost_goToTheConsole", inMemory(async ({ advance, alice, context }) => {
-  const { mock } = context.mock.method(console, "warn", () => {});
-  const { handle } = editor(alice, { load: undefined, onLost: undefined, save: () => Promise.reject(new Error("no backend")) });
+test("touch_isAnError_untilAHandleWithSaveHasHadAnEdit", inMemory(async ({ advance, alice, context }) => {
+  context.mock.method(console, "warn", () => {});
+  const [{ handle }, withoutSave] = [editor(alice), lockHandle(alice, DOC)];
+  await advance(300);
+  for (const each of [handle, withoutSave]) each.touch();
+  assert.deepEqual([handle.state.error.detail.cause, withoutSave.state.error], ["NOT_RECORDED", undefined]);
+  handle.type();
   handle.touch();
-  handle.update(null);
-  await advance(10_000);
-  assert.deepEqual(mock.calls.map((call) => call.arguments[0].detail.cause), ["NOT_SAVED"]);
+  assert.equal(handle.state.error, undefined);
 }));
 
-test("conflict_withoutItsCallback_goesToOnLost", inMemory(async ({ advance, alice }) => {
-  const { handle, log } = editor(alice, { manual: true, onConflict: undefined });
-  handle.touch();
-  await advance(300);
-  assert.deepEqual(log, ["CONFLICT", "load"]);
+for (const [manual, log] of [[false, ["load", "save"]], [true, ["load"]]])
+  test(`autosave_isAfterOneSecond_exceptWithManual: manual ${manual}`, inMemory(async ({ advance, alice }) => {
+    const page = editor(alice, { manual, saveAfterMs: undefined });
+    page.handle.acquire();
+    await advance(300);
+    page.handle.type();
+    await advance(1290);
+    assert.deepEqual(page.log, ["load"]);
+    await advance(manual ? 60_000 : 20);
+    assert.deepEqual(page.log, log);
+  }));
+
+test("acquire_restartsTheIdleTime", inMemory(async ({ advance, alice, bob, ownerNow }) => {
+  const { handle } = editor(alice, { idleMs: 10_000, idleWarningMs: 1000 });
+  lockHandle(bob, DOC);
+  for (let i = 0; i < 3; i++) await advance(6000).then(handle.acquire);
+  assert.deepEqual([await ownerNow(), handle.state.lost], ["alice", undefined]);
 }));
 
 test("release_whileOffline_resolvesWithin30Seconds", inMemory(async ({ service, advance, alice }) => {
   const { handle, log } = editor(alice, { save: () => new Promise(() => {}) });
   await advance(300);
   await service.disconnect("alice");
-  handle.touch();
+  handle.type();
   handle.release().then((isSaved) => log.push(isSaved));
   await advance(30_010);
   assert.deepEqual(log.slice(-2), ["NOT_SAVED", false]);
@@ -178,7 +159,7 @@ test("expiresAt_followsARenewalByTheApp", inMemory(async ({ advance, alice }) =>
 test("release_whilePending_savesWhatWasTyped", inMemory(async ({ advance, alice, ownerNow }) => {
   const { handle, log } = editor(alice, { manual: true, wait: false, load: undefined });
   handle.acquire();
-  handle.touch();
+  handle.type();
   const released = handle.release();
   await advance(300);
   assert.deepEqual([await released, log, await ownerNow()], [true, ["save"], ""]);
@@ -188,7 +169,7 @@ test("handle_thatDoesNotWait_isRefused_whichIsNoLoss", inMemory(async ({ advance
   await bob.lock.acquireLock(BUSY);
   const { handle, log } = editor(alice, { manual: true, wait: false });
   const acquired = handle.acquire();
-  handle.touch();
+  handle.type();
   await advance(1);
   const { status, unsaved, lost, error } = handle.state;
   assert.deepEqual([await acquired, log, status, unsaved, lost, error.detail.owner], [null, ["BUSY"], "idle", false, undefined, "bob"]);
@@ -225,7 +206,7 @@ test("update_changesTheNoteInPlace_andEqualOptionsCostNothing", inMemory(async (
 test("update_toAnotherLock_savesTheFormerOneWithItsOwnCallback", inMemory(async ({ advance, alice, ownerNow }) => {
   const { handle, log } = editor(alice);
   await advance(300);
-  handle.touch();
+  handle.type();
   handle.update({ ...DOC, lockName: "8", save: () => log.push("the wrong save") });
   assert.deepEqual([handle.state.lock.lockName, handle.state.grant], ["8", null]);
   await advance(300);
@@ -239,9 +220,9 @@ test("componentThatMountsTwice_orReplacesAnother_keepsTheLock_andLoadsAfterTheLa
   ops();
   first.handle.update(null);
   first.handle.update(first.options);
-  first.handle.touch();
+  first.handle.type();
   first.handle.update(null);
-  const second = lockHandle(alice, { ...DOC, load: () => first.log.push("the next load") });
+  const second = lockHandle(alice, { ...DOC, load: () => ({ value: first.log.push("the next load") }) });
   await advance(1000);
   assert.deepEqual([first.log, second.status, ops()], [["load", "save", "the next load"], "held", []]);
 }));
@@ -253,7 +234,7 @@ test("idleOwner_releasesOnlyForAWaiter_afterAWarning_andSavesFirst", inMemory(as
   lockHandle(bob, DOC);
   await advance(500);
   assert.equal(handle.state.endCause, "IDLE");
-  handle.touch();
+  handle.type();
   assert.equal(handle.state.endsAt, undefined);
   const touchedAt = Date.now();
   await advance(7010);
@@ -267,7 +248,7 @@ test("idleOwner_releasesOnlyForAWaiter_afterAWarning_andSavesFirst", inMemory(as
 test("failingSave_keepsAnIdleOwnersLock_butNotOneThatIsReleased", inMemory(async ({ advance, alice, bob, ownerNow }) => {
   const { handle, log } = editor(alice, { idleMs: 1000, save: () => Promise.reject(new Error("no backend")) });
   await advance(300);
-  handle.touch();
+  handle.type();
   lockHandle(bob, DOC);
   await advance(60_000);
   assert.deepEqual([await ownerNow(), handle.state.error.message], ["alice", "no backend"]);
@@ -279,22 +260,22 @@ test("failingSave_keepsAnIdleOwnersLock_butNotOneThatIsReleased", inMemory(async
 test("saveThatHangs_doesNotKeepTheLockForEver", inMemory(async ({ advance, alice, ownerNow }) => {
   const { handle } = editor(alice, { save: () => new Promise(() => {}) });
   await advance(300);
-  handle.touch();
+  handle.type();
   const released = handle.release();
   await advance(30_010);
   assert.deepEqual([await released, await ownerNow()], [false, ""]);
 }));
 
-for (const [who, expected] of Object.entries({ nobody: ["save"], bob: ["conflict", "load"] }))
+for (const [who, expected] of Object.entries({ nobody: ["save"], bob: ["load", "CONFLICT"] }))
   test(`editorThatWasOffline_with_${who}_inBetween`, inMemory(async ({ service, advance, alice, bob }) => {
-    const { handle, log } = editor(alice, { saveAfterMs: 1000 });
+    const { handle, log, stored } = editor(alice, { saveAfterMs: 1000 });
     await advance(300);
     await service.disconnect("alice");
     await advance(9000);
-    handle.touch();
+    handle.type();
     await advance(21_000);
     assert.deepEqual([handle.status, handle.state.unsaved], ["pending", true]);
-    if (who === "bob") await bob.lock.withLock(DOC, () => {});
+    if (who === "bob") await bob.lock.withLock(DOC, () => (stored.value = "Bob's"));
     await service.reconnect("alice");
     await advance(3000);
     assert.deepEqual([log, handle.state.unsaved], [["load", "UNCERTAIN", ...expected], false]);
@@ -305,7 +286,7 @@ test("takeOver_withANotice_isSavedInTime_andCanBeWithdrawn", inMemory(async ({ a
   const { handle, log } = editor(alice);
   await advance(300);
   const bobs = lockHandle(bob, DOC);
-  handle.touch();
+  handle.type();
   bobs.takeOver({ noticeSeconds: 10 });
   await advance(1000);
   assert.deepEqual([log, handle.status, handle.state.endCause, bobs.state.takingOver], [["load", "save"], "held", "REVOKED", true]);
@@ -314,7 +295,7 @@ test("takeOver_withANotice_isSavedInTime_andCanBeWithdrawn", inMemory(async ({ a
   assert.deepEqual([handle.status, handle.state.endsAt, bobs.state.position], ["held", undefined, 1]);
   bobs.takeOver({ noticeSeconds: 10 });
   await advance(5000);
-  handle.touch();
+  handle.type();
   await advance(3000);
   assert.equal(handle.status, "ending");
   await advance(2000);
@@ -353,8 +334,8 @@ test("takeOver_endsWithItsHandle_whileAnotherOneGoesOnWaiting", inMemory(async (
 test("ownLock_movesToAnotherTab_asSoonAsItIsSaved", inMemory(async ({ service, advance, alice }) => {
   const { handle, log } = editor(alice);
   await advance(300);
-  handle.touch();
-  const otherTab = lockHandle(service.client("alice"), { ...DOC, load: () => log.push("the other tab loads") });
+  handle.type();
+  const otherTab = lockHandle(service.client("alice"), { ...DOC, load: () => ({ value: log.push("the other tab loads") }) });
   otherTab.takeOver({ own: true, noticeSeconds: 30 });
   await advance(2000);
   assert.deepEqual([log, otherTab.status, handle.status], [["load", "save", "the other tab loads"], "held", "waiting"]);
@@ -365,7 +346,7 @@ test("give_savesFirst_andWaitsAgain", inMemory(async ({ advance, alice, bob, own
   await advance(300);
   await assert.rejects(handle.give("bob"), ({ detail }) => detail.cause === "NOT_WAITING");
   bob.lock.acquireLock(WAIT);
-  handle.touch();
+  handle.type();
   handle.give("bob");
   await advance(2000);
   assert.deepEqual([log, await ownerNow(), handle.status], [["load", "save"], "bob", "waiting"]);
@@ -374,7 +355,7 @@ test("give_savesFirst_andWaitsAgain", inMemory(async ({ advance, alice, bob, own
 test("logout_waitsForTheLastSave_andTheNextLoginAsksAgain", inMemory(async ({ advance, alice }) => {
   const { handle, log } = editor(alice);
   await advance(300);
-  handle.touch();
+  handle.type();
   alice.logout();
   await advance(5000);
   assert.deepEqual([log, handle.status, alice.linkState], [["load", "save", "LOGOUT"], "idle", "IDLE"]);

@@ -13,20 +13,15 @@ const row = (name, id, more) => ({ name, ...(id && { id }), ...more });
 const MERGES = {
   clearedField: [{ status: "open", user: "bob" }, { status: "done" }, { user: null }, {}, { user: null }],
   omittedRelation: [{ status: "open", rows: [row("a", 1)] }, { status: "done" }, { rows: undefined }, {}, {}],
-  rowOfTheBackendInPlaceOfMine: [{ rows: [] }, { rows: [row("", "u2")] }, { rows: [row("Shipping", "fee")] }, {}, {}],
+  equalNewRows: [{ rows: [] }, { rows: [row(""), row("")] }, { rows: [row("", 1), row("", 2)] }, {}, { rows: [row("", 1), row("", 2)] }],
+  newRowsWithAddedFields: [{ rows: [] }, { rows: [row("a "), row("b")] }, { rows: [row("b", 2, { at: 1 }), row("a", 1, { at: 1 })] }, {}, { rows: [row("a ", 1, { at: 1 }), row("b", 2, { at: 1 })] }],
   replacedRow: [{ rows: [row("a", 1)] }, { rows: [row("b")] }, { rows: [row("b", 2)] }, {}, { rows: [row("b", 2)] }],
   spaceInANewRow: [{ rows: [] }, { rows: [row(" ")] }, { rows: [row("", 1)] }, {}, { rows: [row(" ", 1)] }],
   trimmedText: [{ name: "" }, { name: "oak " }, { name: "oak", at: 1 }, {}, { at: 1 }],
   sortedTags: [{ tags: ["b"] }, { tags: ["b", "a"] }, { tags: ["a", "b"] }, {}, {}],
   fieldChangedMeanwhile: [{ a: 1, b: 1, c: 1 }, { a: 2 }, { b: 2, c: 2 }, { b: 3 }, { c: 2 }],
   nestedField: [{ size: { x: 1, area: 1 } }, { size: { x: 2, area: 1 } }, { size: { x: 2, area: 4 } }, {}, { size: { x: 2, area: 4 } }],
-  newRow: [
-    { rows: [] },
-    { rows: [row("a ")] },
-    { rows: [row("a", 1)] },
-    { rows: [row("a b"), row("")] },
-    { rows: [row("a b", 1), row("")] },
-  ],
+  newRow: [{ rows: [] }, { rows: [row("a ")] }, { rows: [row("a", 1)] }, { rows: [row("a b")] }, { rows: [row("a b", 1)] }],
   placeholders: [{ rows: [] }, { rows: [{ id: null, sum: 0 }] }, { rows: [{ id: 1, sum: 5 }] }, {}, { rows: [{ id: 1, sum: 5 }] }],
   sortedNewRows: [
     { rows: [] },
@@ -81,15 +76,15 @@ for (const ids of [
   const [typed, typedLater] = [
     ["a", "b"],
     ["ax", "by"],
-  ].map((names) => ({ rows: names.map((name, i) => ({ name, id: ids[i] })) }));
-  const [set, taken] = [typed, typedLater].map(({ rows }) => ({ rows: rows.map(({ name }, i) => row(name, i + 2)) }));
+  ].map((names) => ({ rows: names.map((name, key) => ({ name, key, id: ids[key] })) }));
+  const [set, taken] = [typed, typedLater].map(({ rows }) => ({ rows: rows.map(({ name }, i) => row(name, i + 2, { key: i })) }));
   MERGES[`temporaryIds ${JSON.stringify(ids)}`] = [{ rows: [row("old", 1)] }, typed, set, typedLater, taken];
 }
 
 for (const [name, [loaded, typed, set, typedLater, taken]] of Object.entries(MERGES)) {
   story(`response_isMerged: ${name}`, async ({ advance, backend, open }) => {
     Object.assign(backend, { value: loaded, normalize: (value) => ({ ...value, ...set }), PUT: (serve) => sleep(100).then(serve) });
-    const handle = await open({ mergeResponse: true, autosave: false });
+    const handle = await open({ autosave: false });
     const { contentKey } = handle.state;
     change(handle, typed);
     handle.save();
@@ -101,9 +96,44 @@ for (const [name, [loaded, typed, set, typedLater, taken]] of Object.entries(MER
   });
 }
 
+/** Each has the user's rows, the stored ones, and hers during the save. */
+const UNPAIRED = {
+  rowOfTheBackendInPlaceOfMine: [[row("", "u2")], [row("Shipping", "fee")]],
+  twoRewrittenRows: [[row("a"), row("b")], [row("A", 1), row("B", 2)], [row("a"), row("b more")]],
+  rowEditedBesideANewOne: [[row("a")], [row("a", 1)], [row("a b"), row("")]],
+};
+
+for (const [name, [rows, stored, later]] of Object.entries(UNPAIRED)) {
+  for (const answersWithRecord of [true, false]) {
+    story(`newRowWithoutAPartner_isNotInsertedAgain: ${name}, record ${answersWithRecord}`, async ({ advance, backend, open }) => {
+      const PUT = (serve) => sleep(100).then(serve).then((response) => (answersWithRecord ? response : answer(200, "", backend)));
+      Object.assign(backend, { value: { rows: [] }, normalize: () => ({ rows: stored }), PUT });
+      const handle = await open();
+      change(handle, { rows });
+      const saved = handle.save();
+      if (later) change(handle, { rows: later });
+      await advance(10_000);
+      const { value, drafts, error } = handle.state;
+      assert.deepEqual([await saved, backend.version, value.rows, error.detail.cause], [true, 2, stored, "NOT_MERGED"]);
+      assert.deepEqual(drafts[0]?.value.rows, later);
+    });
+  }
+}
+
+for (const [load, mergeResponse, isMerged] of [["documentAt", undefined, true], ["own", undefined, false], ["own", true, true]]) {
+  story(`answerWithoutTheRecord_isFollowedByALoad: ${load}, option ${mergeResponse}`, async ({ advance, backend, open }) => {
+    Object.assign(backend, { normalize: (value) => ({ ...value, at: 1 }), PUT: (serve) => (serve(), answer(200, "", backend)) });
+    const handle = await open({ mergeResponse, ...(load === "own" && { load: () => ({ value: backend.value, version: backend.version }) }) });
+    const { contentKey } = handle.state;
+    handle.type("mine");
+    await advance(5000);
+    assert.deepEqual([handle.state.value.at, handle.state.contentKey], [isMerged ? 1 : undefined, contentKey]);
+  });
+}
+
 story("spelling_outlastsLaterSavesAndLoads", async ({ advance, backend, bob, open }) => {
   backend.normalize = (value) => ({ ...value, title: value.title.trim(), at: backend.version });
-  const handle = await open({ mergeResponse: true });
+  const handle = await open();
   const { contentKey, lock } = handle.state;
   for (const fields of [{ title: "Agenda " }, { body: "one" }]) {
     change(handle, fields);
@@ -121,29 +151,24 @@ for (const [name, save] of Object.entries({
   response: () => Response.json(STORED, { headers: { "Document-Version": "2" } }),
 })) {
   story(`ownSave_canReturnTheRecord: ${name}`, async ({ open, warnings }) => {
-    const handle = await open({ mergeResponse: true, save });
+    const handle = await open({ save });
     handle.type("mine");
     assert.deepEqual([await handle.save(), handle.state.value, handle.state.version, warnings], [true, STORED, "2", []]);
   });
 }
 
-for (const [body, mergeResponse] of [
-  [STORED, false],
-  ["", true],
-  [{ ok: true }, true],
-  [[], true],
-]) {
-  story(`response_isIgnored: ${JSON.stringify(body)}, option ${mergeResponse}`, async ({ backend, open, warnings }) => {
-    const handle = await open({ mergeResponse });
-    backend.PUT = () => answer(200, body, { version: 2 });
+for (const body of ["", { ok: true }, []]) {
+  story(`responseThatIsNotTheRecord_isIgnored: ${JSON.stringify(body)}`, async ({ backend, open }) => {
+    const handle = await open();
+    backend.PUT = (serve) => (serve(), answer(200, body, backend));
     handle.type("mine");
-    assert.deepEqual([await handle.save(), handle.state.value, warnings.length > 0], [true, { ...FIRST, body: "mine" }, mergeResponse]);
+    assert.deepEqual([await handle.save(), handle.state.value], [true, { ...FIRST, body: "mine" }]);
   });
 }
 
 story("longIdFromAResponse_keepsItsDigits", async ({ backend, open }) => {
-  const handle = await open({ mergeResponse: true });
-  backend.PUT = () => answer(200, '{"title":"Minutes","body":"one","id":1790000000000000123}', { version: 2 });
+  const handle = await open();
+  backend.PUT = () => answer(200, '{"title":"Minutes","body":"one","id":1790000000000000123}', { version: ++backend.version });
   for (const body of ["one", "two"]) {
     change(handle, { body });
     await handle.save();
@@ -151,13 +176,13 @@ story("longIdFromAResponse_keepsItsDigits", async ({ backend, open }) => {
   assert.match(backend.requests.at(-1).body, /"id":1790000000000000123/);
 });
 
-for (const [name, set, mergeResponse] of [
-  ["isoTime", { at: "2030-01-02T03:04:05.678Z" }, false],
-  ["unixTime", { at: 1_893_553_445 }, false],
-  ["anyField", { user: "alice" }, true],
+for (const [name, set] of [
+  ["isoTime", { at: "2030-01-02T03:04:05.678Z" }],
+  ["unixTime", { at: 1_893_553_445 }],
+  ["anyField", { user: "alice" }],
 ]) {
   story(`saveThatTheBrowserSendsTwice_keepsTheEditorMounted: ${name}`, async ({ advance, backend, open }) => {
-    const handle = await open({ mergeResponse });
+    const handle = await open();
     const { contentKey } = handle.state;
     Object.assign(backend, { normalize: (value) => ({ ...value, ...set }), PUT: (serve) => (serve(), serve()) });
     handle.type("mine");
@@ -167,7 +192,7 @@ for (const [name, set, mergeResponse] of [
 }
 
 story("lostAnswer_ofABackendThatRewritesHerField_leavesADraft", async ({ advance, backend, open }) => {
-  const handle = await open({ mergeResponse: true });
+  const handle = await open();
   Object.assign(backend, {
     normalize: (value) => ({ ...value, tags: [...value.tags].sort() }),
     PUT: (serve) => ((backend.PUT = undefined), serve(), answer(504)),

@@ -143,7 +143,6 @@ const MUTATIONS = [
     anotherPageOfTheTabGoesUnnoticed: [inWriters({ otherPages: () => 0 }), OVERWRITE, 28],
     aTaskWritesBesideASave: [inWriters({ turnOfTask() {} }), OVERWRITE, 11],
     aReleaseDoesNotWaitForTheSave: [savesAreNotAwaited, "theLastSaveComesFirst"],
-    aConflictIsNotReported: [inHandles(() => ({ onConflict() {} })), KEPT],
     aDraftIsNotReported: [inHandles(() => ({ onDraft() {} })), KEPT],
     aDraftIsNotStored: [draftsStayInMemory, KEPT],
     aRefusedSaveCountsAsStored: [conflictsCountAsSaved, KEPT, 9],

@@ -59,12 +59,10 @@ const REPEATABLE = { can: { repeat: true } };
 
 /** The name, the function, its arguments, and the result. */
 const DECISIONS = [
-  ["firstLoad_isRetriedFor30Seconds", policy.retriesLoad, [errorOf(503), DEADLINE, NOW + 29_999, true], true],
-  ["firstLoad_endsAtItsDeadline", policy.retriesLoad, [errorOf(503), DEADLINE, NOW + 30_000, true], false],
-  ["firstLoad_endsWithARefusal", policy.retriesLoad, [errorOf(403), DEADLINE, NOW, true], false],
-  ["laterLoad_isRetriedAfterARefusal", policy.retriesLoad, [errorOf(403), undefined, NOW, true], true],
-  ["isCurrentWithoutLoad_endsWithARefusal", policy.retriesLoad, [errorOf(403), undefined, NOW, false], false],
-  ["isCurrentWithoutLoad_isRetriedAfterAnOutage", policy.retriesLoad, [errorOf(503), undefined, NOW, false], true],
+  ["firstLoad_isRetriedFor30Seconds", policy.retriesLoad, [errorOf(503), DEADLINE, NOW + 29_999], true],
+  ["firstLoad_endsAtItsDeadline", policy.retriesLoad, [errorOf(503), DEADLINE, NOW + 30_000], false],
+  ["firstLoad_endsWithARefusal", policy.retriesLoad, [errorOf(403), DEADLINE, NOW], false],
+  ["laterLoad_isRetriedAfterARefusal", policy.retriesLoad, [errorOf(403), undefined, NOW], true],
   ["staleVersion_isRetriedAtOnce", policy.afterStaleVersion, [TWICE_REFUSED], { ...NO_FAILURES, isRepeat: true }],
   ["staleVersion_isRetriedOnlyOnce", policy.afterStaleVersion, [{ ...NO_FAILURES, isRepeat: true }], undefined],
   ["newVersion_startsTheCountAgain", policy.afterLoad, [THRICE_REFUSED, false, false], NO_FAILURES],

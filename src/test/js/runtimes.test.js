@@ -104,7 +104,7 @@ test("hiddenPage_savesAtOnce", inWorld(async (world) => {
   globalThis.document = { visibilityState: "hidden" };
   for (const type of ["visibilitychange", "pagehide"]) {
     const before = saves;
-    handle.touch();
+    handle.edit("text");
     page.fire(type);
     assert.equal(saves, before + 1);
     await turn();

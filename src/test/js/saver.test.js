@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { keysIn } from "../../main/js/base/storage.js";
-import { restoreDigits, rememberDigits } from "../../main/js/handle/long-numbers.js";
+import { parseExactly, restoreDigits } from "../../main/js/handle/long-numbers.js";
 import { LockService } from "../../main/js/testing/index.js";
-import { PAGE_GLOBALS, REGRESSIONS, REGRESSIONS_OF_1_3, runProgram } from "./simulation/generated-editor.js";
+import { KNOWN_PROGRAMS, PAGE_GLOBALS, runProgram } from "./simulation/generated-editor.js";
 import { DOC, sleep } from "./support/in-memory.js";
 import { sdkModules } from "./support/sdk-modules.js";
 import { FIRST, answer, newModules, withBackend } from "./support/with-backend.js";
@@ -14,8 +14,8 @@ const story = (name, run) => test(name, withBackend(run));
 const never = () => new Promise(() => {});
 const savesOf = ({ requests }) => requests.filter(({ method }) => method === "PUT");
 
-for (const [name, program] of Object.entries({ ...REGRESSIONS, ...REGRESSIONS_OF_1_3 })) {
-  test(`releasedProgram_storesWhatIsTyped: ${name}`, async () => {
+for (const [name, program] of Object.entries(KNOWN_PROGRAMS)) {
+  test(`knownProgram_storesWhatIsTyped: ${name}`, async () => {
     const { typed, stored, faults } = await runProgram({ LockService, newModules: sdkModules(PAGE_GLOBALS) }, program);
     assert.deepEqual([stored, faults], [typed, []]);
   });
@@ -88,17 +88,12 @@ story("changeThatJsonDoesNotShow_isSaved", async ({ open }) => {
   assert.deepEqual([await handle.save(), sizes], [true, [1]]);
 });
 
-for (const [value, drafts] of [
-  ["<p></p>", 0],
-  [{ type: "doc", content: [{ type: "paragraph" }] }, 0],
-  ["<p>?</p>", 1],
-  ['<img src="a">', 1],
-]) {
-  story(`editBeforeTheFirstValue_isADraftUnlessItIsBlank: ${JSON.stringify(value)}`, async ({ advance, backend, open }) => {
-    const handle = await open({ manual: true });
-    handle.edit(value);
+for (const manual of [false, true]) {
+  story(`editBeforeTheFirstValue_isIgnored_unlessItAsksForTheLock: manual ${manual}`, async ({ advance, alice, backend, sdk }) => {
+    const handle = sdk.lockHandle(alice, { ...DOC, ...sdk.documentAt("/7", { json: true }), manual });
+    handle.edit("<p></p>");
     await advance(5000);
-    assert.deepEqual([handle.state.value, handle.state.drafts.length, savesOf(backend)], [FIRST, drafts, []]);
+    assert.deepEqual([handle.state.value, handle.state.drafts.length, savesOf(backend)], [FIRST, manual ? 1 : 0, []]);
   });
 }
 
@@ -198,8 +193,6 @@ story("contentKey_changesOnlyWhenTheHandleReplacesTheValue", async ({ advance, b
   }
   assert.deepEqual([changes, backend.value.body], [["colleagueWrites", "replace", "discard", "otherDocument"], "draft"]);
 });
-
-const NO_LOAD = { load: undefined, preview: undefined };
 
 /** Leaves the page during the save of `value`, and returns a function that opens a handle in the next page. */
 async function reloadDuringSave({ service, advance, open, sessionStorage, fetch }, value, options) {
@@ -316,28 +309,14 @@ story("colleaguesChangeOfSpace_isShown", async ({ advance, backend, bob, open })
   assert.deepEqual([handle.state.editable, handle.state.value.body], [true, "    code\n"]);
 });
 
-story("foreignTextAfterA409_changesTheKeyOrConflicts", async ({ advance, backend, open }) => {
+story("foreignWrite_thatHasHerOnlyChange_isMergedAndKept", async ({ advance, backend, open }) => {
   const handle = await open();
-  const { contentKey } = handle.state;
   backend.write({ title: "Done", body: "theirs" });
-  handle.edit({ ...FIRST, title: "Done" });
-  await advance(5000);
-  assert.notEqual(handle.state.contentKey, contentKey);
-});
-
-story("touchedObject_isStillSavedAfterAConflict", async ({ advance, bob, open }) => {
-  const [form, saved] = [{ body: "first" }, []];
-  const save = (_, { value }) => void saved.push(value.body);
-  const handle = await open({ ...NO_LOAD, value: form, autosave: false, save, onConflict() {} });
-  form.body = "one";
-  handle.touch();
-  await bob.lock.withLock({ ...DOC, takeOver: {} }, () => {});
-  await advance(5000);
-  form.body = "two";
-  handle.touch();
-  handle.save();
-  await advance(1000);
-  assert.deepEqual(saved, ["two"]);
+  for (const title of ["Done", "Done!"]) {
+    handle.edit((current) => ({ ...current, title }));
+    await advance(5000);
+  }
+  assert.deepEqual(backend.value, { title: "Done!", body: "theirs" });
 });
 
 story("undoAfterALostAnswerAndARefusedResend_isStored", async ({ advance, backend, open }) => {
@@ -363,10 +342,10 @@ story("edit_becomesADraft_afterOtherCodeHasClearedTheStorage", async ({ advance,
   );
 });
 
-story("redirectedSpace_thatTheBackendTrimsAway_isSaved", async ({ open }) => {
+story("redirectedSpace_thatLeavesTheVersion_isNotConfirmed", async ({ open }) => {
   const handle = await open({ save: () => answer(200, "<h1>Minutes</h1>", { redirected: true }) });
   handle.type(" ");
-  assert.deepEqual([await handle.save(), handle.state.value.body], [true, " "]);
+  assert.deepEqual([await handle.save(), handle.state.value.body], [false, " "]);
 });
 
 story("correction_thatIsSavedBehindAnInvalidValue_isStored", async ({ advance, backend, open }) => {
@@ -401,7 +380,7 @@ for (const [name, stored, change, expected] of [
   ["rowMovedAndEdited", '[{"id":#1,"n":1},{"id":#2,"n":2}]', ([a, b]) => [{ ...b, n: 3 }, a], '[{"id":#2,"n":3},{"id":#1,"n":1}]'],
   ["padded", "[0.5000000000000000,0.50000000000000000000]", () => [0.5], "[0.5]"],
   ["rowsEdited", '[{"id":#1,"n":1},{"id":#2,"n":2}]', (rows) => rows.map(({ id }) => ({ id, n: 5 })), '[{"id":#1,"n":5},{"id":#2,"n":5}]'],
-  ["rowsRenumbered", '[{"id":#1,"s":"a","n":0},{"id":#2,"s":"b","n":1}]', (rows) => rows.reverse().map((row, n) => ({ ...row, n }))],
+  ["rowsRenumbered", '[{"id":#1,"s":"a","n":0},{"id":#2,"s":"b","n":1}]', (rows) => rows.reverse().map((row, n) => ({ ...row, n })), '[{"id":#2,"s":"b","n":0},{"id":#1,"s":"a","n":1}]'],
   [
     "rowsMadeEqual",
     '[{"id":#1,"n":1},{"id":#2,"n":2},{"id":#3,"n":3}]',
@@ -414,13 +393,15 @@ for (const [name, stored, change, expected] of [
     (rows) => rows.map((row) => ({ ...row, on: !row.on })),
     '[{"id":#1,"s":"a","on":false},{"id":#2,"s":"b","on":true}]',
   ],
-  ["ambiguous", "[#1,#2]", ([id]) => [id]],
+  ["list", "[#1,#2]", ([, id]) => [id], "[#2]"],
+  ["rowFoundById", '[{"id":#1,"n":1},{"id":#2,"n":1}]', (rows) => rows.map((row) => ({ ...row, n: Number(row.id === rows[1].id) })), '[{"id":#1,"n":0},{"id":#2,"n":1}]'],
+  ["decimalsThatRoundAlike", "[0.1,0.10000000000000000001,0.10000000000000000002]", (all) => all.reverse(), "[0.10000000000000000002,0.10000000000000000001,0.1]"],
+  ["beyondTheRange", '{"a":1e400,"b":1e-400}', (record) => record, '{"a":1e400,"b":1e-400}'],
+  ["digitsInText", '{"id":#1,"#1":{},"note":"a \\"b\\": #1"}', (record) => ({ ...record, note: record.id }), '{"id":#1,"#1":{},"note":"#1"}'],
 ]) {
   test(`longNumbers_keepTheirDigits: ${name}`, () => {
-    rememberDigits(name, withIds(stored));
-    const restore = () => restoreDigits(name, JSON.stringify(change(JSON.parse(withIds(stored)))));
-    if (expected) assert.equal(restore(), withIds(expected));
-    else assert.throws(restore, /send them as strings/);
+    const shown = parseExactly(name, withIds(stored));
+    assert.equal(restoreDigits(name, JSON.stringify(change(shown))), withIds(expected));
   });
 }
 

@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { HANDLE_PORT } from "../../main/js/api/handle-port.js";
 import { fieldsOf, withFields } from "../../main/js/bar/draft-fields.js";
 import { handleView } from "../../main/js/bar/view.js";
+import { keyOf } from "../../main/js/base/lock-ref.js";
 import { lockStore } from "../../main/js/hooks/lock-stores.js";
 import { DOC, inMemory } from "./support/in-memory.js";
 import { FIRST, answer, newModules, withBackend } from "./support/with-backend.js";
@@ -35,11 +36,11 @@ for (const [name, PUT, status, body] of [
   }
 }
 
-test("redirectedSave_withANewVersion_isConfirmed", withBackend(async ({ backend, open }) => {
+test("redirectedSave_isConfirmedByALoad", withBackend(async ({ backend, open }) => {
   const handle = await open();
   backend.PUT = (serve) => ({ ...serve(), redirected: true });
   handle.type("mine");
-  assert.deepEqual([await handle.save(), backend.requests.at(-1).method], [true, "PUT"]);
+  assert.deepEqual([await handle.save(), backend.requests.at(-1).method], [true, "GET"]);
 }));
 
 test("redirectedSave_thatShowsAnotherWrite_leavesADraft", withBackend(async ({ backend, open }) => {
@@ -83,7 +84,7 @@ for (const [name, before, typed, isTrimmed] of [
   ["restoredLineEnd", "one\n", "one"],
   ["revertedSpaceInRichText", ["one", "two"], ["one ", "two"]],
 ]) {
-  test(`unansweredSave_afterAnotherOwner_isAConflictUnlessItWasTrimmed: ${name}`, withBackend(async ({ advance, backend, bob, open }) => {
+  test(`unansweredSave_afterAnotherOwner_isAConflict: ${name}`, withBackend(async ({ advance, backend, bob, open }) => {
     const stored = backend.write({ ...FIRST, body: before }).value;
     const handle = await open();
     if (isTrimmed) backend.normalize = (value) => ({ ...value, body: value.body.trim() });
@@ -94,7 +95,7 @@ for (const [name, before, typed, isTrimmed] of [
     await bob.lock.withLock({ ...DOC, takeOver: {} }, () => isTrimmed || backend.write(stored));
     await advance(5000);
     const { value, drafts } = handle.state;
-    assert.deepEqual([value.body, drafts.length, backend.value], isTrimmed ? [typed, 0, stored] : [before, 1, stored]);
+    assert.deepEqual([value.body, drafts.length, backend.value], [before, 1, stored]);
   }));
 }
 
@@ -155,21 +156,15 @@ test("discard_beforeALateSave_showsWhatIsStored_withFewLoads", withBackend(async
   assert.deepEqual([handle.state.value.body, requests < 12, backend.requests.length], ["sent", true, requests]);
 }));
 
-for (const method of ["edit", "touch"]) {
-  test(`discard_doesNotRepeatALoadThatMayWriteToTheEditor: ${method}`, withBackend(async ({ advance, open }) => {
-    let loads = 0;
-    const value = method === "edit" ? FIRST : undefined;
-    const handle = await open({ load: () => (loads++, { value, version: 1 }), save: () => answer(504) });
-    handle[method]({ ...FIRST, body: "sent" });
-    await handle.save();
-    handle.discard();
-    await advance(60_000);
-    assert.equal(loads, 2);
-    await handle.release();
-    await handle.acquire();
-    assert.equal(loads, method === "touch" ? 2 : 3, "at the next grant");
-  }));
-}
+test("discard_doesNotRepeatALoadThatMayWriteToTheEditor", withBackend(async ({ advance, open }) => {
+  let loads = 0;
+  const handle = await open({ load: () => (loads++, { value: FIRST, version: 1 }), save: () => answer(504) });
+  handle.type("sent");
+  await handle.save();
+  handle.discard();
+  await advance(60_000);
+  assert.equal(loads, 2);
+}));
 
 test("discard_beforeALateSave_letsTheNextGrantLoad_evenWithAnOwnLoad", withBackend(async ({ advance, open }) => {
   let stored = { value: FIRST, version: 1 };
@@ -272,20 +267,6 @@ test("redirectedSave_ofAValueWithASet_isSentOnce", withBackend(async ({ advance,
   await advance(10_000);
   assert.deepEqual([row.version, handle.state.unsaved], [2, false]);
 }));
-
-for (const [name, first, typed] of [["aConflict", "conflict", "a "], ["aLostSave", answer(504), "a"]]) {
-  test(`redirectedSave_thatKeepsTheVersion_isSentOnce: after ${name}`, withBackend(async ({ advance, open }) => {
-    const row = { value: { ...FIRST, body: "a" }, version: 1 };
-    const sent = [];
-    const save = (_, { value }) => (sent.push(value.body) === 1 ? first : answer(200, "<h1>Saved</h1>", { redirected: true }));
-    const handle = await open({ load: () => ({ ...row }), save });
-    handle.type("a b");
-    await advance(1500);
-    handle.type(typed);
-    await advance(30_000);
-    assert.deepEqual([sent, handle.state.unsaved, handle.state.error], [["a b", typed], false, undefined]);
-  }));
-}
 
 test("redirectedSaves_ofAFormWithAnOldTimestamp_areNoConflict", withBackend(async ({ backend, open }) => {
   backend.value = { ...FIRST, at: 0 };
@@ -593,13 +574,84 @@ test("failingGetToken_isAnError_untilItWorks", withBackend(async ({ service, adv
   assert.deepEqual([handle.state.editable, handle.state.error], [true, undefined]);
 }));
 
-for (const [result, isWarned] of [[{ errors: {} }, true], [{ version: 2 }, true], [false, true], [2, false], [undefined, false]]) {
-  test(`oddResultOfSave_onlyWarns: ${JSON.stringify(result)}`, withBackend(async ({ open, warnings }) => {
-    const handle = await open({ save: () => result });
+const ODD_RESULTS = [{ errors: {} }, { errors: {}, version: 2 }, false, null, undefined, "Too long.", 1];
+
+for (const result of ODD_RESULTS) {
+  for (const isStored of [false, true]) {
+    test(`resultThatIsNoNewVersion_letsALoadDecide: ${JSON.stringify(result)}, ${isStored}`, withBackend(async ({ backend, open }) => {
+      const load = () => ({ value: backend.value, version: backend.version });
+      const handle = await open({ load, save: (_, { value }) => (isStored && backend.write(value), result) });
+      handle.type("mine");
+      assert.deepEqual([await handle.save(), handle.state.unsaved], [isStored, !isStored]);
+      assert.deepEqual(handle.state.error?.body, isStored ? undefined : result);
+    }));
+  }
+}
+
+for (const [name, result, isSaved] of [
+  ["nothing", undefined, true], ["aVersion", 2, true], ["anOkResponse", answer(200), true],
+  ["aRedirect", answer(200, "", { redirected: true }), false], ["errors", { errors: {} }, false], ["aFlag", true, false],
+]) {
+  test(`resultOfASaveWithoutALoad_confirmsItOrIsAnError: ${name}`, withBackend(async ({ open }) => {
+    const handle = await open({ load: undefined, save: () => result });
     handle.type("mine");
-    assert.deepEqual([await handle.save(), warnings.length > 0], [true, isWarned]);
+    assert.deepEqual([await handle.save(), !handle.state.error], [isSaved, isSaved]);
   }));
 }
+
+/** Lets the backend sort the tags, and name its latest save. Its first answer is lost, after `meanwhile`. */
+function withSaveIds(backend, meanwhile = () => {}) {
+  let latest = {};
+  backend.normalize = (value) => ({ ...value, tags: value.tags.toSorted() });
+  backend.GET = (serve) => {
+    const response = serve();
+    response.headers.set("Save-Id", latest.version === backend.version ? latest.id : "none");
+    return response;
+  };
+  backend.PUT = (serve, { headers }) => {
+    const response = serve();
+    if (response.ok) latest = { id: headers.get("Save-Id"), version: backend.version };
+    return response.ok && backend.version === 2 ? (meanwhile(), answer(504)) : response;
+  };
+}
+
+for (const hasJob of [false, true]) {
+  test(`saveId_decidesWhetherALostSaveIsTheLatestWrite: job ${hasJob}`, withBackend(async ({ advance, backend, open }) => {
+    withSaveIds(backend, () => hasJob && backend.write({ ...backend.value, title: "New" }));
+    const handle = await open();
+    const { contentKey } = handle.state;
+    handle.edit({ ...FIRST, tags: ["b", "a"] });
+    await advance(1100);
+    handle.edit((current) => ({ ...current, body: "more" }));
+    await advance(10_000);
+    const seen = [backend.value.body, handle.state.drafts.length, handle.state.contentKey === contentKey];
+    assert.deepEqual(seen, hasJob ? ["", 1, false] : ["more", 0, true]);
+  }));
+}
+
+test("saveId_isNotSentToABackendThatHasNotReturnedOne", withBackend(async ({ backend, open }) => {
+  await (await open()).save();
+  assert.deepEqual([backend.requests.at(-1).method, backend.requests.at(-1).headers.has("Save-Id")], ["PUT", false]);
+}));
+
+test("lostSave_withOtherSpace_isNotRecognizedAfterAnotherOwner", withBackend(async ({ advance, backend, bob, open }) => {
+  const handle = await open();
+  backend.PUT = () => answer(504);
+  handle.type("  code");
+  await advance(1100);
+  await bob.lock.withLock({ ...DOC, takeOver: {} }, () => void backend.write({ ...FIRST, body: "code" }));
+  await advance(5000);
+  assert.deepEqual([handle.state.value.body, handle.state.drafts[0].value.body], ["code", "  code"]);
+}));
+
+test("backupOfRelease1_4_isSettledByTheNextPage", withBackend(async ({ backend, open, sessionStorage }) => {
+  const [json, base] = [{ ...FIRST, body: "mine" }, FIRST].map((value) => JSON.stringify(value));
+  const sent = { doubts: [{ outcome: "redirected" }], version: "1", token: 1 };
+  const entries = [{ json: '"given up"', at: Date.now() }, { json, base, sent, source: "/7", editor: "an earlier page", at: Date.now() }];
+  sessionStorage.setItem(`rtm-locks:drafts:${JSON.stringify(["value", "alice", keyOf(DOC)])}`, JSON.stringify(entries));
+  const handle = await open();
+  assert.deepEqual([backend.value.body, handle.state.drafts.map(({ value }) => value)], ["mine", ["given up"]]);
+}));
 
 test("handleBehindItsOwnAcquire_saysWhy", withBackend(async ({ advance, alice, open }) => {
   const grant = await alice.lock.acquireLock({ ...DOC, create: true });
@@ -647,30 +699,26 @@ for (const [field, drafts] of [["body", 0], ["title", 1]]) {
   }));
 }
 
-for (const [typed, stored, version, path] of [
-  ["A  b", "a b", 2, "/7"], [" ", "", 1, "/7"], ["<i>&", "&amp;", 2, "/7"], ["x", "y", 2, "/7/"],
-]) {
-  test(`redirectedSave_thatIsNormalized_isConfirmed: "${typed}"`, withBackend(async ({ backend, open }) => {
-    const handle = await open();
-    backend.PUT = () => ({ ...answer(200, { ...FIRST, body: stored }, { version, redirected: true }), url: `http://app${path}` });
-    handle.type(typed);
-    assert.equal(await handle.save(), true);
-  }));
-}
+test("redirectedSave_isNotConfirmedByItsResponse_whichMayComeFromACache", withBackend(async ({ backend, open }) => {
+  const handle = await open();
+  backend.PUT = () => answer(200, { ...FIRST, body: "mine" }, { version: 2, redirected: true });
+  handle.type("mine");
+  assert.deepEqual([await handle.save(), handle.state.unsaved], [false, true]);
+}));
 
-test("conflictWithoutADraft_isShown_evenAfterARetriedLoad", withBackend(async ({ advance, backend, open }) => {
-  const handle = await open({ manual: true, onConflict() {} });
+test("conflict_isShown_evenAfterARetriedLoad", withBackend(async ({ advance, backend, open }) => {
+  const handle = await open({ manual: true });
   backend.GET = () => answer(502);
-  handle.touch();
+  handle.type("mine");
   await advance(1500);
   backend.GET = undefined;
   await advance(5000);
   assert.deepEqual([handle.status, warningsOf(handle)], ["held", ["conflict"]]);
 }));
 
-test("closedEditorThatKeepsItsOwnText_staysListedUntilDiscarded", withBackend(async ({ advance, open, sdk }) => {
-  const handle = await open({ load() {}, save: () => answer(503) });
-  handle.touch();
+test("closedEditor_staysListedUntilDiscarded", withBackend(async ({ advance, open, sdk }) => {
+  const handle = await open({ save: () => answer(503) });
+  handle.type("mine");
   handle.update(null);
   await advance(40_000);
   const [{ stage, error, discard }] = sdk.unsavedEdits();
@@ -730,30 +778,8 @@ test("twoUnansweredSaves_thatCouldBothBeStored_undoNoEdit", withBackend(async ({
   await advance(1100);
   handle.edit({ title: "New", body: "" });
   await advance(10_000);
-  assert.deepEqual(handle.state.drafts.map(({ value }) => value), [{ title: "New", body: "" }]);
+  assert.deepEqual([backend.value, handle.state.drafts], [{ title: "New", body: "", at: 1 }, []]);
 }));
-
-for (const [name, options] of Object.entries({ conflict: { save: () => "conflict" }, noWait: { save: () => answer(503), wait: false } })) {
-  test(`textWithoutADraft_isListedUntilTheNextSave: ${name}`, withBackend(async ({ advance, open, sdk }) => {
-    const handle = await open({ load: () => ({ version: 1 }), onLost() {}, ...options });
-    handle.touch();
-    handle.update(null);
-    await advance(40_000);
-    assert.equal(sdk.unsavedEdits()[0].stage, "givenUp");
-    (await open()).type("again");
-    assert.deepEqual(await sdk.saveEdits(), []);
-  }));
-}
-
-for (const hasCheck of [false, true]) {
-  test(`discard_reloadsTextThatTheAppKeeps: isCurrent ${hasCheck}`, withBackend(async ({ advance, open, sdk }) => {
-    let loads = 0;
-    (await open({ load: () => void loads++, isCurrent: hasCheck && (() => loads > 0) })).touch();
-    sdk.unsavedEdits()[0].discard();
-    await advance(100);
-    assert.equal(loads, 2);
-  }));
-}
 
 test("saveEdits_waitsForASaveButton_butDoesNotPressIt", withBackend(async ({ backend, open, sdk }) => {
   const handle = await open({ autosave: false });

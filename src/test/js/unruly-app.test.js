@@ -121,7 +121,7 @@ class UnrulyApp {
       () => this.#stand((lock, listener) => lock.keepLock(this.#lock(), listener)),
       () => this.#stand((lock, listener) => lock.watchOwners(DOC.channel, listener, listener)),
       () => this.#stand((_, listener) => {
-        const handle = lockHandle(rtm, { ...this.#lock(), load: listener, onLost: listener });
+        const handle = lockHandle(rtm, { ...this.#lock(), load: async () => ({ value: (await listener()) ?? "" }), onLost: listener });
         const unsubscribe = handle.subscribe(() => this.#callback(0.05));
         return () => (unsubscribe(), handle.update(null));
       }),

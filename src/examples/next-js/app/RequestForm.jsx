@@ -6,7 +6,7 @@ import { LockBar } from "rtm-locks/react-bar";
 
 export function RequestForm({ rtm, id }) {
   const access = documentAt(`/requests/${id}`, { json: true });
-  const lock = useLock(rtm, { channel: "requests", lockName: id, ...access, mergeResponse: true, autosave: false });
+  const lock = useLock(rtm, { channel: "requests", lockName: id, ...access, autosave: false });
   const errors = lock.error?.body?.errors ?? {};
   const change = (fields) => lock.edit((current) => ({ ...current, ...fields }));
   const field = (name) => ({ value: lock.value?.[name] ?? "", onChange: (event) => change({ [name]: event.target.value }) });

@@ -6,7 +6,7 @@ import { LockBar } from "rtm-locks/react-bar";
 import { rtm } from "./locks.js";
 
 export function Editor({ id, idleMs = 300_000 }) {
-  const lock = useLock(rtm, { channel: "documents", lockName: id, ...documentAt(`/documents/${id}`), saveAfterMs: 1000, idleMs });
+  const lock = useLock(rtm, { channel: "documents", lockName: id, ...documentAt(`/documents/${id}`), idleMs });
   return (
     <section>
       <LockBar lock={lock} takeOver />

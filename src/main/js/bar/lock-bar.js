@@ -44,7 +44,6 @@ export function createLockBar(container) {
   const actions = {
     resume: () => lock.acquire(),
     retry: () => (lock.grant ? lock.save() : lock.acquire()),
-    // Use `acquire` to restart the idle time, because `touch` could count as an edit.
     keepEditing: () => lock.acquire(),
     ask: () => lock.ask(say({ text: "askMessage" })).then(() => (context.hasAsked = true)),
     moveHere: () => takeOver(true),

@@ -15,6 +15,7 @@ export const TEXTS = {
   saveFailed: "Your changes could not be saved. {message}",
   loadFailed: "The latest version could not be loaded. {message}",
   conflict: "Your changes were not saved, because the data has changed in the meantime.",
+  reloaded: "The saved version has been loaded. Check that it has your latest changes.",
   waitingForThisPage: "Another part of this page is using the lock.",
   unreachable: "You are offline.",
   offline: "You are offline. You can save when the connection is back.",

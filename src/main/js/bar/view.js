@@ -24,6 +24,8 @@ import { isInvalid } from "../handle/results.js";
 const UNAUTHORIZED = 401;
 /** A response is shown to the user only if it is one short line without markup. */
 const READABLE = /^[^<{\n]{1,200}$/;
+/** The causes of the errors that another save does not resolve. */
+const NOT_RETRIED = ["CONFLICT", "NOT_MERGED", "NOT_RECORDED"];
 const LOCK_OPERATIONS = ["login", "acquireLock", "changeWait", "askForLock", "releaseLock"];
 
 /** @param {unknown} error @param {State} state @returns {Line} */
@@ -32,6 +34,7 @@ function explain(error, { unsaved }) {
   const isSignedOut = detail?.cause === "NO_TOKEN" || TOKEN_REFUSED.includes(errorCode) || status === UNAUTHORIZED;
   if (isSignedOut || (redirected && status === 200)) return { text: "tokenFailed", reason };
   if (detail?.cause === "CONFLICT") return { text: "conflict" };
+  if (detail?.cause === "NOT_MERGED") return { text: "reloaded" };
   if (detail?.cause === "WAITS_FOR_ITSELF") return { text: "waitingForThisPage", reason };
   if (LOCK_OPERATIONS.includes(operation)) return { text: "refused", reason };
   const message = status < 500 && typeof body === "string" && READABLE.test(body.trim()) ? body.trim() : "";
@@ -92,7 +95,8 @@ export function handleView(state, context) {
   if (problem) shown.warnings.push(problem);
   if (problem && state.error) shown.state = "error";
   // Offer a retry only with autosave. Otherwise saving is left to the app's own button, because the app may validate the form first.
-  if (unsaved && state.editable && state.autosave && state.error && problem && problem.text !== "conflict" && phase !== "offline") {
+  const isFailedSave = problem && !NOT_RETRIED.includes(Object(state.error).detail?.cause);
+  if (unsaved && state.editable && state.autosave && state.error && isFailedSave && phase !== "offline") {
     // Only the user can correct an invalid value.
     if (!isInvalid(state.error)) shown.notes.push({ text: "retrying" });
     shown.actions.push("retry");

@@ -24,7 +24,7 @@ const KNOWN = new Set([
   ...[
     // Options of the SDK itself
     "url getToken connectTimeoutMs requestTimeoutMs suspendAfterMs onFrame WebSocket signal onWaiting onWanted ifAvailable steal",
-    "load preview save autosave saveAfterMs onDraft manual value wait idleMs idleWarningMs isCurrent onLost onConflict withTicket",
+    "load preview save autosave saveAfterMs onDraft manual value wait idleMs idleWarningMs onLost withTicket",
     "mergeResponse shuffleUrls",
     // Grants, replies and events
     "id errorCode timestamp channelName name waitedMs keptMs endsInMs previousToken changedHands validForMs handOver wanted locks",

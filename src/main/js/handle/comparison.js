@@ -39,13 +39,13 @@ export const changedFields = (before, after) =>
  * Parses JSON, and normalizes the line ends and the surrounding space of each string.
  * @returns {Json}
  */
-const parseTrimmed = (json = "null") =>
+export const trimmed = (json = "null") =>
   JSON.parse(json, (_key, value) =>
     typeof value === "string" ? value.replaceAll("\r\n", "\n").trim() : value,
   );
 
 /** @param {string | undefined} a @param {string | undefined} b */
-export const isSameTrimmed = (a, b) => isSameValue(parseTrimmed(a), parseTrimmed(b));
+export const isSameTrimmed = (a, b) => isSameValue(trimmed(a), trimmed(b));
 
 /** Like `isSameEdit`, for a comparison with stored data. @param {Content} a @param {Content} b */
 export function isSameContent(a, b) {

@@ -48,32 +48,15 @@ export async function newOptions_keepTheGrant_andTheLatestSaveIsUsed(scene) {
   const page = (note) =>
     h(Status, { rtm: scene.alice, options: { ...PAPER, note, save: () => saved.push(note) }, onRender: (it) => (lock = it) });
   await render(scene, page("chapter 1"));
-  const { grant, touch } = lock;
+  const { grant, edit } = lock;
   scene.bob.lock.acquireLock({ ...PAPER, retry: true });
   await render(scene, page("chapter 2"));
   const { note, fencingToken } = await scene.lockOf(PAPER);
-  assertEqual([note, fencingToken, lock.touch === touch], ["chapter 2", grant.fencingToken, true]);
+  assertEqual([note, fencingToken, lock.edit === edit], ["chapter 2", grant.fencingToken, true]);
 
-  touch();
+  edit("text");
   await render(scene, null);
   assertEqual([saved, await scene.ownerOf(PAPER)], [["chapter 2"], "bob"]);
-}
-
-export async function saveThatBeginsInAnEvent_seesTheStateOfThatEvent(scene) {
-  const saved = [];
-  let change;
-  function Note({ saveAfterMs }) {
-    const [text, setText] = useState("");
-    const lock = useLock(scene.alice, { ...PAPER, saveAfterMs, save: () => saved.push(text) });
-    change = (next) => (setText(next), lock.touch(), lock);
-  }
-  await render(scene, strict(h(Note, { saveAfterMs: 0 })));
-  change("typed");
-  await scene.pass();
-  await render(scene, strict(h(Note)));
-  const released = change("approved").release();
-  await scene.pass();
-  assertEqual([saved, await released], [["typed", "approved"], true]);
 }
 
 export async function anotherLock_isNeverRenderedAsMine_andTheFormerOneIsSaved(scene) {
@@ -86,7 +69,7 @@ export async function anotherLock_isNeverRenderedAsMine_andTheFormerOneIsSaved(s
   });
   await scene.bob.lock.acquireLock({ channel: "documents", lockName: "2", create: true });
   await render(scene, page("1"));
-  lock.touch();
+  lock.edit("text");
   await render(scene, page("2"));
   assertEqual([[...mine], saved, lock.position, lock.owner, lock.profile], [["1"], [["1", "1"]], 1, "bob", { name: "Bob Lee" }]);
 }
@@ -233,7 +216,7 @@ export async function client_followsSignInAndSignOut_andSavesFirst(scene) {
   await render(scene, strict(h(App, { userId: "carol", token: "second" })));
   assertEqual([steps.splice(0), await scene.ownerOf(PAPER)], [["carol login first", "carol renewToken second"], "carol"]);
 
-  lock.touch();
+  lock.edit("text");
   await render(scene, strict(h(App, { userId: "dave" })));
   assertEqual([steps.filter((step) => step.startsWith("carol")), await scene.ownerOf(PAPER)], [["carol saved", "carol logout"], "dave"]);
   await render(scene, strict(h(App, { userId: null })));

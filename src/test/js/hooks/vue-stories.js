@@ -122,6 +122,20 @@ export async function client_followsSignInAndSignOut(scene) {
   assertEqual(seen, ["held carol", "held dave", "idle "]);
 }
 
+export async function editorThatMountsInAHiddenPage_waitsUntilItIsShown(scene) {
+  const [isShown, hasData] = [ref(true), ref(false)];
+  const Editor = { setup: () => (useLock(scene.alice, PAPER), () => "editor") };
+  const [Page, List] = [{ render: () => h("p", hasData.value ? h(Editor) : "loading") }, { render: () => "list" }];
+  await mount(scene, () => () => h(KeepAlive, () => h(isShown.value ? Page : List)));
+  const owners = [];
+  for (const flag of [isShown, hasData, isShown]) {
+    flag.value = !flag.value;
+    await scene.pass();
+    owners.push(await scene.ownerOf(PAPER));
+  }
+  assertEqual(owners, ["", "", "alice"]);
+}
+
 /** Shows the template for the record `id`. */
 async function mountForm(scene, template, stored, options) {
   const [id, saves] = [ref("chair"), []];
@@ -234,21 +248,10 @@ export async function model_followsRefsAndSets_thatAreAddedToIt(scene) {
   assertEqual(saves.map((value) => [value.count, ...value.tags]), [[1], [2], [2, "oak"]]);
 }
 
-export async function model_getsTheIdsThatSaveAdds(scene) {
-  let saves = 0;
-  const save = (_, { value }) => value.rows.forEach((row) => (row.id ??= ++saves));
-  const { lock } = await mountForm(scene, "{{ lock.model?.name }}", { chair: { rows: [] } }, { save });
-  lock.value.model.rows.push({ name: "a" });
-  await scene.pass();
-  lock.value.model.rows[0].name = "b";
-  await scene.pass();
-  assertEqual([lock.value.model.rows, saves, lock.value.unsaved], [[{ name: "b", id: 1 }], 1, false]);
-}
-
 export async function model_takesAMergedResponse_andKeepsItsRows(scene) {
   let [saves, ids] = [0, 0];
   const save = (_, { value }) => ({ value: { at: ++saves, rows: value.rows.map((row) => ({ ...row, id: row.id ?? ++ids })) } });
-  const { lock } = await mountForm(scene, "{{ lock.model?.at }}", { chair: { rows: [] } }, { save, mergeResponse: true });
+  const { lock } = await mountForm(scene, "{{ lock.model?.at }}", { chair: { rows: [] } }, { save });
   lock.value.model.rows.push({ name: "a" });
   const [row] = lock.value.model.rows;
   await scene.pass();

@@ -60,25 +60,22 @@ export function handles(rtm: RTM, row: { id: number; body: string; version: numb
   // @ts-expect-error the text, without a promise
   lockHandle<string>(rtm, { ...lock, preview: () => row.body });
 
-  // Without a value type, `load` may show the data itself and return anything.
-  lockHandle(rtm, { ...lock, load: async () => row.body, preview: (): unknown => row });
-  lockHandle(rtm, { ...lock, load: async () => row, preview: () => fetch("/documents/7") });
+  // @ts-expect-error a row has no value, even if it has a version
+  lockHandle(rtm, { ...lock, load: async () => row });
+  // @ts-expect-error the app passes its text to edit
+  lockHandle(rtm, { ...lock, onConflict() {} });
 
-  const untyped = lockHandle(rtm, { ...lock, value: "", load: async () => {}, save: () => {} });
+  const untyped = lockHandle(rtm, { ...lock, value: "", save: (_, { saveId }) => saveId?.length });
   untyped.edit(untyped.state.value.length);
-  return [text, untyped, lockHandle(rtm, { ...lock, load: () => ({ version: row.version }) })];
+  return [text, untyped, lockHandle(rtm, { ...lock, load: () => ({ value: row, version: row.version, saveId: "none" }) })];
 }
 
-export function derivedTypes(handle: ReturnType<typeof lockHandle>, hook: ReturnType<typeof useLock>, lock: LockRef) {
+export function derivedTypes(handle: LockHandle, hook: ReturnType<typeof useLock<string>>) {
   handle.state.value.title satisfies string;
-  hook.value.title satisfies string;
-  ({ ...lock, load: () => true, save: (_, { value }) => value.title }) satisfies Parameters<typeof useLock>[1];
   const wrapped: typeof useLock = (rtm, options) => useLock(rtm, options);
-  const replaced: typeof lockHandle = () => handle;
-  const typed: ReturnType<typeof useLock<string>> = hook;
   // @ts-expect-error the value is a string
-  typed.edit(7);
-  return [wrapped, replaced];
+  hook.edit(7);
+  return wrapped;
 }
 
 export function functionalEdits<Value>(rtm: RTM, wrap: <Wrapped>(handle: LockHandle<Wrapped>) => LockHandle<Wrapped>) {
@@ -86,22 +83,13 @@ export function functionalEdits<Value>(rtm: RTM, wrap: <Wrapped>(handle: LockHan
   useLock<{ count: number }>(rtm, null).edit(({ count }) => ({ count: count + 1 }));
   // @ts-expect-error the value is a string
   lockHandle<string>(rtm).edit((text) => text.length);
-  // @ts-expect-error a wrapper may not expect a function
   wrap(lockHandle<string>(rtm)).edit((text: string) => text);
 
   let [text, untyped, generic] = [lockHandle<string>(rtm), lockHandle(rtm), lockHandle<Value>(rtm)];
   [text, untyped, generic] = [wrap(text), wrap(untyped), wrap(generic)];
   "" satisfies Parameters<typeof text.edit>[0];
-  return [{ ...text, edit: (value: string) => text.edit(value.trim()) } satisfies typeof text, untyped, generic];
-}
-
-export function wrappersAndProps(text: ReturnType<typeof lockHandle<string>>, record: ReturnType<typeof useLock<{ tags: string[] }>>) {
-  const trimming: typeof text = { ...text, edit: (value) => text.edit(value[0] + value.slice(1).trim()) };
-  const sorting: typeof record = { ...record, edit: ({ tags }) => record.edit({ tags: tags.sort() }) };
-  const untyped: [ReturnType<typeof lockHandle>, ReturnType<typeof useLock>] = [text, record];
-  const setState: (action: string | ((current: string) => string)) => void = text.edit;
-  const wider: ReturnType<typeof useLock<{ tags: string[] } | null>> = record;
-  return [trimming, sorting, untyped, setState, wider];
+  const setState: (text: string) => void = text.edit;
+  return [setState, untyped, generic];
 }
 
 export function inferredFromEdit(handle: LockHandle<string>, initial: <Value>(onChange: (value: Value) => void) => Value) {

@@ -1,9 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/**
- * An app with its backend and its user. The same program runs on the SDK of any release: it uses only what 1.1.0 offered, except for the
- * recipe of the present guide, which it follows where the SDK has it.
- * @format
- */
+/** An app with its backend and its user. @format */
 import { DOC, sleep } from "../support/in-memory.js";
 import { TabStorage } from "../support/page.js";
 
@@ -11,12 +7,10 @@ export const PAGE_GLOBALS = ["fetch", "console", "sessionStorage", "setTimeout"]
 
 /** The first of each is the default. */
 const CHOICES = {
-  access: ["documentAt", "ownFunctions", "redirect", "response", "noVersions", "noLoad"],
+  access: ["documentAt", "ownFunctions", "redirect", "response", "noVersions", "noLoad", "returnsErrors"],
   report: [
     "edit",
     "editInPlace",
-    "touch",
-    "isCurrent",
     "liveForm",
     "liveFormWrittenLate",
     "watcher",
@@ -26,6 +20,7 @@ const CHOICES = {
     "savingWatcher",
   ],
   backend: ["exact", "trims", "stamps", "clearsAField"],
+  namesSaves: [false, true],
   isRecord: [false, true],
   isPrefilled: [false, false, true],
   followsGuide: [false, true],
@@ -51,15 +46,10 @@ const WATCHED_FORMS = {
 
 const wordsIn = (value) => JSON.stringify(value ?? "").match(/w\d+/g) ?? [];
 
-/** Programs of 1.1.0 that 1.2.0 broke. */
-export const REGRESSIONS = {
+/** Programs that are easy to break. */
+export const KNOWN_PROGRAMS = {
   keepaliveQuotaIsUsedUp: { hasKeepalive: false, steps: ["type"] },
   routeTrimsAndRedirects: { access: "redirect", backend: "trims", steps: ["type", "pause", "type", "pause", "type"] },
-};
-
-/** Programs of 1.2.0 that 1.3.0 broke. */
-export const REGRESSIONS_OF_1_3 = {
-  fieldIsWrittenLate: { report: "liveFormWrittenLate", isRecord: true, steps: ["type"] },
   prefilledRecordIsAccepted: { isPrefilled: true, steps: ["type"] },
   watcherPassesThePreviewBack: { report: "watcherOfAPart", isRecord: true, steps: ["type"] },
 };
@@ -73,7 +63,7 @@ export function drawProgram(random) {
   };
 }
 
-function createBackend({ backend, isRecord, latencyMs }) {
+function createBackend({ backend, isRecord, latencyMs, namesSaves }) {
   const value = isRecord ? { title: "Minutes", text: "First.", reviewer: "bob" } : "First.";
   const row = { value, version: 1, troubleUntil: 0, everStored: new Set() };
   const normalize = (value) => {
@@ -83,16 +73,17 @@ function createBackend({ backend, isRecord, latencyMs }) {
     return isRecord ? { ...value, text: value.text.trim(), ...(backend === "stamps" && { at: row.version }) } : value.trim();
   };
   const inOwnOrder = (value) => (isRecord ? { title: undefined, ...value } : value);
-  row.serve = async (body, version) => {
+  row.serve = async (body, version, saveId) => {
     if (body) row.received = JSON.parse(body);
     await sleep(latencyMs / 2);
     const trouble = body && Date.now() < row.troubleUntil && row.trouble;
     let status = { down: 503, forbidden: 403 }[trouble] ?? (Number(version ?? row.version) === row.version ? 200 : 409);
     if (body?.includes("!")) status = 422;
-    if (body && status === 200) Object.assign(row, { value: inOwnOrder(normalize(JSON.parse(body))), version: row.version + 1 });
+    if (body && status === 200) Object.assign(row, { value: inOwnOrder(normalize(JSON.parse(body))), version: row.version + 1, saveId });
     for (const word of wordsIn(row.value)) row.everStored.add(word);
     if (trouble === "loseAnswers") status = 504;
     const [json, headers] = [JSON.stringify(row.value), new Map([["Document-Version", `${row.version}`]])];
+    if (namesSaves) headers.set("Save-Id", row.saveId ?? "none");
     await sleep(latencyMs / 2);
     return { status, ok: status === 200, headers, text: async () => json };
   };
@@ -101,9 +92,13 @@ function createBackend({ backend, isRecord, latencyMs }) {
 
 function ownAccess({ access }, row) {
   const versionOf = ({ headers }) => (access === "noVersions" ? undefined : Number(headers.get("Document-Version")));
-  const load = () => row.serve().then(async (response) => ({ value: JSON.parse(await response.text()), version: versionOf(response) }));
-  async function save(_, { value, version }) {
-    const response = await row.serve(JSON.stringify(value), access === "redirect" ? undefined : version);
+  async function load() {
+    const response = await row.serve();
+    return { value: JSON.parse(await response.text()), version: versionOf(response), saveId: response.headers.get("Save-Id") };
+  }
+  async function save(_, { value, version, saveId }) {
+    const response = await row.serve(JSON.stringify(value), access === "redirect" ? undefined : version, saveId);
+    if (access === "returnsErrors" && !response.ok) return { errors: [response.status] };
     if (access === "redirect") return { ...response, redirected: response.ok, headers: new Map() };
     if (access === "response" || ![200, 409].includes(response.status)) return response;
     return response.ok ? versionOf(response) : "conflict";
@@ -112,18 +107,17 @@ function ownAccess({ access }, row) {
 }
 
 /**
- * Runs a program. Returns what its user has typed, what is stored in the end, whether the editor showed her text at each keystroke, and the
- * `faults` that no program excuses.
+ * Runs a program. Returns what its user has typed, what is stored in the end, and the `faults` that no program excuses.
  */
-export async function runProgram({ LockService, newModules, hasRecipe = true }, given) {
+export async function runProgram({ LockService, newModules }, given) {
   const program = { ...Object.fromEntries(Object.entries(CHOICES).map(([name, [first]]) => [name, first])), ...given };
   const { access, report, isRecord, autosave, manual } = program;
   const service = new LockService({ fakeTimers: true });
-  const [row, keepsText] = [createBackend(program), ["touch", "isCurrent"].includes(report)];
+  const row = createBackend(program);
   const textOf = (value) => (isRecord ? value.text : value);
-  let [typed, words, wasAlwaysShown] = [textOf(row.value), 0, true];
+  let [typed, words] = [textOf(row.value), 0];
   let page, editor;
-  const followsGuide = program.followsGuide && hasRecipe && isRecord && !keepsText;
+  const followsGuide = program.followsGuide && isRecord;
   const [hasLiveForm, watchedForm] = [isRecord && report.startsWith("liveForm"), isRecord && WATCHED_FORMS[report]];
   /** The words that the app has not removed again, and those of which it has been told that they are not saved. */
   const [wanted, warned, faults] = [new Set(), new Set(), []];
@@ -136,7 +130,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     const fetch = (_, { body, headers, keepalive }) =>
       keepalive && !program.hasKeepalive
         ? Promise.reject(new TypeError("Failed to fetch"))
-        : mine.serve(body, headers.get("Document-Version"));
+        : mine.serve(body, headers.get("Document-Version"), headers.get("Save-Id"));
     mine.sdk = newModules({ fetch, sessionStorage, setTimeout, console: { warn() {}, error: console.error } })("handle.js");
     openEditor();
   }
@@ -144,17 +138,13 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
   function openEditor() {
     const mine = (editor = { value: structuredClone(row.value), version: row.version });
     const { load, save, preview } = access === "documentAt" ? page.sdk.documentAt("/7", { json: true }) : ownAccess(program, page);
-    const withTouch = {
-      load: load && (async (grant) => ({ version: Object.assign(mine, await load(grant)).version })),
-      save: (grant, data) => save(grant, { version: data?.version, value: mine.value }),
-      isCurrent: report === "isCurrent" ? () => Number(mine.version) === row.version : undefined,
-    };
     const value = program.hasValueOption ? mine.value : undefined;
-    const options = keepsText ? withTouch : { load, save, preview, value };
-    const recipe = followsGuide && { mergeResponse: true };
-    const warnings = { onDraft: ({ value }) => warnOf(value), onConflict: () => keepsText && warnOf(mine.value) };
+    const options = { load, save, preview, value };
+    const recipe = followsGuide && access !== "documentAt" && { mergeResponse: true };
+    const warnings = { onDraft: ({ value }) => warnOf(value) };
     mine.handle = page.sdk.lockHandle(page.rtm, { ...DOC, ...options, ...recipe, ...warnings, autosave, manual, saveAfterMs: 1000 });
     mine.form = {};
+    mine.handle.subscribe(({ error }) => error?.detail?.cause === "NOT_RECORDED" && warnOf(mine.form));
     if (hasLiveForm) mine.handle.subscribe(({ value }) => value !== mine.shown && Object.assign(mine.form, (mine.shown = value)));
     if (watchedForm) mine.handle.subscribe(({ value }) => value && watch(mine, watchedForm(value)));
   }
@@ -172,8 +162,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
 
   /** The app reuses its live form for another record, before the handle hears of that. Returns a function that tells it. */
   function leaveEditor() {
-    const { handle, form, value } = editor;
-    if (keepsText && handle.state.unsaved) warnOf(value);
+    const { handle, form } = editor;
     if (hasLiveForm) form.text = "Another record.";
     return () => handle.update(null);
   }
@@ -191,8 +180,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     const handle = await untilEditable();
     if (handle.state.drafts.length || handle.state.error) faults.push("opening shows a conflict");
     if (!program.isPrefilled) return;
-    if (keepsText) handle.touch();
-    else handle.edit(structuredClone(handle.state.value ?? editor.value));
+    handle.edit(structuredClone(handle.state.value ?? editor.value));
     const saved = handle.save();
     await service.advance(10_000);
     if ((await saved) && row.version === 1) faults.push("the accepted record is not stored");
@@ -213,7 +201,6 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
   /** A new editor shows the text as the backend has trimmed it, and the user goes on from there. */
   function lookAt(value) {
     const isShown = textOf(value).trim() === typed.trim();
-    wasAlwaysShown &&= isShown;
     if (isShown && !editor.isInUse) typed = textOf(value);
     editor.isInUse = true;
   }
@@ -234,12 +221,11 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     const isChanged = text !== textOf(before);
     noteChange(before, text);
     editor.value = isRecord ? Object.assign(report === "editInPlace" ? before : { ...before }, { text }) : text;
-    if (keepsText) handle.touch();
-    else reportText(before, text);
+    reportText(before, text);
     if (!autosave && isChanged) pressSave(handle);
   }
 
-  /** After the backend's trouble, the user tries again. Otherwise it would be chance which SDK's last save meets that trouble. */
+  /** After the backend's trouble, the user tries again. */
   async function pressSave(handle) {
     const pressedAt = Date.now();
     if ((await handle.save()) || row.troubleUntil <= pressedAt) return;
@@ -254,7 +240,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
 
   /** A button that waits, and then changes another field. Unless the app follows the guide, its closure has an old record. */
   async function slowButton() {
-    if (keepsText || !isRecord) return;
+    if (!isRecord) return;
     const { value = editor.value } = (await untilEditable()).state;
     const old = hasLiveForm ? editor.form : value;
     lookAt(value);
@@ -278,12 +264,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
   const ACTIONS = {
     type: (word = `w${++words} `) => change((text) => text + word),
     space: () => change((text) => `${text} `),
-    async undo() {
-      const before = typed;
-      await change((text) => text.replace(/w\d+ *$/, ""));
-      // Earlier releases save an edit that changes nothing. Without a pause, that would shift their later saves against the faults.
-      if (typed === before) await ACTIONS.pause();
-    },
+    undo: () => change((text) => text.replace(/w\d+ *$/, "")),
     slowButton,
     pause: () => service.advance(10_000),
     down: disturb("down"),
@@ -306,7 +287,7 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
       openEditor();
     },
     async reload() {
-      // The page dies during or after its last save. At a fixed time, it would be chance which SDK has sent the latest keystroke.
+      // The page dies during or after its last save.
       const isSent = () => [row.received ?? row.value, row.value].some((value) => textOf(value).trim() === typed.trim());
       for (let i = 0; i < 100 && !isSent(); i++) await service.advance(200);
       if (access === "noLoad") await service.advance(program.latencyMs);
@@ -330,14 +311,14 @@ export async function runProgram({ LockService, newModules, hasRecipe = true }, 
     await service.advance(20_000);
     if (row.version > version + 1) faults.push("the saves never end");
     const { state } = editor.handle;
-    if (state.unsaved) warnOf(keepsText ? editor.value : state.value);
+    if (state.unsaved) warnOf(state.value);
     const stored = textOf(row.value).trim();
     const lost = [...wanted].filter((word) => !wordsIn(stored).includes(word) && !warned.has(word));
     if (lost.length) faults.push(`${lost} lost without a warning`);
     if (stored.includes("Another record.")) faults.push("another record is stored");
     const mergesRule = followsGuide && access === "documentAt" && report === "edit" && program.backend === "clearsAField";
     if (mergesRule && row.isRuleUndone) faults.push("the backend's rule is undone");
-    return { typed: typed.trim(), stored, hasNewText: /w\d/.test(typed), wasAlwaysShown, faults };
+    return { typed: typed.trim(), stored, faults };
   } finally {
     await service.stop();
   }

@@ -12,7 +12,7 @@ const errorOf = (cause) => ({ cause });
 
 const NORMALIZERS = {
   exact: (record) => record,
-  normalizing: (record, version) => ({ updatedAt: version, text: record.text.trim(), ...(record.id && { id: record.id }) }),
+  normalizing: (record, version) => ({ updatedAt: version, text: record.text.trim() }),
 };
 
 /**
@@ -24,14 +24,17 @@ const NORMALIZERS = {
  * @param {boolean} [app.keepsCopy] whether the form reads the record again only when its key changes
  * @param {boolean} [app.cancels] whether it has a Cancel button
  * @param {boolean} [app.previews] whether it reads the record without the lock. The search then begins before the first load.
- * @param {boolean} [app.merges] whether it has the option `mergeResponse`, and a `save` that adds an ID to its value
+ * @param {boolean} [app.returnsRecord] whether the answer to a save has the stored record. Otherwise a load follows.
+ * @param {boolean} [app.namesSaves] whether the backend returns `Save-Id`
+ * @param {boolean} [app.isBare] whether it has neither versions nor `load`. Only the lock protects it then, so nobody else writes.
  */
-export function createExplorer(loadModule, { backend, autosave, redirects, keepsCopy, cancels, previews, merges }) {
+export function createExplorer(loadModule, app) {
+  const { backend, autosave, redirects, keepsCopy, cancels, previews, returnsRecord, namesSaves, isBare } = app;
   const { INITIAL, dueRequest, momentsOf, needsLoad, step } = loadModule("handle/save-machine.js");
   const { shownContent } = loadModule("handle/save-state.js");
-  const { backupOf } = loadModule("handle/guesses/previous-page.js");
+  const { backupOf } = loadModule("handle/previous-page.js");
   const { contentOf } = loadModule("handle/content.js");
-  const can = { load: true, check: false, save: true, autosave, merge: merges, recheck: true };
+  const can = { load: !isBare, reload: !isBare, save: true, autosave };
 
   /** The world that the current event changes. */
   let world = {
@@ -39,11 +42,12 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     lock: "loading",
     token: 1,
     previousToken: 0,
-    row: { record: { ...(keepsCopy && { updatedAt: 0 }), text: "0" }, version: 1, token: 0 },
+    row: { record: { ...((keepsCopy || returnsRecord) && { updatedAt: 0 }), text: "0" }, version: 1, token: 0 },
     /** The saves that have not reached the backend yet. */
     network: [],
     drafts: [],
     edits: 0,
+    saves: 0,
     /** The texts that the user has dropped with Cancel. */
     cancelled: [],
   };
@@ -62,22 +66,22 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     can,
     errorOf,
   });
-  const withId = ({ json }) => contentOf({ ...JSON.parse(json), id: 1 });
   const isEditable = () => world.lock === "holding" && !world.leaving;
   const isLoading = () => world.state.request && !world.state.request.sent;
 
   // The page
 
   const EFFECTS = {
-    save({ sent, version }) {
+    save({ sent, version, id }) {
+      world.saves++;
       ensure(world.edits || world.hasAccepted, "5: a save without an edit");
       ensure(world.edits || !world.isConfirmed, "5: the loaded value is saved twice without a load");
       ensure(sent.json !== world.invalid, "1: an invalid value is sent again at once");
-      world.running = { record: { ...sent.copy() }, version, token: world.token, seen: world.seen };
+      world.running = { record: { ...sent.copy() }, version, id: namesSaves && id, token: world.token, seen: world.seen };
       ensure(world.running.record.text !== OTHER_DOCUMENT, "2: a save has the value of another document");
       world.network = [...world.network, world.running];
     },
-    abort: () => (world.running = world.answer = world.hasAddedId = undefined),
+    abort: () => (world.running = world.answer = undefined),
     keepDraft: (_, before) => (world.drafts = [...world.drafts, textOf(before.edit.json)]),
     removeDraft: ({ json }) => (world.drafts = world.drafts.filter((text) => text !== textOf(json))),
     saved: () => Object.assign(world, { isAmbiguous: false, isConfirmed: true }),
@@ -127,7 +131,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
   /** What editing.js does after each event. */
   function advance() {
     if (world.lock === "loading" && !needsLoad(world.state, can, access()) && !world.state.settling) hold();
-    if (dueRequest(world.state, situation())) dispatch({ type: "turn" });
+    if (dueRequest(world.state, situation())) dispatch({ type: "turn", id: namesSaves || isBare ? `${world.saves}` : shownContent(world.state).json });
     const { edit, request, due, problem } = world.state;
     checkEdit();
     ensure(!world.running || request, "1: a save competes with its retry");
@@ -140,10 +144,10 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     ensure(!isAtRest || !isOld || world.row.isUnannounced, "1: an old text is shown as stored");
   }
 
-  function type(text) {
+  function type(text, isInputEvent) {
     if (text !== world.typed)
       Object.assign(world, { undone: world.typed, typed: text, invalid: undefined, edits: world.edits + 1, isOnlyShown: false });
-    Object.assign(world, { isReused: false, isEchoed: true });
+    Object.assign(world, { isReused: false });
     const form = {
       ...JSON.parse(world.copy ?? shownContent(world.state).json),
       get text() {
@@ -151,14 +155,14 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
       },
     };
     if (world.asked) ask([...world.asked.texts, text.trim()]);
-    dispatch({ type: "edited", content: contentOf(form), saveAfterMs: 1000 });
+    dispatch({ type: "edited", content: contentOf(form), saveAfterMs: 1000, mayBeEarly: isInputEvent });
   }
 
-  const typeOn = () => type(`${world.typed}${world.edits + 1} `);
+  const typeOn = () => type(`${world.typed}${world.edits + 1} `, true);
 
   function noteSeen() {
     const { record, version } = world.row;
-    if (shownText().trim() === record.text.trim()) Object.assign(world, { seen: version, accepted: shownText().trim() });
+    if (shownText()?.trim() === record.text.trim()) Object.assign(world, { seen: version, accepted: shownText().trim() });
   }
 
   /** `save()` may be true once the text at its call has been stored, or a later one. */
@@ -179,7 +183,6 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     Object.assign(world, {
       network: world.network.map((request) => ({ ...request, isOfEarlierPage: true })),
       isConfirmed: false,
-      hasAddedId: undefined,
       state: INITIAL,
       running: undefined,
       answer: undefined,
@@ -191,7 +194,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
   // The backend
 
   /** Nothing announces a write that takes no lock, or a late save of an earlier page. */
-  function write(record, isHers, isUnannounced) {
+  function write(record, isHers, isUnannounced, saveId) {
     const { version, token, record: previous } = world.row;
     world.row = {
       record: NORMALIZERS[backend](record, version),
@@ -199,26 +202,27 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
       token,
       isOthers: !isHers,
       isUnannounced,
+      saveId,
       previous: isHers && previous,
     };
   }
 
   function arrive(request) {
     const { row } = world;
-    const isAccepted = request.version === row.version && request.token >= row.token;
+    const isAccepted = (isBare || request.version === row.version) && request.token >= row.token;
     world.network = world.network.filter((each) => each !== request);
     if (request === world.running)
       world.answer = isAccepted
         ? { version: row.version + 1, record: NORMALIZERS[backend](request.record, row.version) }
-        : { dispute: "conflict" };
+        : { outcome: "conflict" };
     if (!isAccepted) return;
     const isSeen = request.seen === row.version || request.record.text.trim() === row.record.text.trim();
     ensure(!row.isOthers || isSeen, "4: somebody else's change is overwritten");
-    write(request.record, true, request.isOfEarlierPage);
+    write(request.record, true, request.isOfEarlierPage, request.id);
     // Cancel leaves no backup, so to the next page that save is somebody else's.
     if (request.isOfEarlierPage && world.cancelled.includes(request.record.text.trim())) return void (world.hasCompany = true);
     // A save that changes only the timestamp cannot be told from somebody else's change to another field, unless it is confirmed.
-    world.isAmbiguous = backend === "normalizing" && world.row.record.text === row.record.text;
+    world.isAmbiguous = !namesSaves && backend === "normalizing" && world.row.record.text === row.record.text;
     world.accepted = request.record.text.trim();
     if (world.asked) ask(world.asked.texts);
   }
@@ -241,7 +245,7 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     pressSave: [
       () => !autosave && isEditable() && !world.asked,
       () => {
-        Object.assign(world, { invalid: undefined, hasAccepted: world.isEchoed });
+        Object.assign(world, { invalid: undefined, hasAccepted: true });
         ask([world.typed.trim()]);
         if (world.isOnlyShown && !world.state.edit) world.asked.isMet = true;
         dispatch({ type: "asked" });
@@ -260,13 +264,6 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
       },
     ],
     hidePage: [() => autosave && world.state.edit, () => ((world.invalid = undefined), dispatch({ type: "hurried" }))],
-    addId: [
-      () => merges && world.running && world.state.edit && !world.hasAddedId,
-      () => {
-        world.hasAddedId = true;
-        dispatch({ type: "amended", edit: withId(world.state.edit) });
-      },
-    ],
     preview: [
       () => previews && (world.lock === "asking" || (!world.state.base.read && !world.drafts.length)),
       () => {
@@ -293,9 +290,8 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
       () => {
         const { row, backup } = world;
         Object.assign(world, { row: { ...row, token: world.token }, backup: undefined, isConfirmed: false });
-        dispatch({ type: "checked" });
-        dispatch({ type: "questioned" });
-        dispatch({ type: "loaded", stored: { content: contentOf(row.record), version: row.version }, access: access(), backup });
+        const stored = { content: contentOf(row.record), version: row.version, saveId: namesSaves && (row.saveId || "none") };
+        dispatch(isBare ? { type: "unchecked", access: access() } : { type: "loaded", stored, access: access(), backup });
         noteSeen();
       },
     ],
@@ -305,14 +301,10 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     answer: [
       () => world.answer,
       () => {
-        const { record, ...answer } = redirects ? { dispute: "redirected" } : world.answer;
-        const { sent } = world.state.request;
-        finish({
-          type: "answered",
-          sent: world.hasAddedId ? withId(sent) : sent,
-          ...answer,
-          returned: merges && record && contentOf(record),
-        });
+        const { outcome, version, record } = redirects ? { outcome: "unclear" } : world.answer;
+        if (outcome) return finish({ type: "disputed", outcome });
+        const returned = returnsRecord && contentOf(record);
+        finish({ type: "answered", sent: world.state.request.sent, version: isBare ? undefined : version, returned });
       },
     ],
     resend: [() => world.answer, () => arrive(world.running)],
@@ -370,14 +362,31 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
     writeWithoutLock: [() => true, () => ((world.hasCompany = true), write(extended(world.row), false, true))],
   };
 
+  /** Without versions, a late save is stored, and its answer arrives. */
+  function overtake() {
+    const [request] = lateSaves();
+    arrive(request);
+    dispatch({ type: "overtaken", id: `late ${world.saves}`, sent: contentOf(request.record) });
+  }
+
+  const { edit, undo, wait, load, store, answer, timeOut } = EVENTS;
+  const BARE_EVENTS = {
+    ...{ edit, undo, wait, load, store, answer, timeOut },
+    overtake: [() => lateSaves().length, overtake],
+    colleagueReads: [
+      () => isEditable() && !world.state.request && !world.state.doubts.length && !world.network.length,
+      () => (Object.assign(world, { hasCompany: true, token: world.token + 1 }), regain()),
+    ],
+  };
+
   /** Leaves out counters that only affect how long something takes, or that matter only by changing. */
   function keyOf({ state: { base, edit, doubts, request, due, retry, recheck, callers, problem, settling }, ...rest }) {
     const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy } = rest;
     const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = rest;
     return JSON.stringify([
-      [base.content.json, base.origin, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
-      [base.returned, !base.isOffered, !base.isGlimpse, (!autosave || base.isGlimpse) && [!base.isEchoed, !base.isOwn]],
-      [rest.hasAddedId, rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.isEchoed, !rest.hasAccepted, !rest.isConfirmed]],
+      [base.content.json, base.isAsTyped, base.backendKeys, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
+      [base.unmerged?.sent.json, !base.isOffered, !base.isGlimpse, !autosave && !base.isOwn, request?.isOvertaken],
+      [rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.hasAccepted, !rest.isConfirmed]],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat, !edit && doubts.length && !recheck.at],
       [lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy],
       [edits, typed, undone, accepted, seen, asked, invalid, !isReused, !hasCompany, !isAmbiguous, !hasLoadFailed],
@@ -387,9 +396,10 @@ export function createExplorer(loadModule, { backend, autosave, redirects, keeps
   /** Explores all orders of up to `depth` events after the first load. Returns the number of states, or throws with the shortest trail. */
   return function explore(depth) {
     world.trail = "open";
+    if (isBare) dispatch({ type: "offered", content: contentOf(world.row.record) });
     advance();
-    if (!previews) EVENTS.load[1]();
+    if (!previews && !isBare) EVENTS.load[1]();
     advance();
-    return exploreEveryOrder({ enter: (next) => (world = next), events: EVENTS, advance, keyOf }, world, depth);
+    return exploreEveryOrder({ enter: (next) => (world = next), events: isBare ? BARE_EVENTS : EVENTS, advance, keyOf }, world, depth);
   };
 }

@@ -12,8 +12,6 @@ export class Box {
   told = new Set();
   /** When its handle was first asked to let go. */
   leftAt = Infinity;
-  /** For `isCurrent`: the stored text that this one is based on. */
-  #base = [];
   /** When the save that is running began. */
   #savingSince;
 
@@ -21,30 +19,21 @@ export class Box {
   constructor(app, lock) {
     const { world } = app;
     Object.assign(this, { app, world, lock, name: `box ${world.boxes.push(this)}` });
-    this.usesEdit = world.chance(0.5);
-    [this.loads, this.checks, this.saves] = [world.chance(0.8), !this.usesEdit && world.chance(0.4), world.chance(0.85)];
-    /** Otherwise it has only `onConflict`, and is read-only without the lock. */
-    this.hasOnLost = world.chance(0.7);
+    [this.loads, this.saves] = [world.chance(0.8), world.chance(0.85)];
     const shared = world.backend.documentOf(lock);
-    const isSafe = shared.hasVersions ? this.loads && !this.checks : (this.loads || this.checks) && lock.mode !== "shared";
+    const isSafe = this.loads && (shared.hasVersions || lock.mode !== "shared");
     this.document = isSafe ? shared : world.backend.privateDocument();
   }
 
-  /** @param {boolean} waits */
-  callbacks(waits) {
-    const { world, usesEdit } = this;
-    const keepCopy = (text = this.text) => {
-      world.trace(`${this.app.name} is told of [${text}] in ${this.name}`);
-      for (const char of text) this.told.add(char);
+  callbacks() {
+    const onDraft = ({ value }) => {
+      this.world.trace(`${this.app.name} is told of [${value}] in ${this.name}`);
+      for (const char of value) this.told.add(char);
     };
-    /** After another loss, the handle asks for the lock again. */
-    const isFinal = ({ detail, message }) => !waits || !message.startsWith("the lock was lost") || detail.to || detail.cause === "DEADLINE";
-    const toApp = { onConflict: () => keepCopy(), onLost: this.hasOnLost ? (reason) => isFinal(reason) && keepCopy() : undefined };
     return {
-      isCurrent: this.checks ? (grant) => this.#check(grant) : undefined,
       load: this.loads ? (grant) => this.#load(grant) : undefined,
       save: this.saves ? (grant, data) => this.#save(grant, data) : undefined,
-      ...(usesEdit ? { onDraft: ({ value }) => keepCopy(value) } : toApp),
+      onDraft,
     };
   }
 
@@ -63,37 +52,28 @@ export class Box {
     return state.drafts.flatMap(({ value }) => value);
   }
 
-  /** The response of the backend, which may be an error, or come very late or never. @param {boolean} mayBeLate */
-  #response(mayBeLate) {
+  /** The response of the backend, which may be an error, or come very late or never. */
+  #response() {
     const { world } = this;
     const isStuck = !world.isCalm && world.chance(0.03);
     const ms = isStuck ? world.between(31_000, 50_000) : world.pick([0, 300, world.between(0, 4000)]);
     return new Promise((resolve, reject) => {
-      if (!isStuck || (mayBeLate && world.chance(0.5))) this.app.later(ms, () => (world.chance(0.1) ? reject(NO_BACKEND) : resolve()));
+      if (!isStuck || world.chance(0.5)) this.app.later(ms, () => (world.chance(0.1) ? reject(NO_BACKEND) : resolve()));
     });
   }
 
-  async #check(grant) {
-    const { value } = this.document.open(grant);
-    await this.#response(true);
-    return `${value}` === `${this.#base}`;
-  }
-
-  /** sdk.md: a `load` that shows the text itself must not do so after its time limit. */
   async #load(grant) {
     const { value, version } = this.document.open(grant);
-    await this.#response(this.usesEdit);
+    await this.#response();
     this.world.trace(`${this.app.name} has loaded [${value}] for ${this.name}`);
-    if (this.usesEdit) return { value, version };
-    this.text = this.#base = value;
-    return { version };
+    return { value, version };
   }
 
   /** sdk.md: only a version protects against a request that arrives late. */
   async #save(grant, data) {
     const { app, world, document } = this;
     const { fencingToken, signal } = grant;
-    const [value, startedAt] = [this.usesEdit ? data.value : this.text, world.now];
+    const [value, startedAt] = [data.value, world.now];
     const isRunning = (since) => world.now < since + LIMIT_MS;
     if (isRunning(this.#savingSince)) world.broken("oneSaveAtATime", `${app.name} saves twice under ${fencingToken}`);
     const onAbort = () => {
@@ -108,9 +88,8 @@ export class Box {
     signal.addEventListener("abort", onAbort);
     this.#savingSince = startedAt;
     try {
-      await this.#response(true);
+      await this.#response();
       if (outcome === "refused") throw NO_BACKEND;
-      if (isRunning(startedAt)) this.#base = value;
       return outcome;
     } finally {
       if (this.#savingSince === startedAt) this.#savingSince = undefined;

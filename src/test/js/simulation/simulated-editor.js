@@ -44,11 +44,11 @@ export class Editor {
   }
 
   #options() {
-    const { name, lock, usesEdit, loads, checks, saves, document } = this.#box;
+    const { name, lock, loads, saves, document } = this.#box;
     const options = { ...lock, note: this.draw.maybe(0.4, "reading", "writing"), ...this.draw.handle() };
-    const kind = { usesEdit, loads, checks, saves, document: document.name, hasVersions: document.hasVersions };
+    const kind = { loads, saves, document: document.name, hasVersions: document.hasVersions };
     this.world.trace(`${this.app.name} has ${name} ${JSON.stringify({ ...options, ...kind })}`);
-    this.options = { ...options, ...this.#box.callbacks(options.wait !== false) };
+    this.options = { ...options, ...this.#box.callbacks() };
     return this.world.loose.options(this.options);
   }
 
@@ -93,22 +93,19 @@ export class Editor {
   /** @param {string[]} [chars] */
   #type(chars) {
     const box = this.#box;
-    const { value = [], editable } = this.state();
-    if (box.usesEdit) {
-      box.text = value;
-      this.handle.edit(box.type(chars));
-    } else if (editable || box.hasOnLost) {
-      box.type();
-      this.handle.touch();
-    }
+    const { value, status } = this.state();
+    // Until there is something to edit, the handle takes an edit for that of an editor that opens.
+    if (!value && box.loads && !this.options.manual) return void (status === "idle" && this.handle.acquire());
+    box.text = value ?? [];
+    this.handle.edit(box.type(chars));
   }
 
   /** Other code of the page writes the document. Without `save`, that is the editor's own button. */
   #publish() {
     const { app, lock } = this;
-    const { usesEdit, saves, document, name } = this.#box;
+    const { saves, document, name } = this.#box;
     const { value, version, editable } = this.state();
-    const isOwnSave = usesEdit && !saves && document.hasVersions;
+    const isOwnSave = !saves && document.hasVersions;
     const work = (grant) => {
       const write = isOwnSave ? () => document.write(name, grant, { value, version }) : document.beginTask(app.name, grant);
       return new Promise((resolve) => app.later(300, () => resolve(grant.signal.aborted || write())));
@@ -119,7 +116,7 @@ export class Editor {
   /** The user discards a draft, and may first copy what is missing. */
   #settleDraft() {
     const { drafts: [draft], value = [] } = this.state();
-    if (!draft || !this.#box.usesEdit) return;
+    if (!draft) return;
     const { backend } = this.world;
     const missing = draft.value.filter((char) => !value.includes(char));
     for (const char of draft.value) backend.discarded.add(char);
@@ -130,7 +127,7 @@ export class Editor {
   /** The app reads the text without the lock. */
   #read() {
     const box = this.#box;
-    if (!box.usesEdit || !box.loads) return;
+    if (!box.loads) return;
     const { value } = box.document.open();
     this.app.later(300, () => box === this.#box && !this.#isClosed && this.handle.update({ ...this.options, value }));
   }

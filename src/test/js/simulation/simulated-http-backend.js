@@ -33,6 +33,7 @@ export class HttpBackend {
   constructor(world) {
     this.world = world;
     this.normalize = world.pick(Object.values(NORMALIZERS));
+    this.namesSaves = world.chance(0.5);
     this.troubles = TROUBLES.filter(() => world.chance(0.5));
     this.#change();
   }
@@ -67,7 +68,7 @@ export class HttpBackend {
     this.#cancelled.set(word, { editor, isSent: isBeingSaved || this.sent.has(word) });
   }
 
-  #write(row, record, source) {
+  #write(row, record, source, saveId) {
     const words = wordsOf(record);
     const revived = words.filter((word) => this.#cancelled.get(word)?.isSent === false);
     if (revived.length) this.world.broken("noCancelledTextIsSaved", `${source} stores ${revived}`);
@@ -76,6 +77,7 @@ export class HttpBackend {
     for (const word of words) this.stored.add(word);
     row.record = this.normalize(record, this.world.now);
     row.version++;
+    row.saveId = saveId;
     row.sources.push(source);
   }
 
@@ -84,8 +86,10 @@ export class HttpBackend {
     const token = ticket ? JSON.parse(Buffer.from(ticket.split(".")[1], "base64url")).fencingToken : row.token;
     if (token < row.token || (method === "PUT" && Number(headers.get("Document-Version")) !== row.version)) return response(409);
     row.token = token;
-    if (method === "PUT") this.#write(row, JSON.parse(body), headers.get("Editor"));
-    return response(200, JSON.stringify(row.record), `${row.version}`);
+    if (method === "PUT") this.#write(row, JSON.parse(body), headers.get("Editor"), headers.get("Save-Id"));
+    const answer = response(200, JSON.stringify(row.record), `${row.version}`);
+    if (this.namesSaves) answer.headers.set("Save-Id", row.saveId ?? "none");
+    return answer;
   }
 
   #answer(row, request) {

@@ -54,11 +54,12 @@ class Editor {
       return result;
     };
     let hasLostLock = false;
-    const onConflict = () => {
+    const onLost = ({ detail }) => {
+      if (detail?.cause !== "CONFLICT") return void (hasLostLock = true);
       if (!hasLostLock && sources.slice(firstSource).every((source) => source === this.name))
         world.broken("nobodyConflictsWithThemselves", `${this.name} of ${page.name}`);
     };
-    const callbacks = { ...access, load: watched(access.load), save: watched(access.save), onConflict, onLost: () => (hasLostLock = true) };
+    const callbacks = { ...access, load: Object.assign(watched(access.load), access.load), save: watched(access.save), onLost };
     const lock = { channel: "documents", lockName: id };
     this.handle = page.RTM.lockHandle(rtm, { ...lock, ...callbacks, saveAfterMs: 1000, autosave: this.autosave });
     this.handle.subscribe(({ phase, error, unsaved }) => {

@@ -45,17 +45,14 @@ function mayBeUnaware({ server, now }, witness, fencingToken) {
 
 /**
  * Each character that a user has typed is stored, or the user was told and can get it back. The backend sees to it that it stays stored.
- * sdk.md: with `touch` the app keeps the text, so the handle knows nothing of it when the page goes, or when the app has no `save`.
  */
 export function everyEditIsKept(world) {
   for (const box of world.boxes) {
-    const { app, usesEdit, saves, told } = box;
+    const { app, told } = box;
     const unstored = box.typed.filter((char) => !world.backend.wasStored.has(char) && !world.backend.discarded.has(char));
-    const recoverable = usesEdit && unstored.length ? box.draftsAfterReload() : [];
+    const recoverable = unstored.length ? box.draftsAfterReload() : [];
     for (const char of unstored) {
-      const isKept = usesEdit
-        ? recoverable.includes(char) && (told.has(char) || app.page.isDead)
-        : told.has(char) || (box.text.includes(char) && (app.page.isDead || !saves));
+      const isKept = recoverable.includes(char) && (told.has(char) || app.page.isDead);
       if (!isKept) world.broken("everyEditIsKept", `${app.name} has lost ${char} of ${box.name}`);
     }
   }

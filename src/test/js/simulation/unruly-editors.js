@@ -18,7 +18,6 @@ const MICROTASKS_COUNTED = 60;
 const NESTED_CALLS_MAX = 3;
 const CHANNEL = "documents";
 const MODEL = Symbol.for("rtm-locks.model");
-const NEXT_RENDER = Symbol.for("rtm-locks.nextRender");
 
 const ignore = () => {};
 const isRecord = (value) => value?.constructor === Object;
@@ -72,45 +71,6 @@ const CHANGES = {
   }),
 };
 
-/** A form control in its `input` event, with the fields that a framework writes afterwards. */
-const CONTROLS = [
-  (word) => [{ type: "text", value: word }, { text: word }],
-  (word) => [
-    { type: "text", value: word },
-    { text: word, title: word },
-  ],
-  (word) => [
-    { type: "text", value: word },
-    { text: word, total: word.length },
-  ],
-  (word) => [{ textContent: word }, { owner: { name: word }, total: 1 }],
-  () => [{ type: "text", value: "" }, { text: "" }],
-  () => [
-    { type: "number", value: "7" },
-    { total: 7, id: 2 },
-  ],
-  (word) => [
-    { type: "text", value: word },
-    { text: word, tags: ["a", 1] },
-  ],
-  () => [{ type: "checkbox", checked: true, value: "b" }, { tags: ["a", "b"] }],
-  () => [{ type: "checkbox", checked: true, _trueValue: "yes" }, { done: "yes" }],
-  () => [
-    { type: "checkbox", checked: false },
-    { done: false, tags: new Set() },
-  ],
-  (word) => [
-    { type: "radio", _value: word },
-    { title: word, text: "Another record." },
-  ],
-  () => [
-    { type: "select-one", selectedOptions: [{ value: "" }] },
-    { text: "", total: 1 },
-  ],
-  (word) => [{ type: "select-multiple", selectedOptions: [{ value: word }] }, { tags: [word] }],
-  (name, file = Object.assign(new Blob([]), { name })) => [{ type: "file", files: [file] }, { file }],
-];
-
 /** One mounted component. */
 class Editor {
   /** The values that it has passed to `edit`. */
@@ -138,12 +98,7 @@ class Editor {
         return run(...args);
       };
     };
-    const load = async ({ lockName }) => {
-      const result = await backend.load(lockName);
-      if (!style.touches || result?.value === undefined) return result;
-      this.own = result.value;
-      return style.hasValues ? result : { version: result.version };
-    };
+    const load = ({ lockName }) => backend.load(lockName);
     const save = (grant, data) => {
       const addIds = () => [data.value, ...(data.value.rows ?? [])].forEach((row) => (row.id ??= 100 + app.newWord().length));
       if (style.addsIds && isRecord(data?.value)) {
@@ -151,12 +106,7 @@ class Editor {
         else addIds();
       }
       if (style.usesTickets) grant.ticket().catch(ignore);
-      return backend.save(grant.lockName, style.touches ? this.own : data?.value, data?.version, style.returns);
-    };
-    const isCurrent = async () => {
-      await sleep(app.pick([0, 0, 500, 31_000]));
-      if (app.misbehaves()) throw new TypeError("Failed to fetch");
-      return app.chance(0.6);
+      return backend.save(grant.lockName, data?.value, data?.version, style.returns);
     };
     const headers = app.pick([undefined, { Extra: "1" }, async () => sleep(app.pick([0, 2000])).then(() => ({ Extra: "1" }))]);
     const own = { load: callback(load), save: callback(save), preview: callback(({ lockName }) => backend.load(lockName)) };
@@ -168,10 +118,9 @@ class Editor {
       load: style.loads ? access.load : undefined,
       save: style.saves ? access.save : undefined,
       preview: ifDrawn(0.7, access.preview),
-      isCurrent: style.checks ? callback(isCurrent) : undefined,
       value: ifDrawn(0.15, this.own),
       onLost: ifDrawn(0.5, callback()),
-      onConflict: ifDrawn(0.5, callback()),
+      onConflict: ifDrawn(0.02, callback()),
       onDraft: ifDrawn(0.3, callback()),
       autosave: ifDrawn(0.25, false),
       manual: ifDrawn(0.15, true),
@@ -184,8 +133,7 @@ class Editor {
       maxHoldSeconds: ifDrawn(0.15, app.pick([10, 45])),
       keepSeconds: ifDrawn(0.1, 60),
       ttl: ifDrawn(0.03, "invalid"),
-      [MODEL]: ifDrawn(0.1, { flush: () => app.chance(0.1) && app.attempt(() => ACTIONS.type(this)), originalOf() {} }),
-      [NEXT_RENDER]: ifDrawn(0.2, () => this.rendering),
+      [MODEL]: ifDrawn(0.1, { flush: () => app.chance(0.1) && app.attempt(() => ACTIONS.type(this)) }),
     };
   }
 
@@ -205,9 +153,7 @@ class Editor {
   report(value) {
     this.own = value;
     this.history.push(value);
-    if (!this.app.style.touches) return this.handle.edit(value);
-    this.rendering ??= sleep(5).then(() => (this.rendering = undefined));
-    this.handle.touch();
+    this.handle.edit(value);
   }
 
   withWord(value) {
@@ -236,12 +182,11 @@ const ACTIONS = {
   touch: ({ handle }) => handle.touch(),
   input({ handle, value }, app) {
     const form = isRecord(value) ? { ...value } : {};
-    const [target, fields] = app.pick(CONTROLS)(app.newWord());
-    const event = { type: "input", eventPhase: 1, target };
+    const event = { type: "input", eventPhase: 1 };
     app.window.dispatch(event);
     handle.edit(form);
     event.eventPhase = 0;
-    Object.assign(form, fields);
+    Object.assign(form, app.pick([{}, { text: app.newWord() }, { file: new Blob([]) }]));
   },
   save: ({ handle }) => handle.save(),
   discard: ({ handle }) => handle.discard(),
@@ -305,7 +250,7 @@ const ACTIONS = {
 /** Some cases need several rare choices at once. Half of the seeds take such a group, and draw the rest. */
 const themesOf = (pick) => [
   {
-    style: { touches: false, loads: true, usesDocumentAt: true },
+    style: { loads: true, usesDocumentAt: true },
     app: { echoRate: 0.9, firstValue: FIRST_VALUES[3] },
     backend: { latencyMs: 400, troubles: ["slow"], troubleRateOfLoads: 0.4 },
     actions: ["reopen", "reopen", "echo", "switchLock"],
@@ -316,17 +261,17 @@ const themesOf = (pick) => [
     actions: ["discard"],
   },
   {
-    style: { touches: false, saves: true },
+    style: { saves: true },
     backend: { troubles: ["slow", "slowAnswer"], troubleRate: 0.7 },
     actions: ["release", "reopen", "discard", "revoke"],
   },
   {
-    style: { touches: false, loads: true, saves: true },
+    style: { loads: true, saves: true },
     backend: { troubles: ["isSentTwice", "answerIsLost", "redirectsWithoutVersion", "offline"], troubleRate: 0.7, troubleRateOfLoads: 0 },
     actions: ["undo", "reload", "import", "withLock", "change"],
   },
   {
-    style: { touches: false, loads: true, saves: true, checks: false },
+    style: { loads: true, saves: true },
     app: {
       firstValue: FIRST_VALUES[2],
       changes: [CHANGES.space, pick([CHANGES.space, CHANGES.file, CHANGES.title])],
@@ -342,13 +287,13 @@ const themesOf = (pick) => [
     actions: ["change", "change", "change"],
   },
   {
-    style: { touches: false, loads: true, saves: true, merges: true, returns: "record" },
+    style: { loads: true, saves: true, merges: true, returns: "record" },
     app: { firstValue: pick([FIRST_VALUES[3], FIRST_VALUES[5]]), changes: [CHANGES.addRow, CHANGES.editRow, CHANGES.dropRow] },
     backend: { normalize: pick([NORMALIZERS.numbersRows, NORMALIZERS.reverses, NORMALIZERS.addsARow, NORMALIZERS.exact]) },
     actions: ["change", "change"],
   },
   {
-    style: { touches: false, usesDocumentAt: false, saves: true, addsIds: true, addsIdsLate: true, returns: "record" },
+    style: { usesDocumentAt: false, saves: true, addsIds: true, addsIdsLate: true, returns: "record" },
     actions: ["discard", "change", "input"],
   },
 ];
@@ -375,14 +320,10 @@ export class UnrulyApp {
     const chance = (probability) => random() < probability;
     const pick = (all) => all[Math.floor(random() * all.length)];
     Object.assign(this, { chance, pick, newModules, write, window, service: new LockService({ fakeTimers: true }) });
-    const touches = chance(0.25);
     this.style = {
-      touches,
-      usesDocumentAt: !touches && chance(0.45),
+      usesDocumentAt: chance(0.45),
       loads: chance(0.85),
       saves: chance(0.88),
-      checks: chance(touches ? 0.4 : 0.1),
-      hasValues: chance(0.3),
       addsIds: chance(0.3),
       usesTickets: chance(0.3),
       returns: pick(["version", "response", "record"]),

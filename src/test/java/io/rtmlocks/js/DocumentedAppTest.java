@@ -122,8 +122,8 @@ class DocumentedAppTest {
             const [paper, button] = [{ channel: "documents", lockName: "paper" }, {}];
             const otherTab = lockHandle(service.client("alice"), { ...paper, save: () => told.push("saved") });
             await service.advance(1000);
-            otherTab.touch();
-            const handle = lockHandle(rtm, { ...paper, load: () => told.push("loaded") });
+            otherTab.edit("text");
+            const handle = lockHandle(rtm, { ...paper, load: () => ({ value: told.push("loaded") }) });
             offerMove(paper, handle, button);
             await service.advance(1000);
             assert.equal(button.hidden, false);

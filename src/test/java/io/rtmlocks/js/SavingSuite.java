@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The long tests of how handles save. {@code .ci/deep saving} runs them, and needs the Git history. */
+/** The long tests of how handles save. {@code .ci/deep saving} runs them. */
 class SavingSuite {
 
     @ParameterizedTest
-    @ValueSource(strings = {"save-machine.test.js", "programs/released-editors.mjs"})
+    @ValueSource(strings = {"save-machine.test.js", "programs/generated-editors.mjs"})
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void test_passes(String file) throws Exception {
         NodeRuntime.Outcome outcome = NodeRuntime.run(List.of("--test-reporter=spec", "src/test/js/" + file));
