@@ -11,24 +11,23 @@
  *     </rtm-lock>
  */
 import express from "express";
+import { VerificationError } from "rtm-locks/server";
 import { db } from "./db.js";
 import { locks } from "./lock-service.js";
 
-const SAVE = "update document set body = $3, version = version + 1 where id = $1 and version::text = $2 returning version";
+const SAVE = "update document set body = $3, version = version + 1 where id = $1 and version = $2 returning version";
 
-/** A former owner's ticket remains valid, so this also asks the service who owns the lock now. */
-async function ownsLock(userId, lockName, ticket) {
+async function save(id, userId, fields) {
+  const [row] = (await db.query("select version from document where id = $1", [id])).rows;
+  if (!row) return false;
   try {
-    const fencingToken = await locks.verifyTicket(ticket, { userId, channel: "documents", lockName });
-    const headers = { Authorization: `Bearer ${await locks.loginToken({ userId, allow: ["documents=get"] })}` };
-    const url = `${process.env.LOCKS_URL}/v1/channels/documents/locks/${encodeURIComponent(lockName)}`;
-    const lock = await (await fetch(url, { headers, signal: AbortSignal.timeout(10_000) })).json();
-    return lock.owner === userId && lock.fencingToken === fencingToken;
+    await locks.verifyForm(fields, { userId, channel: "documents", lockName: id, version: row.version });
   } catch (error) {
-    // The ticket is missing or invalid, or the service does not answer.
-    console.warn(`Cannot confirm the lock of a form: ${error.message}`);
+    if (!(error instanceof VerificationError)) throw error;
+    console.warn(`A form was refused: ${error.message}`);
     return false;
   }
+  return (await db.query(SAVE, [id, row.version, fields.body])).rows.length > 0;
 }
 
 /**
@@ -38,9 +37,8 @@ async function ownsLock(userId, lockName, ticket) {
 export const formRoute = (showForm) =>
   express.Router().post("/documents/:id/edit", express.urlencoded({ limit: "1mb" }), async (request, response) => {
     const { id } = request.params;
-    const { body, lock_version: version, lock_ticket: ticket } = request.body ?? {};
+    const { body, lock_version: version } = request.body ?? {};
     if (typeof body !== "string") return response.status(400).type("text").send("the form must have one field named body");
-    const isSaved = (await ownsLock(request.session.userId, id, ticket)) && (await db.query(SAVE, [id, version, body])).rows.length > 0;
-    if (isSaved) return response.redirect(303, request.originalUrl);
+    if (await save(id, request.session.userId, request.body)) return response.redirect(303, request.originalUrl);
     showForm(response.status(409), { id, body, version, error: "Not saved: you do not have the lock, or the document has changed." });
   });

@@ -4,7 +4,6 @@ import com.nimbusds.jose.KeySourceException;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.security.Principal;
-import java.sql.Types;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -13,17 +12,25 @@ import org.springframework.web.server.ResponseStatusException;
 
 /**
  * The routes that {@code documentAt} in the page calls, for PostgreSQL. It uses the class {@code Tickets}, and the table in
- * {@code react-express/server/schema.sql}. It answers 403 for an invalid ticket, and 409 for a former owner or an old version.
+ * {@code react-express/server/schema.sql}. It answers 403 for an invalid ticket, 409 for a former owner or an old version, and
+ * 400 for a save without a version.
  */
 @RestController
 @RequestMapping("/documents/{id}")
 public class DocumentController {
     private static final String VERSION = "Document-Version";
-    private static final String READ = "select body, version from document where id = :id";
-    private static final String OPEN = "update document set fencing_token = :token"
-            + " where id = :id and fencing_token <= :token returning body, version";
-    private static final String SAVE = "update document set body = :body, fencing_token = :token, version = version + 1"
-            + " where id = :id and version = coalesce(:version, version) and fencing_token <= :token returning version";
+    private static final String SAVE_ID = "Save-Id";
+
+    /** Other code raises the version and leaves the ID, so the stored ID begins with the version that its save has made. */
+    private static final String ROW = "body, version,"
+            + " case when split_part(save_id, ':', 1) = version::text then split_part(save_id, ':', 2) else 'none' end as save_id";
+
+    private static final String READ = "select " + ROW + " from document where id = :id";
+    private static final String OPEN =
+            "update document set fencing_token = :token where id = :id and fencing_token <= :token returning " + ROW;
+    private static final String SAVE = "update document set body = :body, fencing_token = :token, version = version + 1,"
+            + " save_id = (version + 1) || ':' || :saveId"
+            + " where id = :id and version = :version and fencing_token <= :token returning version";
 
     private final Tickets tickets = new Tickets(URI.create("http://localhost:8080/.well-known/jwks.json"));
     private final JdbcClient database;
@@ -47,6 +54,7 @@ public class DocumentController {
                         .header("X-Content-Type-Options", "nosniff")
                         .header("Cache-Control", "no-store")
                         .header(VERSION, row.getString("version"))
+                        .header(SAVE_ID, row.getString("save_id"))
                         .body(row.getString("body")))
                 .optional()
                 .orElseThrow(DocumentController::conflict);
@@ -57,14 +65,16 @@ public class DocumentController {
             @PathVariable("id") String id,
             @RequestBody(required = false) String body,
             @RequestHeader(name = "Lock-Ticket", defaultValue = "") String ticket,
-            @RequestHeader(name = VERSION, required = false) Integer version,
+            @RequestHeader(VERSION) int version,
+            @RequestHeader(name = SAVE_ID, defaultValue = "none") String saveId,
             Principal user)
             throws JOSEException {
         String next = database.sql(SAVE)
                 .param("token", tokenOf(ticket, user, id))
                 .param("id", id)
                 .param("body", body == null ? "" : body)
-                .param("version", version, Types.INTEGER)
+                .param("version", version)
+                .param("saveId", saveId)
                 .query(String.class)
                 .optional()
                 .orElseThrow(DocumentController::conflict);

@@ -12,10 +12,11 @@ export type Secret = string | Uint8Array;
  * an unset environment variable, is an error.
  */
 export interface BackendOptions {
-  /** For `loginToken`: the `auth.hmacSecret` of the nodes. */
+  /** For `loginToken` and `verifyForm`: the `auth.hmacSecret` of the nodes. */
   secret?: Secret | undefined;
   /**
-   * For `verifyTicket`: the URL of a node or of its load balancer, such as `https://locks.example.com`, or a list of nodes to try in turn.
+   * For `documentRoute`, `verifyForm` and `verifyTicket`: the URL of a node or of its load balancer, such as `https://locks.example.com`,
+   * or a list of nodes to try in turn.
    * The backend trusts the public keys that it finds there, so use HTTPS outside a private network. It keeps them for ten minutes, and
    * fetches them again for a ticket with a new key.
    */
@@ -71,6 +72,66 @@ export interface ExpectedTicket {
   toleranceSeconds?: number;
 }
 
+/** A document as your database stores it. */
+export interface DocumentRow<Value = any> {
+  /** The text, or with `json` the record. */
+  value: Value;
+  /** An integer. Any other code that changes the value must increase it too. */
+  version: number | bigint | string;
+  /** The highest fencing token seen so far, and 0 at first. It needs a 64-bit column. */
+  fencingToken: number | bigint | string;
+  /** A text of up to 100 characters that names the latest save, and null at first. */
+  saveId: string | null;
+}
+
+/** How `documentRoute` reads and writes your documents. */
+export interface DocumentRouteOptions<Value = any> {
+  /** The channel of the locks. A document's lock is named after its ID. */
+  channel: Name;
+  /** Defaults to `MESSAGE`. */
+  channelType?: ChannelType;
+  /** Returns the stored row, or nothing if there is no such document. */
+  read(id: string): DocumentRow<Value> | null | undefined | Promise<DocumentRow<Value> | null | undefined>;
+  /**
+   * Stores all four fields of `next` in one atomic step, but only if the row still has the `version` and the `fencingToken` of `stored`.
+   * Returns the row as it is stored, or nothing if that condition fails. It also runs when a new owner loads the document, with only
+   * another `fencingToken`, so put the rules for a save into `accept`.
+   */
+  write(
+    id: string, next: DocumentRow<Value>, stored: DocumentRow<Value>,
+  ): DocumentRow<Value> | null | undefined | Promise<DocumentRow<Value> | null | undefined>;
+  /**
+   * Validates a save that has passed all checks. Returns the value to store, with any fields that your backend sets, or a `Response` that
+   * refuses it, such as a 422. It runs again if `write` finds that the row has changed.
+   */
+  accept?(sent: any, save: { id: string; userId: string; stored: Value }): Value | Response | Promise<Value | Response>;
+  /** Whether the value travels as JSON, as with the same option of `documentAt`. By default, it is plain text. */
+  json?: boolean;
+  /** The size of the largest save. A larger one gets the status 413. Defaults to 1,000,000. */
+  maxBytes?: number;
+  /** Lets an owner's save that names no version overwrite any version. By default, it gets the status 428. */
+  allowOverwrite?: boolean;
+}
+
+/** The document that a request is about, and the user who has sent it. */
+export interface DocumentTarget {
+  /** The document's ID, in the one spelling that pages use as the name of its lock. */
+  id: Name;
+  /** The signed-in user. Without one, the answer is 401. Check yourself that this user may see the document. */
+  userId: Name | null | undefined;
+}
+
+/** Answers a `GET` or a `PUT` of `documentAt`. It rejects only if one of your functions fails. */
+export type DocumentRoute = (request: Request, target: DocumentTarget) => Promise<Response>;
+
+/** The user, the lock and the stored version that a form must match. */
+export interface ExpectedForm extends Omit<ExpectedTicket, "toleranceSeconds"> {
+  /** The stored version, as your page writes it into the field `lock_version`. */
+  version: string | number | bigint;
+  /** Further claims that the nodes require of a login token, such as `iss` and `aud`. */
+  claims?: Record<string, unknown>;
+}
+
 /** The headers of a request, as the Fetch API or Node.js has them. */
 export type RequestHeaders = { get(name: string): string | null } | Record<string, string | string[] | undefined>;
 
@@ -105,6 +166,19 @@ export interface Backend {
    */
   loginToken(options: LoginTokenOptions): Promise<string>;
   /**
+   * Creates the route that `documentAt` calls, as a Fetch handler. It verifies the ticket, compares the fencing token and the version,
+   * returns `Save-Id`, and sets the status and the headers. For Express, pass it to `expressHandler`.
+   * @example const route = locks.documentRoute({ channel: "documents", read, write });
+   */
+  documentRoute<Value = any>(options: DocumentRouteOptions<Value>): DocumentRoute;
+  /**
+   * Verifies that a form inside `<rtm-lock>` comes from the present owner of its lock, and is based on the stored version. Otherwise it
+   * rejects with a `VerificationError`. Pass the submitted fields as an object, `FormData` or `URLSearchParams`. Then save only if the row
+   * still has that version.
+   * @example await locks.verifyForm(request.body, { userId, channel: "documents", lockName: id, version: row.version });
+   */
+  verifyForm(fields: object | undefined, expected: ExpectedForm): Promise<void>;
+  /**
    * Verifies that the lock service has granted this lock to this user, and resolves to the fencing token of that grant. Otherwise it
    * rejects with a `VerificationError`. The ticket of a former owner is still valid, so compare the token where you store the data.
    * @example const token = await locks.verifyTicket(request.headers.get("Lock-Ticket"), { userId, channel: "documents", lockName: id });
@@ -120,12 +194,20 @@ export interface Backend {
 
 /**
  * Creates what a backend needs to work with the lock service. Create it once, because it caches the service's public keys. It runs in
- * Node.js 20 or later and in runtimes with only Web APIs. `loginToken` and `verifyTicket` need the package `jose`.
+ * Node.js 20 or later and in runtimes with only Web APIs. All but `verifyWebhook` need the package `jose`.
  * @example const locks = createBackend({ url: "http://localhost:8080", secret: process.env.LOCKS_SECRET });
  */
 export function createBackend(options: BackendOptions): Backend;
 
-/** Why a ticket or a webhook was not accepted. */
+/**
+ * Turns the route of a document into a handler for Express. It needs no body parser, but works behind one.
+ * @example app.all("/documents/:id", expressHandler(route, ({ params, session }) => ({ id: params.id, userId: session.userId })));
+ */
+export function expressHandler(
+  route: DocumentRoute, targetOf: (request: any) => DocumentTarget | Promise<DocumentTarget>,
+): (request: any, response: any, next: (error: unknown) => void) => Promise<void>;
+
+/** Why a ticket, a form or a webhook was not accepted. */
 export type VerificationCode =
   /** The request has no ticket. */
   | "TICKET_MISSING"
@@ -135,17 +217,23 @@ export type VerificationCode =
   | "TICKET_FOREIGN"
   /** The ticket expired more than `toleranceSeconds` ago. */
   | "TICKET_EXPIRED"
-  /** The service's public keys could not be fetched, so the ticket may well be valid. `cause` has the details. */
+  /** The form comes from a former owner of the lock. */
+  | "TICKET_OUTDATED"
+  /** The form has no field `lock_version`. */
+  | "VERSION_MISSING"
+  /** The form is based on another version than the stored one. */
+  | "VERSION_OUTDATED"
+  /** The service could not be asked for its keys or for the owner, so the ticket may well be valid. `cause` has the details. */
   | "SERVICE_UNAVAILABLE"
   /** The request has no signature that matches its body. */
   | "WEBHOOK_INVALID"
   /** The request was signed more than five minutes before or after the present time. */
   | "WEBHOOK_EXPIRED";
 
-/** A ticket or a webhook was not accepted. The message contains no secret, so you can send it in the response. */
+/** A ticket, a form or a webhook was not accepted. The message contains no secret, so you can send it in the response. */
 export class VerificationError extends Error {
   /** The reason why the verification failed. */
   code: VerificationCode;
-  /** The HTTP status to answer with: 503 for `SERVICE_UNAVAILABLE`, and otherwise 403. */
+  /** The status to answer with: 503 for `SERVICE_UNAVAILABLE`, 409 for what is outdated, 428 for `VERSION_MISSING`, and otherwise 403. */
   status: number;
 }

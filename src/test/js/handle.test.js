@@ -72,7 +72,7 @@ test("editsBeforeTheEndOfALoad_areAConflict_whoseDraftHasTheLatestText", inMemor
     await advance(100);
   }
   const { drafts, value, error } = handle.state;
-  assert.deepEqual([drafts.map(({ value }) => value), value, error.detail.cause, log], [["xxx"], "loaded", "CONFLICT", ["load", "CONFLICT"]]);
+  assert.deepEqual([drafts.at(-1).value, value, error.detail.cause, log], ["xxx", "loaded", "CONFLICT", ["load", "CONFLICT"]]);
   handle.type();
   handle.release();
   await advance(300);

@@ -14,7 +14,13 @@ const MERGES = {
   clearedField: [{ status: "open", user: "bob" }, { status: "done" }, { user: null }, {}, { user: null }],
   omittedRelation: [{ status: "open", rows: [row("a", 1)] }, { status: "done" }, { rows: undefined }, {}, {}],
   equalNewRows: [{ rows: [] }, { rows: [row(""), row("")] }, { rows: [row("", 1), row("", 2)] }, {}, { rows: [row("", 1), row("", 2)] }],
-  newRowsWithAddedFields: [{ rows: [] }, { rows: [row("a "), row("b")] }, { rows: [row("b", 2, { at: 1 }), row("a", 1, { at: 1 })] }, {}, { rows: [row("a ", 1, { at: 1 }), row("b", 2, { at: 1 })] }],
+  newRowsWithAddedFields: [
+    { rows: [] },
+    { rows: [row("a "), row("b")] },
+    { rows: [row("b", 2, { at: 1 }), row("a", 1, { at: 1 })] },
+    {},
+    { rows: [row("a ", 1, { at: 1 }), row("b", 2, { at: 1 })] },
+  ],
   replacedRow: [{ rows: [row("a", 1)] }, { rows: [row("b")] }, { rows: [row("b", 2)] }, {}, { rows: [row("b", 2)] }],
   spaceInANewRow: [{ rows: [] }, { rows: [row(" ")] }, { rows: [row("", 1)] }, {}, { rows: [row(" ", 1)] }],
   trimmedText: [{ name: "" }, { name: "oak " }, { name: "oak", at: 1 }, {}, { at: 1 }],
@@ -99,14 +105,21 @@ for (const [name, [loaded, typed, set, typedLater, taken]] of Object.entries(MER
 /** Each has the user's rows, the stored ones, and hers during the save. */
 const UNPAIRED = {
   rowOfTheBackendInPlaceOfMine: [[row("", "u2")], [row("Shipping", "fee")]],
-  twoRewrittenRows: [[row("a"), row("b")], [row("A", 1), row("B", 2)], [row("a"), row("b more")]],
+  twoRewrittenRows: [
+    [row("a"), row("b")],
+    [row("A", 1), row("B", 2)],
+    [row("a"), row("b more")],
+  ],
   rowEditedBesideANewOne: [[row("a")], [row("a", 1)], [row("a b"), row("")]],
 };
 
 for (const [name, [rows, stored, later]] of Object.entries(UNPAIRED)) {
   for (const answersWithRecord of [true, false]) {
     story(`newRowWithoutAPartner_isNotInsertedAgain: ${name}, record ${answersWithRecord}`, async ({ advance, backend, open }) => {
-      const PUT = (serve) => sleep(100).then(serve).then((response) => (answersWithRecord ? response : answer(200, "", backend)));
+      const PUT = (serve) =>
+        sleep(100)
+          .then(serve)
+          .then((response) => (answersWithRecord ? response : answer(200, "", backend)));
       Object.assign(backend, { value: { rows: [] }, normalize: () => ({ rows: stored }), PUT });
       const handle = await open();
       change(handle, { rows });
@@ -120,10 +133,17 @@ for (const [name, [rows, stored, later]] of Object.entries(UNPAIRED)) {
   }
 }
 
-for (const [load, mergeResponse, isMerged] of [["documentAt", undefined, true], ["own", undefined, false], ["own", true, true]]) {
+for (const [load, mergeResponse, isMerged] of [
+  ["documentAt", undefined, true],
+  ["own", undefined, false],
+  ["own", true, true],
+]) {
   story(`answerWithoutTheRecord_isFollowedByALoad: ${load}, option ${mergeResponse}`, async ({ advance, backend, open }) => {
     Object.assign(backend, { normalize: (value) => ({ ...value, at: 1 }), PUT: (serve) => (serve(), answer(200, "", backend)) });
-    const handle = await open({ mergeResponse, ...(load === "own" && { load: () => ({ value: backend.value, version: backend.version }) }) });
+    const handle = await open({
+      mergeResponse,
+      ...(load === "own" && { load: () => ({ value: backend.value, version: backend.version }) }),
+    });
     const { contentKey } = handle.state;
     handle.type("mine");
     await advance(5000);

@@ -63,7 +63,12 @@ const FAULTS = {
   echoedPreviewIsAnEdit: [APPS.previews, /^5.* echoPreview/, "const isUnchanged =", "const isUnchanged = !base.isOffered &&"],
   anySaveIdIsHers: [APPS.namedSaves, /^[14]/, "({ id }) => id === stored.saveId", "() => true"],
   saveIdIsIgnored: [APPS.namedSaves, /^3/, "if (stored.saveId !== undefined) return", "if (false) return"],
-  lateSaveIsNotRepaired: [APPS.noLoadAndNoVersions, /^1.* overtake$/, "overtaken: (state, _,", "overtaken: (state) => state, x: (state, _,"],
+  lateSaveIsNotRepaired: [
+    APPS.noLoadAndNoVersions,
+    /^1.* overtake$/,
+    "overtaken: (state, _,",
+    "overtaken: (state) => state, x: (state, _,",
+  ],
 };
 
 const HANDLE_FILES = readdirSync(join(SDK, "handle"), { recursive: true }).filter((name) => name.endsWith(".js"));

@@ -380,7 +380,12 @@ for (const [name, stored, change, expected] of [
   ["rowMovedAndEdited", '[{"id":#1,"n":1},{"id":#2,"n":2}]', ([a, b]) => [{ ...b, n: 3 }, a], '[{"id":#2,"n":3},{"id":#1,"n":1}]'],
   ["padded", "[0.5000000000000000,0.50000000000000000000]", () => [0.5], "[0.5]"],
   ["rowsEdited", '[{"id":#1,"n":1},{"id":#2,"n":2}]', (rows) => rows.map(({ id }) => ({ id, n: 5 })), '[{"id":#1,"n":5},{"id":#2,"n":5}]'],
-  ["rowsRenumbered", '[{"id":#1,"s":"a","n":0},{"id":#2,"s":"b","n":1}]', (rows) => rows.reverse().map((row, n) => ({ ...row, n })), '[{"id":#2,"s":"b","n":0},{"id":#1,"s":"a","n":1}]'],
+  [
+    "rowsRenumbered",
+    '[{"id":#1,"s":"a","n":0},{"id":#2,"s":"b","n":1}]',
+    (rows) => rows.reverse().map((row, n) => ({ ...row, n })),
+    '[{"id":#2,"s":"b","n":0},{"id":#1,"s":"a","n":1}]',
+  ],
   [
     "rowsMadeEqual",
     '[{"id":#1,"n":1},{"id":#2,"n":2},{"id":#3,"n":3}]',
@@ -394,10 +399,25 @@ for (const [name, stored, change, expected] of [
     '[{"id":#1,"s":"a","on":false},{"id":#2,"s":"b","on":true}]',
   ],
   ["list", "[#1,#2]", ([, id]) => [id], "[#2]"],
-  ["rowFoundById", '[{"id":#1,"n":1},{"id":#2,"n":1}]', (rows) => rows.map((row) => ({ ...row, n: Number(row.id === rows[1].id) })), '[{"id":#1,"n":0},{"id":#2,"n":1}]'],
-  ["decimalsThatRoundAlike", "[0.1,0.10000000000000000001,0.10000000000000000002]", (all) => all.reverse(), "[0.10000000000000000002,0.10000000000000000001,0.1]"],
+  [
+    "rowFoundById",
+    '[{"id":#1,"n":1},{"id":#2,"n":1}]',
+    (rows) => rows.map((row) => ({ ...row, n: Number(row.id === rows[1].id) })),
+    '[{"id":#1,"n":0},{"id":#2,"n":1}]',
+  ],
+  [
+    "decimalsThatRoundAlike",
+    "[0.1,0.10000000000000000001,0.10000000000000000002]",
+    (all) => all.reverse(),
+    "[0.10000000000000000002,0.10000000000000000001,0.1]",
+  ],
   ["beyondTheRange", '{"a":1e400,"b":1e-400}', (record) => record, '{"a":1e400,"b":1e-400}'],
-  ["digitsInText", '{"id":#1,"#1":{},"note":"a \\"b\\": #1"}', (record) => ({ ...record, note: record.id }), '{"id":#1,"#1":{},"note":"#1"}'],
+  [
+    "digitsInText",
+    '{"id":#1,"#1":{},"note":"a \\"b\\": #1"}',
+    (record) => ({ ...record, note: record.id }),
+    '{"id":#1,"#1":{},"note":"#1"}',
+  ],
 ]) {
   test(`longNumbers_keepTheirDigits: ${name}`, () => {
     const shown = parseExactly(name, withIds(stored));

@@ -9,5 +9,5 @@ export const locks = createBackend({ url: process.env.LOCKS_URL, secret: process
 /** This believes whatever the cookie says. Replace it with your own sign-in. */
 export const currentUser = async () => (await cookies()).get("user")?.value;
 
-export const HEADERS = { "Cache-Control": "no-store", "X-Content-Type-Options": "nosniff" };
+const HEADERS = { "Cache-Control": "no-store", "X-Content-Type-Options": "nosniff" };
 export const text = (status, body) => new Response(body, { status, headers: HEADERS });

@@ -21,12 +21,16 @@ const KEYS_COOLDOWN_MS = 1000;
 const UNKNOWN_KEY = ["ERR_JWKS_NO_MATCHING_KEY", "ERR_JWKS_MULTIPLE_MATCHING_KEYS"];
 
 /** @param {string | URL | undefined} url of a node, with or without the `/rtm` that pages use */
-function keysUrlOf(url) {
+function nodeUrlOf(url) {
   // Removes the path `/rtm`, but not the host name in `http://rtm`.
   const base = toHttp(`${url}`.trim()).replace(/((?<!\/)\/rtm)?\/?$/, "");
   if (!/^https?:\/\/[^/]/.test(base)) throw new TypeError(`'url' must be that of a node, such as http://localhost:8080, but is ${url}`);
-  return new URL(`${base}/.well-known/jwks.json`);
+  return base;
 }
+
+/** @param {BackendOptions["url"]} url @returns {string[]} */
+export const nodeUrlsOf = (url) =>
+  (Array.isArray(url) && url.length ? url : [/** @type {string | URL | undefined} */ (url)]).map(nodeUrlOf);
 
 /**
  * Returns a function that finds the key of a ticket. It asks the nodes in turn, beginning with the one that answered last.
@@ -67,8 +71,7 @@ function refusalOf(error) {
 
 /** @param {BackendOptions} options @returns {Backend["verifyTicket"]} */
 export function createTicketVerifier({ url, clusterName = "rtm-locks" }) {
-  const urls = Array.isArray(url) && url.length ? url : [/** @type {string | URL | undefined} */ (url)];
-  const findKey = createKeyFinder(urls.map(keysUrlOf));
+  const findKey = createKeyFinder(nodeUrlsOf(url).map((node) => new URL(`${node}/.well-known/jwks.json`)));
 
   return async (ticket, { userId, channel, channelType, lockName, toleranceSeconds = TOLERANCE_SECONDS, ...others }) => {
     refuseUnknown("verifyTicket", others);

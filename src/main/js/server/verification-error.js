@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /** @import { VerificationCode } from "../server.js" */
 
-/** A ticket or a webhook was not accepted. */
+/** @type {Partial<Record<VerificationCode, number>>} */
+const STATUSES = { SERVICE_UNAVAILABLE: 503, TICKET_OUTDATED: 409, VERSION_OUTDATED: 409, VERSION_MISSING: 428 };
+
+/** A ticket, a form or a webhook was not accepted. */
 export class VerificationError extends Error {
   name = "VerificationError";
 
@@ -9,6 +12,6 @@ export class VerificationError extends Error {
   constructor(code, message, cause) {
     super(message, cause ? { cause } : undefined);
     this.code = code;
-    this.status = code === "SERVICE_UNAVAILABLE" ? 503 : 403;
+    this.status = STATUSES[code] ?? 403;
   }
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The hooks follow the rules of React. Each export is a story; see `stories.js`. */
-import { Activity, StrictMode, createElement as h, useEffect, useState } from "react";
+import { Activity, StrictMode, createElement as h, useEffect } from "react";
 import { flushSync } from "react-dom";
 import { createRoot, hydrateRoot } from "react-dom/client";
 import { renderToString } from "react-dom/server";

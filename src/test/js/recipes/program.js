@@ -21,6 +21,7 @@ const events = [];
 const signIn = (request, _response, next) => ((request.session = { userId: request.get("X-User") }), next());
 const showForm = (response, form) => response.json(form);
 const app = express().use(webhookRoute((event) => events.push(event)), signIn, tokenRoute, documentRoutes, formRoute(showForm));
+app.use("/parsed", express.text(), documentRoutes);
 await once(app.listen(process.env.PORT, "127.0.0.1"), "listening");
 
 const realFetch = globalThis.fetch;
@@ -39,13 +40,20 @@ const stored = async () => (await db.query("select body from document where id =
 const lock = { channel: "documents", lockName: "minutes", create: true };
 const minutes = documentAt("/documents/minutes");
 
-await rtm.lock.withLock(lock, (grant) => minutes.save(grant, { value: "Hamlet" }));
+await assert.rejects(rtm.lock.withLock(lock, (grant) => minutes.save(grant, { value: "no version" })), { status: 428 });
+await assert.rejects(rtm.lock.withLock(lock, (grant) => minutes.save(grant, { value: "x".repeat(2e6), version: 1 })), { status: 413 });
+await rtm.lock.withLock(lock, (grant) => minutes.save(grant, { value: "Hamlet", version: 1 }));
 const textarea = {};
 const close = openDocument("minutes", textarea, () => {});
 await until(() => textarea.readOnly === false);
 textarea.value += ", Prince of Denmark";
 textarea.oninput();
 assert.deepEqual([await close(), (await minutes.preview(lock)).value], [true, "Hamlet, Prince of Denmark"]);
+
+// The route also works behind a body parser.
+const parsed = documentAt("/parsed/documents/minutes");
+await rtm.lock.withLock(lock, async (grant) => parsed.save(grant, { ...(await parsed.load(grant)), value: '"Ophelia"' }));
+assert.equal(await stored(), '"Ophelia"');
 
 // A late write of a former owner comes after the next owner has opened the document, and before that one saves.
 const lateTicket = await rtm.lock.withLock(lock, ({ ticket }) => ticket());

@@ -131,7 +131,8 @@ export function createExplorer(loadModule, app) {
   /** What editing.js does after each event. */
   function advance() {
     if (world.lock === "loading" && !needsLoad(world.state, can, access()) && !world.state.settling) hold();
-    if (dueRequest(world.state, situation())) dispatch({ type: "turn", id: namesSaves || isBare ? `${world.saves}` : shownContent(world.state).json });
+    if (dueRequest(world.state, situation()))
+      dispatch({ type: "turn", id: namesSaves || isBare ? `${world.saves}` : shownContent(world.state).json });
     const { edit, request, due, problem } = world.state;
     checkEdit();
     ensure(!world.running || request, "1: a save competes with its retry");
@@ -384,7 +385,20 @@ export function createExplorer(loadModule, app) {
     const { lock, leaving, token, previousToken, row, network, running, answer, drafts, backup, copy } = rest;
     const { edits, typed, undone, accepted, seen, asked, invalid, isReused, hasCompany, isAmbiguous, hasLoadFailed } = rest;
     return JSON.stringify([
-      [base.content.json, base.isAsTyped, base.backendKeys, base.stored, base.version, base.read, base.disputed, edit?.json, doubts, callers, problem, settling],
+      [
+        base.content.json,
+        base.isAsTyped,
+        base.backendKeys,
+        base.stored,
+        base.version,
+        base.read,
+        base.disputed,
+        edit?.json,
+        doubts,
+        callers,
+        problem,
+        settling,
+      ],
       [base.unmerged?.sent.json, !base.isOffered, !base.isGlimpse, !autosave && !base.isOwn, request?.isOvertaken],
       [rest.cancelled, !rest.isOnlyShown, !autosave && [!rest.hasAccepted, !rest.isConfirmed]],
       [request?.token, request?.sent?.json, request?.isAbandoned, due.at, !retry.at, retry.isRepeat, !edit && doubts.length && !recheck.at],

@@ -1,32 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 // app/requests/[id]/route.js
-import { VerificationError } from "rtm-locks/server";
-import { HEADERS, currentUser, db, locks, text } from "../../backend.js";
+import { currentUser, db, locks } from "../../backend.js";
 
-const READ = "select fields, version from request where id = $1";
-const OPEN = "update request set fencing_token = $2 where id = $1 and fencing_token <= $2 returning fields, version";
-const SAVE = `update request set fields = $3, fencing_token = $2, version = version + 1
-  where id = $1 and fencing_token <= $2 and version = coalesce($4, version) returning fields, version`;
+const ROW = `fields as value, version, fencing_token as "fencingToken", save_id as "saveId"`;
+const WRITE = `update request set fields = $2, version = $3, fencing_token = $4, save_id = $5
+  where id = $1 and version = $6 and fencing_token = $7 returning ${ROW}`;
 
-const send = ({ rows: [row] }) => row
-  ? Response.json(row.fields, { headers: { ...HEADERS, "Document-Version": row.version } })
-  : text(409, "The request does not exist, or somebody else has opened it.");
-
-const route = (handle) => async (request, { params }) => {
-  const [{ id }, userId] = [await params, await currentUser()];
-  if (!userId) return text(401, "Sign in again.");
-  const fencingToken = () => locks.verifyTicket(request.headers.get("Lock-Ticket"), { userId, channel: "requests", lockName: id });
-  return handle(request, id, fencingToken)
-    .catch((error) => (error instanceof VerificationError ? text(error.status, error.message) : Promise.reject(error)));
-};
-
-export const GET = route(async (request, id, fencingToken) =>
-  send(request.headers.has("Lock-Ticket") ? await db.query(OPEN, [id, await fencingToken()]) : await db.query(READ, [id])));
-
-export const PUT = route(async (request, id, fencingToken) => {
-  const token = await fencingToken();
-  const { reply, status } = (await request.json().catch(() => null)) ?? {};
-  if (typeof reply !== "string" || !["open", "closed"].includes(status)) return text(400, "The reply or the status is invalid.");
-  if (status === "closed" && !reply.trim()) return Response.json({ errors: { reply: "Reply before you close it." } }, { status: 422 });
-  return send(await db.query(SAVE, [id, token, { reply, status }, request.headers.get("Document-Version")]));
+const route = locks.documentRoute({
+  channel: "requests",
+  json: true,
+  read: async (id) => (await db.query(`select ${ROW} from request where id = $1`, [id])).rows[0],
+  write: async (id, { value, version, fencingToken, saveId }, stored) =>
+    (await db.query(WRITE, [id, value, version, fencingToken, saveId, stored.version, stored.fencingToken])).rows[0],
+  accept(sent) {
+    const { reply, status } = sent ?? {};
+    const isRequest = typeof reply === "string" && ["open", "closed"].includes(status);
+    if (!isRequest) return new Response("The reply or the status is invalid.", { status: 400 });
+    if (status === "closed" && !reply.trim()) return Response.json({ errors: { reply: "Reply before you close it." } }, { status: 422 });
+    return { reply, status };
+  },
 });
+
+export const GET = async (request, { params }) => route(request, { id: (await params).id, userId: await currentUser() });
+export const PUT = GET;

@@ -50,30 +50,37 @@ class SpringExamplesTest {
             Object controller = type.getConstructor(JdbcClient.class).newInstance(database);
             Method open = type.getMethod("open", String.class, String.class, Principal.class);
             Method save =
-                    type.getMethod("save", String.class, String.class, String.class, Integer.class, Principal.class);
+                    type.getMethod("save", String.class, String.class, String.class, int.class, String.class, Principal.class);
             Principal alice = () -> "alice";
             Principal bob = () -> "bob";
             String first = ticketOfNextOwner(node, "alice");
             String second = ticketOfNextOwner(node, "bob");
 
-            save.invoke(controller, "7", "by alice", first, null, alice);
-            assertThatThrownBy(() -> save.invoke(controller, "7", "text", first, 2, bob))
+            save.invoke(controller, "7", "by alice", first, 1, "a1", alice);
+            assertThatThrownBy(() -> save.invoke(controller, "7", "text", first, 2, "a1", bob))
                     .hasStackTraceContaining("403 FORBIDDEN");
-            assertThatThrownBy(() -> save.invoke(controller, "7", "text", "no ticket", 2, alice))
+            assertThatThrownBy(() -> save.invoke(controller, "7", "text", "no ticket", 2, "a1", alice))
                     .hasStackTraceContaining("403 FORBIDDEN");
 
             assertThat(contentOf(open.invoke(controller, "7", null, bob))).isEqualTo("2: by alice");
             assertThat(contentOf(open.invoke(controller, "7", second, bob))).isEqualTo("2: by alice");
-            assertThatThrownBy(() -> save.invoke(controller, "7", "by alice, late", first, 2, alice))
+            assertThatThrownBy(() -> save.invoke(controller, "7", "by alice, late", first, 2, "a1", alice))
                     .hasStackTraceContaining("409 CONFLICT");
             assertThatThrownBy(() -> open.invoke(controller, "7", first, alice))
                     .hasStackTraceContaining("409 CONFLICT");
-            assertThat(contentOf(save.invoke(controller, "7", "by bob", second, 2, bob)))
+            assertThat(contentOf(save.invoke(controller, "7", "by bob", second, 2, "a1", bob)))
                     .startsWith("3:");
-            assertThatThrownBy(() -> save.invoke(controller, "7", "by bob, late", second, 2, bob))
+            assertThatThrownBy(() -> save.invoke(controller, "7", "by bob, late", second, 2, "a1", bob))
                     .hasStackTraceContaining("409 CONFLICT");
             assertThat(contentOf(open.invoke(controller, "7", second, bob))).isEqualTo("3: by bob");
+            assertThat(saveIdOf(open.invoke(controller, "7", second, bob))).isEqualTo("a1");
+            database.sql("update document set version = version + 1").update();
+            assertThat(saveIdOf(open.invoke(controller, "7", second, bob))).isEqualTo("none");
         }
+    }
+
+    private static String saveIdOf(Object response) {
+        return ((ResponseEntity<?>) response).getHeaders().getFirst("Save-Id");
     }
 
     private static String contentOf(Object response) {

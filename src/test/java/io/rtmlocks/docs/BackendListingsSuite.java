@@ -49,6 +49,7 @@ class BackendListingsSuite {
     private static final String SECRET = "0123456789012345678901234567890123456789";
     private static final String TEXT = "<b>Grüße</b> & 100 % + 日本語";
     private static final String VERSION = "Document-Version";
+    private static final String SAVE_ID = "Save-Id";
     private static final String TICKET = "Lock-Ticket";
 
     private final HttpClient http =
@@ -67,6 +68,7 @@ class BackendListingsSuite {
         for (String schema : List.of("react-express/server/schema.sql", "next-js/schema.sql")) {
             Programs.run("psql", databaseUrl("postgresql"), "-v", "ON_ERROR_STOP=1", "-f", "src/examples/" + schema);
         }
+        Programs.run("psql", databaseUrl("postgresql"), "-c", "insert into document (id) values ('notes')");
     }
 
     @AfterAll
@@ -87,10 +89,12 @@ class BackendListingsSuite {
         String first = alice.takeTurn();
         String second = bob.takeTurn();
 
-        assertThat(alice.put(TEXT, TICKET, first, VERSION, "1").headers().firstValue(VERSION))
+        assertThat(alice.get(TICKET, first).headers().firstValue(SAVE_ID)).hasValue("none");
+        assertThat(alice.put("no version", TICKET, first).statusCode()).isIn(400, 428);
+        assertThat(alice.put(TEXT, TICKET, first, VERSION, "1", SAVE_ID, "a1").headers().firstValue(VERSION))
                 .hasValue("2");
-        assertThat(bob.put("another user's ticket", TICKET, first).statusCode()).isEqualTo(403);
-        assertThat(alice.put("an invalid ticket", TICKET, "invalid").statusCode())
+        assertThat(bob.put("another user's ticket", TICKET, first, VERSION, "2").statusCode()).isEqualTo(403);
+        assertThat(alice.put("an invalid ticket", TICKET, "invalid", VERSION, "2").statusCode())
                 .isEqualTo(403);
         assertThat(alice.put("no ticket", VERSION, "2").statusCode()).isEqualTo(403);
 
@@ -98,6 +102,7 @@ class BackendListingsSuite {
                 List.of(bob.get("Accept", "text/html,*/*;q=0.8"), bob.get(TICKET, second))) {
             assertThat(response.body()).isEqualTo(backend.bodyOf(TEXT));
             assertThat(response.headers().firstValue(VERSION)).hasValue("2");
+            assertThat(response.headers().firstValue(SAVE_ID)).hasValue("a1");
             assertThat(response.headers().firstValue("X-Content-Type-Options")).hasValue("nosniff");
             assertUncached(response, backend.contentType);
         }
@@ -107,10 +112,12 @@ class BackendListingsSuite {
         assertThat(alice.get(TICKET, first).statusCode()).isEqualTo(409);
         assertThat(bob.put("an old version", TICKET, second, VERSION, "1").statusCode())
                 .isEqualTo(409);
+        int version = 2;
         for (String text : List.of("long ".repeat(50_000), "")) {
-            assertThat(bob.put(text, TICKET, second).statusCode()).isBetween(200, 204);
+            assertThat(bob.put(text, TICKET, second, VERSION, String.valueOf(version++)).statusCode()).isBetween(200, 204);
             assertThat(bob.get(TICKET, second).body()).isEqualTo(backend.bodyOf(text));
         }
+        assertThat(bob.get(TICKET, second).headers().firstValue(SAVE_ID)).hasValue("none");
     }
 
     @ParameterizedTest

@@ -13,6 +13,8 @@ import java.util.Map;
 enum ExampleBackend {
     EXPRESS("documents", "budget", "text/plain"),
     SPRING_BOOT("documents", "minutes", "text/plain"),
+    DJANGO("documents", "roadmap", "text/plain"),
+    PHP("documents", "notes", "text/plain"),
     NEXT_JS("requests", "3", "application/json");
 
     /** Like the example for Next.js, this takes the user's name from a cookie. */
@@ -34,6 +36,36 @@ enum ExampleBackend {
                     }, response);
                 }
             }
+            """;
+
+    private static final String DJANGO_APP = """
+            import os, types, urllib.parse
+            from django.conf import settings
+            from django.core.management import execute_from_command_line
+            from django.urls import path
+
+            database = {"ENGINE": "django.db.backends.postgresql", "HOST": "127.0.0.1", "USER": "postgres", "NAME": "postgres",
+                        "PORT": urllib.parse.urlparse(os.environ["DATABASE_URL"]).port}
+            settings.configure(ROOT_URLCONF=__name__, ALLOWED_HOSTS=["127.0.0.1"], SECRET_KEY="test", DATABASES={"default": database})
+            from documents import document
+
+            def signed_in(request, id):
+                request.user = types.SimpleNamespace(is_authenticated=True, username=request.COOKIES["user"])
+                return document(request, id)
+
+            urlpatterns = [path("documents/<id>", signed_in)]
+            execute_from_command_line(["app", "runserver", "--noreload", os.environ["PORT"]])
+            """;
+
+    /** The example leaves the ticket's signature to a library, so this only reads its claims. */
+    private static final String PHP_APP = """
+            <?php
+            require 'route.php';
+            $ticket = $_SERVER['HTTP_LOCK_TICKET'] ?? null;
+            $claims = json_decode(base64_decode(strtr(explode('.', "$ticket.")[1], '-_', '+/')), true);
+            if ($ticket && ($claims['sub'] ?? null) !== $_COOKIE['user']) exit(answer(403, 'The ticket is invalid.'));
+            $db = new PDO('pgsql:host=127.0.0.1;user=postgres;port=' . parse_url(getenv('DATABASE_URL'), PHP_URL_PORT));
+            serveDocument($db, basename($_SERVER['REQUEST_URI']), $claims['fencingToken'] ?? null);
             """;
 
     final String channel;
@@ -65,6 +97,12 @@ enum ExampleBackend {
                 Files.writeString(folder.resolve(file.getFileName()), "package app;" + code);
             }
         }
+        if (this == DJANGO) {
+            Files.writeString(folder.resolve("app.py"), DJANGO_APP);
+        }
+        if (this == PHP) {
+            Files.writeString(folder.resolve("app.php"), PHP_APP);
+        }
         Programs.run(shell(
                 folder,
                 variables,
@@ -78,6 +116,10 @@ enum ExampleBackend {
                     cp "$SRC"/test/resources/spring-boot/pom.xml .
                     mvn -B -q dependency:copy-dependencies -DoutputDirectory=lib
                     javac -cp 'lib/*' -d . *.java""";
+                    case DJANGO -> """
+                    cp "$SRC"/examples/python/documents.py .
+                    sed "s,http://localhost:8080,$LOCKS_URL," "$SRC"/examples/python/tickets.py > tickets.py""";
+                    case PHP -> "cp \"$SRC\"/examples/php/route.php .";
                     case NEXT_JS -> """
                     cp -r "$SRC"/examples/next-js/{package.json,app} .
                     npm run setup""";
@@ -89,6 +131,8 @@ enum ExampleBackend {
                     case EXPRESS -> "node server/main.js";
                     case SPRING_BOOT ->
                         "java -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=. -cp '.:lib/*' app.App --server.port=$PORT";
+                    case DJANGO -> "/usr/bin/python3 app.py";
+                    case PHP -> "php -S 127.0.0.1:$PORT app.php";
                     case NEXT_JS -> "npm start";
                 });
     }

@@ -90,7 +90,7 @@ class LastSaveSuite {
     private static String bundle(Path directory, int nodePort) throws Exception {
         // On a slow machine, the autosave would otherwise come before the page is left.
         String note = Files.readString(Path.of("src/examples/browser/Note.jsx"))
-                .replace("saveAfterMs: 1000", "saveAfterMs: 1e6");
+                .replace("lockName: id,", "lockName: id, saveAfterMs: 1e6,");
         Files.writeString(directory.resolve("Note.jsx"), note);
         Path main = Files.writeString(directory.resolve("main.jsx"), MAIN.replace("PORT", String.valueOf(nodePort)));
         Path react = Files.writeString(directory.resolve("react.js"), ExampleApp.library("react.js"));
