@@ -345,6 +345,11 @@
           </dependency>
           <dependency>
             <groupId>org.webjars.npm</groupId>
+            <artifactId>diff</artifactId>
+            <version>5.1.0</version>
+          </dependency>
+          <dependency>
+            <groupId>org.webjars.npm</groupId>
             <artifactId>lunr</artifactId>
             <version>2.3.9</version>
           </dependency>

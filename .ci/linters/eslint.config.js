@@ -10,7 +10,7 @@ const SDK = "src/main/js";
  * below it. Types are not restricted, because the entry points declare the public ones.
  */
 const LAYERS = [
-  ["base/"],
+  ["base/", "dist/"],
   ["server/", "server.js"],
   ["transport/"],
   ["locks/"],

@@ -4,8 +4,8 @@
  * package.json derived from the top-level one. Maven runs it in every build. A package manager runs it when it installs the SDK from a
  * Git URL, as the script `prepare`, or as `prepack` in Yarn 4. The output depends only on the sources and on the version of esbuild.
  *
- * Maven passes two arguments. The first is the esbuild program; without it, the script uses the one from npm. The second is a folder for
- * the entry points as a node serves them, which are not part of the package.
+ * Maven passes three arguments. The first is the esbuild program; without it, the script uses the one from npm. The second is a folder for
+ * the entry points as a node serves them, which are not part of the package. The third is the folder of the package `diff`.
  */
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const [ESBUILD = esbuildFromNpm(), SERVED] = process.argv.slice(2);
+const [ESBUILD = esbuildFromNpm(), SERVED, DIFF = diffFromNpm()] = process.argv.slice(2);
 const SDK = fileURLToPath(new URL("../main/js/", import.meta.url));
 const LICENCE = "// SPDX-License-Identifier: Apache-2.0\n";
 
@@ -40,6 +40,10 @@ const SEPARATE = {
 const read = (/** @type {string} */ path) => readFileSync(join(SDK, path), "utf8").replaceAll("\r\n", "\n");
 const write = (/** @type {string} */ path, /** @type {string} */ text) => writeFileSync(join(SDK, path), text);
 const toJson = (/** @type {object} */ value) => `${JSON.stringify(value, null, 2)}\n`;
+
+function diffFromNpm() {
+  return dirname(createRequire(import.meta.url).resolve("diff/package.json"));
+}
 
 function esbuildFromNpm() {
   const { resolve } = createRequire(createRequire(import.meta.url).resolve("esbuild"));
@@ -118,7 +122,7 @@ function typesForRequire(source, types, isCore) {
  */
 function servedModule(source, types, bundled, isCore) {
   const root = posix.dirname(source) === "." ? "./" : "../";
-  const script = read(bundled).replace("sourceMappingURL=", `$&${root}dist/`);
+  const script = read(bundled).replace("sourceMappingURL=", `$&${root}dist/`).replace('import("../dist/', `import("${root}dist/`);
   const required = new Set([...script.matchAll(/\brequire\("([^"]+)"\)/g)].map(([, name]) => name));
   const imports = [...required].map((name, i) => {
     const binding = name === "./rtm-locks.min.js" ? `part${i}` : `* as part${i}`;
@@ -164,3 +168,14 @@ const asModule = ["--format=esm", `--banner:js=${LICENCE.trim()}`];
 bundle(moduleSources, "dist/no-websocket.min.mjs", ["transport/no-websocket.js", ...asModule]);
 // The elements with their client, as the one script that a page needs.
 bundle(moduleSources, "dist/elements.min.js", ["elements.js", ...asModule]);
+
+// The status bar loads this only to merge a draft. It is part of the package, so that a page without a bundler has it too.
+const readOfDiff = (/** @type {string} */ path) => readFileSync(join(DIFF, path), "utf8");
+if (JSON.parse(readOfDiff("package.json")).version !== devDependencies.diff) {
+  throw new Error(`package.json asks for diff ${devDependencies.diff}. pom.xml must supply the same.`);
+}
+writeFileSync(join(moduleSources, "diff.mjs"), readOfDiff("lib/index.mjs"));
+const diffLicence = `--banner:js=/*! jsdiff\n${readOfDiff("LICENSE")}*/`;
+bundle(moduleSources, "dist/diff.min.mjs", ["--format=esm", diffLicence], 'export { diffArrays } from "./diff.mjs";');
+write("dist/diff.min.d.mts", `${LICENCE}export function diffArrays(before: string[], after: string[], options: { maxEditLength: number }):
+  { value: string[]; added?: boolean; removed?: boolean }[] | undefined;\n`);

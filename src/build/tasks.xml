@@ -33,10 +33,16 @@
   <target name="sdk" depends="tools">
     <property name="sdk.served" location="target/sdk-served"/>
     <delete dir="${sdk.served}"/>
+    <unzip dest="target/node/diff">
+      <restrict><path refid="maven.plugin.classpath"/><name regex="npm.diff"/></restrict>
+      <patternset includes="**/diff/*/lib/index.mjs,**/diff/*/LICENSE,**/diff/*/package.json"/>
+      <regexpmapper from="/webjars/diff/[^/]+/(.*)" to="\1"/>
+    </unzip>
     <exec executable="${node}" failonerror="true">
       <arg value="src/build/bundle-sdk.js"/>
       <arg file="${esbuild}"/>
       <arg file="${sdk.served}"/>
+      <arg file="target/node/diff"/>
     </exec>
     <property name="sdk" location="${project.build.outputDirectory}/sdk"/>
     <delete dir="${sdk}"/>

@@ -26,10 +26,10 @@ def document(request, id):
     is_save, ticket, version = request.method == "PUT", request.headers.get("Lock-Ticket", ""), request.headers.get("Document-Version")
     try:
         token = fencing_token_of(ticket, request.user.username, "documents", id) if ticket or is_save else None
-    except jwt.PyJWKClientConnectionError:
-        return text(503, "The lock service cannot be reached.")
-    except (PermissionError, jwt.PyJWTError):
+    except (PermissionError, jwt.InvalidTokenError):
         return text(403, "The ticket is invalid.")
+    except (OSError, jwt.PyJWKClientError):
+        return text(503, "The lock service cannot be reached, or has no key for this ticket.")
     if is_save and not version:
         return text(428, "The save has no Document-Version header.")
     save = {"body": request.body.decode(errors="replace"), "version": version, "save_id": request.headers.get("Save-Id", "none")}

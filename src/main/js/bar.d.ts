@@ -22,7 +22,7 @@ import type { LockHandle } from "./rtm-locks.js";
  * retrying: "Saving will be tried again automatically.",
  * closedSaving: "Your changes to “{label}” are not saved yet. Keep this page open.",
  * closedUnsaved: "Your changes to “{label}” were not saved. Open it again to get them back.",
- * closedLost: "Your changes to “{label}” were not saved.",
+ * closedDiscarded: "Your changes to “{label}” were discarded.",
  * saveFailed: "Your changes could not be saved. {message}",
  * loadFailed: "The latest version could not be loaded. {message}",
  * conflict: "Your changes were not saved, because the data has changed in the meantime.",
@@ -53,9 +53,11 @@ import type { LockHandle } from "./rtm-locks.js";
  * drafts: "Your unsaved changes",
  * unlabelledDraft: "What you entered",
  * emptyDraft: "(empty)",
- * changedSince: "The content has changed since. Copy what you still need.",
+ * changedSince: "The same part has changed since. Your version would change it like this:",
  * useDraft: "Restore",
+ * overwriteDraft: "Use my version",
  * discardDraft: "Discard",
+ * undoDiscard: "Undo discard",
  * useAllDrafts: "Restore all",
  * checkedDraft: "Selected",
  * uncheckedDraft: "Not selected",
@@ -63,11 +65,11 @@ import type { LockHandle } from "./rtm-locks.js";
  */
 export type BarTextName =
   | "connecting" | "loading" | "editing" | "ending" | "notEditing" | "paused" | "readingWhileTaken" | "waiting" | "waitingForYourself"
-  | "saved" | "unsaved" | "unsavedKept" | "saveNow" | "retrying" | "closedSaving" | "closedUnsaved" | "closedLost"
+  | "saved" | "unsaved" | "unsavedKept" | "saveNow" | "retrying" | "closedSaving" | "closedUnsaved" | "closedDiscarded"
   | "saveFailed" | "loadFailed" | "conflict" | "reloaded" | "tokenFailed" | "refused" | "unreachable" | "offline" | "waitingForThisPage"
   | "wanted" | "wantedWithMessage" | "asked" | "takingOver" | "idleWarning" | "takeOverWarning" | "limitWarning" | "countdown" | "somebody"
   | "ask" | "askMessage" | "takeOver" | "cancelTakeOver" | "moveHere" | "handOver" | "keepEditing" | "resume" | "retry"
-  | "drafts" | "unlabelledDraft" | "emptyDraft" | "changedSince" | "useDraft" | "discardDraft"
+  | "drafts" | "unlabelledDraft" | "emptyDraft" | "changedSince" | "useDraft" | "overwriteDraft" | "discardDraft" | "undoDiscard"
   | "useAllDrafts" | "checkedDraft" | "uncheckedDraft";
 
 /**
@@ -111,7 +113,7 @@ export interface BarOptions {
    * - `{position}` in `waiting` is the place in line, and `{seconds}` in `countdown` is the time left.
    * - `{message}` in `wantedWithMessage` is the waiting user's message. In `saveFailed` and `loadFailed`, it is the body of a 4xx response
    *   if that is one short line of text.
-   * - `{label}` in `closedSaving`, `closedUnsaved` and `closedLost` is the option `label`.
+   * - `{label}` in `closedSaving`, `closedUnsaved` and `closedDiscarded` is the option `label`.
    * - `{reason}` in `saveFailed`, `loadFailed`, `tokenFailed`, `refused` and `waitingForThisPage` is the error's own message, which by
    *   default goes only to the console.
    */
@@ -123,8 +125,9 @@ export interface BarOptions {
  * changes are saved, and what has gone wrong. It has the buttons for asking, handing over and taking over. Naming the owner needs the right
  * `subscribe`.
  *
- * **Drafts.** The bar lists the handle's drafts, with one entry for each field of a record that the user has changed. The user can restore
- * an entry unless that would undo a later change, and can always copy from it.
+ * **Drafts.** The bar lists the handle's drafts, with one entry for each field of a record that the user has changed. Restoring merges an
+ * entry with any later change: text word by word, lists item by item, and rows by their `id`. If both have changed the same part, the bar
+ * shows what her version would change, in the part `draft-changes`, and lets her choose. She can undo a Discard for a minute.
  *
  * **Unsaved changes.** If a bar is removed and its changes cannot be saved, an element `<rtm-lock-notice>` in a corner of the window says
  * so.

@@ -1269,9 +1269,12 @@ export interface Draft<Value = any> {
   base?: Value;
   /** Whether the draft survives a reload. False if `sessionStorage` is missing or full. */
   stored: boolean;
-  /** Replaces the draft with one that has this value and the same `base`, for example to drop a field that the user has restored. */
+  /**
+   * Replaces the draft with one that has this value and the same `base`, for example to drop a field that the user has restored. This also
+   * brings back a draft that you have discarded.
+   */
   update(value: Value): void;
-  /** Deletes the draft permanently. The method does not use `this`, so you can pass it as a callback. */
+  /** Deletes the draft. The method does not use `this`, so you can pass it as a callback. */
   discard(): void;
 }
 

@@ -24,7 +24,7 @@ test("manual_showsTheDefaultOfEachText", () => {
   assert.deepEqual(shown, defaults);
 });
 
-test("draftWithoutABase_canOnlyBeCopied", () => {
+test("draftWithoutABase_needsAChoice", () => {
   assert.deepEqual(fieldsOf({ value: { a: 2, b: 1 } }, { a: 1, b: 1 }), [{ name: "a", value: 2, before: 1, canRestore: false }]);
 });
 

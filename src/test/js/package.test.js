@@ -30,8 +30,8 @@ test("coreBundle_asAPlainScript_definesOnlyRTM", () => {
   assert.deepEqual(Object.keys(page.RTM), ["default", "RTM", "LockLostError", "RtmError"]);
 });
 
-/** The bytes that an app ships for some exports, minified and with gzip. Its bundler puts the fallback to HTTP into a file of its own. */
-function sizeOfApp(contents, external = ["./no-websocket.js", "react"]) {
+/** The bytes that an app ships for some exports, minified and with gzip. Its bundler puts what is loaded on demand into other files. */
+function sizeOfApp(contents, external = ["./no-websocket.js", "../dist/diff.min.mjs", "react"]) {
   const options = ["--bundle", "--minify", "--format=esm", "--target=es2022", "--tsconfig-raw={}"];
   options.push(...external.map((path) => `--external:${path}`));
   return gzipSync(execFileSync(join(SDK, "../../../target/node/esbuild"), options, { cwd: SDK, input: contents })).length;

@@ -11,7 +11,7 @@ import { changedFields, isRecord, isSameValue } from "../handle/comparison.js";
  * @property {string} [name] absent if the field stands for the draft's whole value
  * @property {unknown} value
  * @property {unknown} before the field's value without the user's change
- * @property {boolean} canRestore whether restoring the field would undo no later change
+ * @property {boolean} canRestore whether the field has not changed since, so that it needs no merge
  */
 
 /**

@@ -5,9 +5,10 @@ import { identityOf } from "../base/values.js";
 import { createBar } from "../elements/bar.js";
 import { fillIn } from "../elements/texts.js";
 import { nextWaiter } from "../elements/view.js";
-import { offerDrafts } from "./draft-offers.js";
+import { lazyLibrary, offerDrafts } from "./draft-offers.js";
 import { guardPage } from "./page-guard.js";
 import { TEXTS } from "./texts.js";
+import { createUndoStack } from "./undo.js";
 import { handleView } from "./view.js";
 /** @import { BarOptions } from "../bar.js" */
 /** @import { Action, Line } from "../elements/view.js" */
@@ -32,6 +33,9 @@ export function createLockBar(container) {
   /** @type {ReturnType<typeof offerDrafts>} */
   let drafts;
 
+  const library = lazyLibrary(render);
+  const undos = createUndoStack(render);
+
   const say = (/** @type {Line} */ line) => fillIn((name) => Reflect.get(options.texts ?? {}, name) ?? TEXTS[name], line).trim();
 
   const takeOver = (/** @type {boolean} */ own) => {
@@ -49,6 +53,7 @@ export function createLockBar(container) {
     moveHere: () => takeOver(true),
     takeOver: () => takeOver(false),
     cancelTakeOver: () => lock.cancelTakeOver(),
+    undoDiscard: undos.undo,
     handOver: () => lock.give(nextWaiter(lock).userId),
   };
 
@@ -81,7 +86,8 @@ export function createLockBar(container) {
     const shown = handleView(lock, { ...context, wasInterrupted, offersTakeOver: !!options.takeOver || options.takeOver === 0 });
     host.hidden = !lock.lock;
     host.setAttribute("state", shown.state);
-    drafts = offerDrafts(lock, options, say);
+    if (undos.hasAny()) shown.actions.push("undoDiscard");
+    drafts = offerDrafts(lock, options, { say, library, onDiscard: undos.add });
     bar.show(shown, drafts.offers);
   }
 
@@ -95,6 +101,7 @@ export function createLockBar(container) {
       wasInterrupted = next.lost ? next.lost.detail.cause !== "RELEASED" : wasInterrupted && next.phase === "loading";
       if (nextKey !== key) {
         endGuard();
+        undos.clear();
         [key, endGuard] = [nextKey, nextKey ? guardPage(nextKey, () => ({ say, label: options.label })) : ignore];
       }
       [lock, options] = [next, nextOptions];
@@ -104,6 +111,7 @@ export function createLockBar(container) {
     remove() {
       if (removal.signal.aborted) return;
       removal.abort();
+      undos.clear();
       host.remove();
       endGuard();
     },

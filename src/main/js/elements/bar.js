@@ -44,7 +44,9 @@ const CSS = `
   .rtm-brief > * { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 2; overflow: hidden }
   [part=actions] { display: flex; flex-wrap: wrap; gap: 0.5em }
   [part=warning], [part=drafts-title], [part=draft-label] { font-weight: 600 }
-  [part=draft-text] { white-space: pre-wrap; max-height: 7.5em; overflow-y: auto }
+  [part=draft-changes] del { background: color-mix(in srgb, #e5484d 25%, transparent) }
+  [part=draft-changes] ins { background: color-mix(in srgb, #1f9d55 25%, transparent) }
+  [part=draft-text], [part=draft-changes] { white-space: pre-wrap; max-height: 7.5em; overflow-y: auto }
   [part=draft-note] { font-style: italic }
   [part=countdown] { font-variant-numeric: tabular-nums }
   button {
@@ -193,7 +195,7 @@ export function createBar(host, options) {
       showMessages(view);
       ACTIONS.forEach((text, i) => {
         buttons[i].hidden = !view.actions.includes(text);
-        if (buttons[i].textContent !== say({ text })) buttons[i].textContent = say({ text });
+        if (!buttons[i].hidden && buttons[i].textContent !== say({ text })) buttons[i].textContent = say({ text });
       });
       actions.hidden = !view.actions.length;
       showCountdown(view.endsAt);

@@ -13,6 +13,13 @@ export function create(tag, attributes, ...children) {
   return element;
 }
 
-/** @param {string} name the name of the button's text, from which its part is derived @param {() => void} onclick */
-export const createButton = (name, onclick) =>
-  Object.assign(create("button", { type: "button", part: `button ${kebabCase(name)}` }), { onclick });
+/**
+ * The second click of a double click is ignored, because the first may have put another button in this place.
+ * @param {string} name the name of the button's text, from which its part is derived
+ * @param {() => void} onClick
+ */
+export function createButton(name, onClick) {
+  const button = create("button", { type: "button", part: `button ${kebabCase(name)}` });
+  button.addEventListener("click", ({ detail }) => detail < 2 && onClick());
+  return button;
+}

@@ -11,7 +11,11 @@ import { idOf } from "./ledger.js";
 /**
  * The draft of one field as the list shows it.
  * @typedef {Omit<import("./form-edits.js").Offer, "draft" | "canUse" | "isOfThisData">
- *   & { draft: Pick<Edit, "key" | "kind" | "label" | "row" | "text"> }} Offer
+ *   & { draft: Pick<Edit, "key" | "kind" | "label" | "row" | "text">, choice?: Choice }} Offer
+ *
+ * @typedef {object} Choice lets the user put her version over a later change
+ * @property {{ text: string, kind: "same" | "added" | "removed" }[]} differences what that would change
+ * @property {() => void} use
  *
  * @typedef {object} DraftListOptions
  * @property {(line: Line) => string} say
@@ -20,6 +24,8 @@ import { idOf } from "./ledger.js";
  */
 
 let lists = 0;
+
+const TAGS = { same: "span", added: "ins", removed: "del" };
 
 const useEach = (/** @type {Offer[]} */ offers) => offers.forEach(({ use }) => use?.({ takesFocus: false }));
 
@@ -42,7 +48,7 @@ export function createDraftList({ say, onDraftSettled, useAll = useEach }) {
   };
 
   /** @param {Offer} offer @param {number} i */
-  const createEntry = ({ draft, use, mayBeSaved, hasChanged }, i) => {
+  const createEntry = ({ draft, use, choice, mayBeSaved, hasChanged }, i) => {
     const { label: field, row, kind } = draft;
     const label = field || say({ text: "unlabelledDraft" });
     const name = row ? [say({ text: "rowDraft", label, position: row.position }), row.title].filter(Boolean).join(" – ") : label;
@@ -51,8 +57,13 @@ export function createDraftList({ say, onDraftSettled, useAll = useEach }) {
     const content = draft.text || say({ text: kind === "checkbox" ? "uncheckedDraft" : "emptyDraft" });
     // `tabindex` lets keyboard users scroll a long text.
     const text = create("div", { class: "rtm-text" }, title, ...notes, create("div", { part: "draft-text", tabindex: "0" }, content));
+    if (choice) {
+      const changes = choice.differences.map((part) => create(TAGS[part.kind], {}, part.text));
+      text.append(...notes, create("div", { part: "draft-changes", tabindex: "0" }, ...changes));
+    }
     const actions = create("div", { part: "actions" });
     if (use) actions.append(createChoice("useDraft", () => offers[i].use?.({ takesFocus: true })));
+    if (choice) actions.append(createChoice("overwriteDraft", () => offers[i].choice?.use()));
     actions.append(createChoice("discardDraft", () => offers[i].discard()));
     return create("div", { part: "draft", role: "group", "aria-labelledby": title.id }, text, actions);
   };

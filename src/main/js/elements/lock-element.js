@@ -559,7 +559,7 @@ export class RtmLockElement extends BaseElement {
     if (!this.#lock) return;
     const { handle } = this.#lock;
     if (this.#form) this.#form.hasClaimed = ["ask", "takeOver", "moveHere"].includes(action);
-    /** @type {Record<Exclude<Action, "reload">, () => unknown>} */
+    /** @type {Partial<Record<Action, () => unknown>>} */
     const actions = {
       ask: () => handle.ask(format(this, { text: "askMessage" })).then(() => (this.#news.hasAsked = true)),
       takeOver: () => handle.takeOver({ noticeSeconds: this.#seconds("take-over", NOTICE_SECONDS) }),
@@ -572,7 +572,7 @@ export class RtmLockElement extends BaseElement {
       retry: handle.touch,
     };
     try {
-      await actions[action]();
+      await actions[action]?.();
       this.#report(undefined);
     } catch (error) {
       this.#report({ text: "refused", reason: /** @type {Error} */ (error).message });

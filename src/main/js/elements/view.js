@@ -54,7 +54,7 @@ import { NO_TICKET_MS } from "../handle/timetable.js";
 
 /** The buttons, in the order in which they are shown. */
 export const ACTIONS = /** @type {const} */ ([
-  "reload", "keepEditing", "resume", "retry", "joinLine", "ask", "moveHere", "takeOver", "cancelTakeOver", "handOver",
+  "reload", "keepEditing", "resume", "retry", "joinLine", "ask", "moveHere", "takeOver", "cancelTakeOver", "handOver", "undoDiscard",
 ]);
 
 /**

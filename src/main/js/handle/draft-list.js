@@ -8,8 +8,12 @@ const NO_DRAFTS = [];
 
 const parse = (/** @type {string | undefined} */ json) => json && JSON.parse(json);
 
-/** @param {import("./drafts.js").Drafts} drafts @param {(draft: Draft) => void} onDraft */
-export function createDraftList(drafts, onDraft) {
+/**
+ * @param {import("./drafts.js").Drafts} drafts
+ * @param {(draft: Draft) => void} onDraft
+ * @param {() => void} onUpdate a draft may have come back
+ */
+export function createDraftList(drafts, onDraft, onUpdate) {
   /** The drafts by their JSON text. @type {Map<string, Draft>} */
   let known = new Map();
   let list = NO_DRAFTS;
@@ -18,15 +22,16 @@ export function createDraftList(drafts, onDraft) {
   const reported = new WeakSet();
 
   /** @param {string} json @returns {Draft} */
-  const draftOf = (json) => ({
+  const draftOf = (json, base = drafts.baseOf(json)) => ({
     value: JSON.parse(json),
-    base: parse(drafts.baseOf(json)),
+    base: parse(base),
     stored: drafts.isStored(),
     update(value) {
       const [former, next] = [known.get(json), JSON.stringify(value ?? null)];
-      drafts.update(json, next);
+      drafts.update(json, next, base);
       if (former) known.set(next, { ...former, value: JSON.parse(next) });
       json = next;
+      onUpdate();
       notifyOfClearing();
     },
     discard() {

@@ -97,6 +97,12 @@ export const vueBar_followsAnEditor = followsAnEditor(mountVue);
 
 const partsOf = (scene, part) => [...scene.box.querySelectorAll(`[part~=${part}]`)];
 const textsOf = (scene, part) => partsOf(scene, part).map((each) => each.textContent);
+
+/** The bar loads its library in real time. */
+async function untilShown(scene, part) {
+  while (!partsOf(scene, part).length) await scene.pass(0);
+}
+
 const TEXT = { ...PAPER, load: () => ({ value: "old" }), save() {}, saveAfterMs: 5000 };
 
 const settlesADraftFieldByField = (mount) => async (scene) => {
@@ -127,11 +133,41 @@ const settlesADraftFieldByField = (mount) => async (scene) => {
   assertEqual([textsOf(scene, "draft-text"), textsOf(scene, "use-draft")], [["<i>Stool</i>"], []]);
   await press("discard-draft");
   assertEqual([textsOf(scene, "draft"), asksBeforeLeaving()], [[], false]);
+  await press("undo-discard");
+  await untilShown(scene, "overwrite-draft");
+  assertEqual(partsOf(scene, "draft-changes")[0].innerHTML, "<del>Armchair</del><ins>&lt;i&gt;Stool&lt;/i&gt;</ins>");
+  await press("overwrite-draft");
+  assertEqual([stored.name, textsOf(scene, "draft")], ["<i>Stool</i>", []]);
 };
 
 export const plainBar_settlesADraftFieldByField = settlesADraftFieldByField(mountPlain);
 export const reactBar_settlesADraftFieldByField = settlesADraftFieldByField(mountReact);
 export const vueBar_settlesADraftFieldByField = settlesADraftFieldByField(mountVue);
+
+export async function draft_isMergedWithALaterChange_afterADiscardThatIsUndone(scene) {
+  let stored = "We meet on Monday.";
+  const options = { ...PAPER, load: () => ({ value: stored }), save: (_, { value }) => void (stored = value) };
+  const inNotice = (part) => document.querySelector(`rtm-lock-notice [part~=${part}]`);
+  clearDrafts();
+  mountPlain(scene, { ...options, autosave: false });
+  await scene.pass();
+  scene.edit("We meet on Monday. Bring cake.");
+  scene.unmount();
+  await scene.pass();
+  inNotice("discard-draft").click();
+  assertEqual(asksBeforeLeaving(), false);
+  inNotice("undo-discard").dispatchEvent(new MouseEvent("click", { detail: 2 }));
+  assertEqual(notice(), "Your changes to “The paper” were discarded.");
+  inNotice("undo-discard").click();
+  assertEqual([asksBeforeLeaving(), notice()], [true, "Your changes to “The paper” were not saved. Open it again to get them back."]);
+
+  stored = "We all meet on Monday.";
+  mountPlain(scene, options);
+  await untilShown(scene, "use-draft");
+  partsOf(scene, "use-draft")[0].click();
+  await scene.pass();
+  assertEqual([stored, textsOf(scene, "draft")], ["We all meet on Monday. Bring cake.", []]);
+}
 
 export async function waiter_doesNotMoveTheForm(scene) {
   const heights = () => [220, 320, 480, 620, 700, 1200].map((width) => ((scene.box.style.width = `${width}px`), scene.box.offsetHeight));
