@@ -158,6 +158,9 @@ export interface UnsavedEdits {
 /**
  * Lists the documents for which handles or hooks have unsaved edits or drafts in this tab, even if their components are gone. The edits of
  * `<rtm-lock>` are not included.
+ *
+ * It lists only what belongs to the user of the page's newest client, or to a client that has not logged out. So the next user of a tab
+ * never gets the previous user's drafts, and an earlier page's drafts appear once you have created the client.
  * @example if (unsavedEdits().length) warn("Some changes are not saved.");
  */
 export function unsavedEdits(): UnsavedEdits[];

@@ -14,7 +14,7 @@ import { createEditing } from "./handle/editing.js";
 import { documentAt } from "./handle/http-document.js";
 import { readHandleOptions } from "./handle/options.js";
 import { portOf } from "./handle/port.js";
-import { saveEdits, unsavedEdits, watchUnsavedEdits } from "./handle/unsaved.js";
+import { followLogout, saveEdits, unsavedEdits, watchUnsavedEdits } from "./handle/unsaved.js";
 /** @import { Editing } from "./handle/editing.js" */
 /** @import RTM, { HandleOptions, LockHandle, Loose } from "./rtm-locks.js" */
 
@@ -23,6 +23,7 @@ export { clearDrafts, documentAt, saveEdits, unsavedEdits, watchUnsavedEdits };
 /** @param {RTM} rtm @param {Loose<HandleOptions> | null} [initial] @returns {LockHandle} */
 export function lockHandle(rtm, initial) {
   const port = portOf(rtm);
+  followLogout(rtm);
   /** @type {{ key: string, editing: Editing } | undefined} */
   let current;
   /**

@@ -213,7 +213,7 @@ test("clearDrafts_lastsUntilTheNextChange_andSparesTheAppsData", () => {
 });
 
 test("secrets_areToldFromOrdinaryData", () => {
-  const names = ["user[new_password1]", "cardNumber", "cc-exp", "CVC", "one-time-code", "payee_iban"];
+  const names = ["user[new_password1]", "cardNumber", "cc-exp", "CVC", "one-time-code", "payee_iban", "api_token", "private_key"];
   assert.deepEqual([...names, "passenger", "secretary", "card_title", "card_notes", "discard_no"].filter(isSecretName), names);
   const texts = ["4111 1111 1111 1112", "Charge 3782 822463 10005 today", "To DE89 3704 0044 0532 0130 00.", "gb82west12345698765432"];
   const ordinary = ["4006381333931", "978-3-16-148410-0", "+49 30 1234567890", "Order 4111111111111112", "2027-01-05 10:00:00"];

@@ -726,12 +726,37 @@ test("closedEditor_staysListedUntilDiscarded", withBackend(async ({ advance, ope
   assert.deepEqual([stage, error.status, sdk.unsavedEdits()], ["givenUp", 503, []]);
 }));
 
-test("draftOfAnEarlierPage_isListedWithoutAHandle", withBackend(async ({ open, sessionStorage }) => {
+test("draftOfAnEarlierPage_isListedWithoutAHandle", withBackend(async ({ service, open, sessionStorage }) => {
   (await open({ lockName: "a/b c", autosave: false })).type("mine");
+  service.client("alice");
   const [{ lock, userId, stage, discard }] = newModules({ sessionStorage })("handle.js").unsavedEdits();
   discard();
   assert.deepEqual([lock.channel, lock.lockName, userId, stage, sessionStorage.length], [DOC.channel, "a/b c", "alice", "earlierPage", 0]);
 }));
+
+for (const isSamePage of [true, false]) {
+  test(`draft_isNotGivenToTheNextUserOfTheTab: same page ${isSamePage}`, withBackend(async (scene) => {
+    const { service, advance, sessionStorage } = scene;
+    const carol = service.client("carol");
+    const handle = await scene.open({ autosave: false }, carol);
+    handle.type("private");
+    handle.update(null);
+    await advance(100);
+    const sdk = isSamePage ? scene.sdk : newModules({ sessionStorage })("handle.js");
+    let users;
+    const unwatch = sdk.watchUnsavedEdits((all) => (users = all.map(({ userId }) => userId)));
+    assert.deepEqual(users, ["carol"]);
+
+    service.client("dave");
+    await carol.logout();
+    assert.deepEqual([users, await sdk.saveEdits()], [[], []]);
+
+    service.client("carol");
+    await advance(0);
+    assert.deepEqual([users, sdk.unsavedEdits()[0].drafts[0].value.body], [["carol"], "private"]);
+    unwatch();
+  }));
+}
 
 test("saveEdits_keepsLocksAndEdits_andALogoutAfterDiscardDoesNotWait", withBackend(async ({ alice, backend, open, sdk }) => {
   const [note, form] = [await open(), await open({ lockName: "form", autosave: false })];

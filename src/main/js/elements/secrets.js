@@ -4,7 +4,7 @@
  * no draft.
  */
 
-const CREDENTIAL = /pass ?(word|phrase|code)|\b(passwd|pwd|otp|one time code|secret|api key)\b/;
+const CREDENTIAL = /pass ?(word|phrase|code)|\b(passwd|pwd|otp|one time code|secret|(api|access|auth|private) (key|token))\b/;
 const PAYMENT = /\b(cvv|cvc|csc|iban|security code|credit ?card|(card|cc|account|routing) ?(number|num|no|exp\w*))\b/;
 // These two use a lookahead, so that their matches can overlap. Otherwise a year before a card number would hide it.
 const CARD_NUMBER = /\b(?=([2-6](?:\d{13,18}|\d{3}(?:[ -]\d{4}){3}|\d{3}[ -]\d{6}[ -]\d{4,5}))\b)/g;

@@ -27,6 +27,7 @@ import { createLifecycle, reloadMs } from "./lifecycle.js";
 import { createLoginToken } from "./login-token.js";
 import { createStoredSession } from "./stored-session.js";
 /** @import { GrantRef, Json, Settings, Timer, WireLoginReply } from "../base/internal.js" */
+import { notePageUser } from "../base/page-user.js";
 /** @import { ChannelRef, LinkState, Reply } from "../rtm-locks.js" */
 /** @import { Request, Start } from "../transport/requests.js" */
 
@@ -108,6 +109,7 @@ export function createSession(options, emit) {
   const connection = createConnection(options, { ...loginHooks, token, isUrgent, stakes, isLoginPartial, onMessage, onState });
   const ownTokens = createOwnTokens((grant) => queueMicrotask(() => subscriptions.onOwnGrant(grant)));
   const writers = createWriters();
+  if (!options.isPlaceholder) notePageUser(userId);
   const name = options.isPlaceholder ? undefined : `rtm-locks:${[...urls].sort()}:${userId}`;
   const storedSession = createStoredSession({ name, ownTokens, hasLocks, mayWait, onReplaced, onOtherPage: writers.noteOtherPage });
   const requests = createRequests({
