@@ -24,13 +24,14 @@ import type { LockHandle } from "./rtm-locks.js";
  * closedUnsaved: "Your changes to “{label}” were not saved. Open it again to get them back.",
  * closedDiscarded: "Your changes to “{label}” were discarded.",
  * saveFailed: "Your changes could not be saved. {message}",
+ * tooLarge: "Your changes could not be saved, because the content is too large.",
  * loadFailed: "The latest version could not be loaded. {message}",
  * conflict: "Your changes were not saved, because the data has changed in the meantime.",
  * reloaded: "The saved version has been loaded. Check that it has your latest changes.",
  * tokenFailed: "You cannot save at the moment, because you may have been signed out. Sign in again in another tab, and then come back.",
  * refused: "The lock service has refused the request. If this keeps happening, tell your administrator.",
- * unreachable: "You are offline.",
- * offline: "You are offline. You can save when the connection is back.",
+ * unreachable: "The lock service cannot be reached.",
+ * offline: "The lock service cannot be reached. You can save when the connection is back.",
  * waitingForThisPage: "Another part of this page is using the lock.",
  * wanted: "{name} is waiting.",
  * wantedWithMessage: "{name} asks: {message}",
@@ -66,7 +67,8 @@ import type { LockHandle } from "./rtm-locks.js";
 export type BarTextName =
   | "connecting" | "loading" | "editing" | "ending" | "notEditing" | "paused" | "readingWhileTaken" | "waiting" | "waitingForYourself"
   | "saved" | "unsaved" | "unsavedKept" | "saveNow" | "retrying" | "closedSaving" | "closedUnsaved" | "closedDiscarded"
-  | "saveFailed" | "loadFailed" | "conflict" | "reloaded" | "tokenFailed" | "refused" | "unreachable" | "offline" | "waitingForThisPage"
+  | "saveFailed" | "tooLarge" | "loadFailed" | "conflict" | "reloaded" | "tokenFailed" | "refused" | "unreachable" | "offline"
+  | "waitingForThisPage"
   | "wanted" | "wantedWithMessage" | "asked" | "takingOver" | "idleWarning" | "takeOverWarning" | "limitWarning" | "countdown" | "somebody"
   | "ask" | "askMessage" | "takeOver" | "cancelTakeOver" | "moveHere" | "handOver" | "keepEditing" | "resume" | "retry"
   | "drafts" | "unlabelledDraft" | "emptyDraft" | "changedSince" | "useDraft" | "overwriteDraft" | "discardDraft" | "undoDiscard"
@@ -89,8 +91,8 @@ export interface FieldOptions {
 /** The options of a status bar. In React and Vue, they are props of `LockBar`. */
 export interface BarOptions {
   /**
-   * Lets a waiting user take the lock over, which needs the `revoke` right. A number says how many seconds the owner gets to finish before
-   * losing the lock; true means 10.
+   * Lets a waiting user take the lock over, which needs the `revoke` right. A number says for how many seconds the owner can still type;
+   * true means 10. With autosave, the notice is six seconds longer, for the owner's last save.
    */
   takeOver?: boolean | number;
   /** What to call the document in a notice about unsaved changes. Defaults to the lock's name. */

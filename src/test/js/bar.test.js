@@ -82,10 +82,10 @@ test(
   }),
 );
 
-for (const [status, notes] of [
+for (const [status, notes, warning = "saveFailed"] of [
   [503, ["retrying"]],
   [422, []],
-  [413, []],
+  [413, [], "tooLarge"],
 ]) {
   test(
     `failedSave_promisesAnotherTry_unlessTheValueIsInvalid: ${status}`,
@@ -95,7 +95,20 @@ for (const [status, notes] of [
       handle.type("mine");
       await advance(1500);
       const shown = handleView(handle.state, {});
-      assert.deepEqual([shown.warnings[0].text, shown.notes.map(({ text }) => text)], ["saveFailed", notes]);
+      assert.deepEqual([shown.warnings[0].text, shown.notes.map(({ text }) => text)], [warning, notes]);
     }),
   );
 }
+
+test(
+  "ownerWhoseLockIsTakenOver_isNotToldThatThePageIsConnecting",
+  withBackend(async ({ advance, open, bob }) => {
+    const [handle, messages] = [await open(), new Set()];
+    handle.subscribe((state) => messages.add(handleView(state, {}).message.text));
+    (await open({}, bob)).takeOver({ noticeSeconds: 11 });
+    await advance(5000);
+    assert.equal(handle.state.editable, true);
+    await advance(10_000);
+    assert.deepEqual([...messages], ["editing", "ending", "waiting"]);
+  }),
+);

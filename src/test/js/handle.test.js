@@ -302,6 +302,20 @@ test("takeOver_withANotice_isSavedInTime_andCanBeWithdrawn", inMemory(async ({ a
   assert.deepEqual([log, await ownerNow(), bobs.state.takingOver], [["load", "save", "save", "REVOKED"], "bob", false]);
 }));
 
+for (const noticeSeconds of [0, 10])
+  test(`takeOver_thatAnotherReplaces_ends: notice ${noticeSeconds}`, inMemory(async ({ service, advance, alice, bob, ownerNow }) => {
+    const [, bobs, carols] = [alice, bob, service.client("carol")].map((rtm) => lockHandle(rtm, DOC));
+    await advance(500);
+    bobs.takeOver({ noticeSeconds: 10 });
+    await advance(3000);
+    carols.takeOver({ noticeSeconds });
+    await advance(15_000);
+    assert.deepEqual([await ownerNow(), bobs.status, bobs.state.takingOver], ["carol", "waiting", false]);
+    bobs.takeOver();
+    await advance(1000);
+    assert.equal(await ownerNow(), "bob");
+  }));
+
 test("refusedTakeOver_isAnError_andKeepsThePlace", inMemory(async ({ service, advance, alice, bob }) => {
   await bob.lock.acquireLock(BUSY);
   const { handle, log } = editor(alice);

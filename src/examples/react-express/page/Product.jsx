@@ -37,6 +37,8 @@ export function Product({ id }) {
 function Variants({ variants, editable, onChange }) {
   // The page chooses the ID of a new row, so that every save names the same row.
   const add = () => onChange([...variants, { id: crypto.randomUUID(), name: "" }]);
+  // The second click of a double click would hit the button of the next row.
+  const remove = (event, i) => event.detail < 2 && onChange(variants.toSpliced(i, 1));
   return (
     <fieldset>
       <legend>Variants</legend>
@@ -44,7 +46,7 @@ function Variants({ variants, editable, onChange }) {
         <div key={variant.id}>
           <input aria-label={`Variant ${i + 1}`} value={variant.name} readOnly={!editable}
             onChange={(event) => onChange(variants.with(i, { ...variant, name: event.target.value }))} />
-          <button disabled={!editable} onClick={() => onChange(variants.toSpliced(i, 1))}>Remove</button>
+          <button disabled={!editable} onClick={(event) => remove(event, i)}>Remove</button>
         </div>
       ))}
       <button disabled={!editable} onClick={add}>Add a variant</button>

@@ -7,7 +7,10 @@ import { useEffect } from "react";
 export function RichText({ label, content, editable, onChange }) {
   const editor = useEditor({
     extensions: [StarterKit], content, editable,
-    editorProps: { attributes: { role: "textbox", "aria-label": label } },
+    // Otherwise a space at the end of a paragraph is lost at the next load.
+    parseOptions: { preserveWhitespace: true },
+    // With a tabindex, the editor keeps the focus while it is read-only.
+    editorProps: { attributes: { role: "textbox", "aria-label": label, tabindex: "0" } },
     // Tiptap also reports updates that the user has not made, such as that of setEditable.
     onUpdate: ({ editor, transaction }) => transaction.docChanged && onChange(editor.getHTML()),
   });

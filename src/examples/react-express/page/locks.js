@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import RTM from "rtm-locks";
 
-async function get(url) {
+export async function get(url) {
   const response = await fetch(url, { signal: AbortSignal.timeout(5000) });
   if (!response.ok) throw new Error(`${url} failed with status ${response.status}`);
   return response.text();

@@ -1,32 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-import { StrictMode, useSyncExternalStore, useTransition } from "react";
+import { StrictMode, useEffect, useState, useSyncExternalStore } from "react";
 import { createRoot } from "react-dom/client";
-import { saveEdits } from "rtm-locks/handle";
 import { Editor } from "./Editor.jsx";
 import { Product } from "./Product.jsx";
 import { Row } from "./Row.jsx";
-import { rtm } from "./locks.js";
+import { get, rtm } from "./locks.js";
+import { onSignOutElsewhere, signOut } from "./session.js";
 
-const [documents, products] = await Promise.all(["/documents", "/products"].map(async (url) => (await fetch(url)).json()));
+const [documents, products] = await Promise.all(["/documents", "/products"].map(async (url) => JSON.parse(await get(url))));
 
 function onHashChange(listener) {
   addEventListener("hashchange", listener);
   return () => removeEventListener("hashchange", listener);
 }
 
-async function signOut() {
-  const unsaved = await saveEdits();
-  const names = unsaved.map(({ lock }) => lock.lockName).join(", ");
-  if (unsaved.length && !confirm(`Your changes to ${names} may not be saved. Sign out and discard them?`)) return;
-  const response = await fetch("/sign-out", { method: "POST" }).catch(() => null);
-  if (!response?.ok) return alert("You could not be signed out. Try again later.");
-  for (const { discard } of unsaved) discard();
-  await rtm.logout();
-  location.replace("/");
+function App() {
+  const [session, setSession] = useState("signedIn");
+  useEffect(() => onSignOutElsewhere(() => setSession("signedOut")), []);
+
+  async function onSignOut() {
+    setSession("signingOut");
+    const isSignedOut = await signOut();
+    setSession(isSignedOut ? "signedOut" : "signedIn");
+    if (isSignedOut) location.replace("/");
+  }
+
+  if (session === "signedOut") return <p role="status">You are signed out. <a href="/">Open the app again</a></p>;
+  return <Documents isSigningOut={session === "signingOut"} onSignOut={onSignOut} />;
 }
 
-function App() {
-  const [isSigningOut, start] = useTransition();
+function Documents({ isSigningOut, onSignOut }) {
   const hash = useSyncExternalStore(onHashChange, () => location.hash);
   // The ID becomes a part of a URL, so it must not come from a link unchecked.
   const openId = [...documents, ...products].find(({ id }) => `#${id}` === hash)?.id;
@@ -35,7 +38,10 @@ function App() {
     <>
       <header>
         <h1>Documents</h1>
-        <p>Signed in as <b>{rtm.userId}</b>. <button disabled={isSigningOut} onClick={() => start(signOut)}>Sign out</button></p>
+        <p>
+          <span role="status">{isSigningOut ? "Saving and signing out…" : <>Signed in as <b>{rtm.userId}</b>.</>}</span>{" "}
+          <button disabled={isSigningOut} onClick={onSignOut}>Sign out</button>
+        </p>
       </header>
       <nav>
         <ul>{documents.map(({ id }) => <Row key={id} id={id} />)}</ul>

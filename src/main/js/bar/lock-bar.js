@@ -17,6 +17,9 @@ import { handleView } from "./view.js";
 /** @typedef {import("./view.js").State & Omit<LockHandle, "state" | "status" | "subscribe" | "update">} Lock */
 
 const NOTICE_SECONDS = 10;
+const NOTICE_SECONDS_MAX = 60;
+/** An editor with autosave turns read-only this long before the end of a notice, to make its last save. */
+const LAST_SAVE_SECONDS = 6;
 
 /** Adds a bar to the container. @param {Element} container */
 export function createLockBar(container) {
@@ -39,7 +42,9 @@ export function createLockBar(container) {
   const say = (/** @type {Line} */ line) => fillIn((name) => Reflect.get(options.texts ?? {}, name) ?? TEXTS[name], line).trim();
 
   const takeOver = (/** @type {boolean} */ own) => {
-    const noticeSeconds = typeof options.takeOver === "number" && !own ? options.takeOver : NOTICE_SECONDS;
+    const toFinish = typeof options.takeOver === "number" && !own ? options.takeOver : NOTICE_SECONDS;
+    const toSave = toFinish && lock.autosave && !own ? LAST_SAVE_SECONDS : 0;
+    const noticeSeconds = Math.min(NOTICE_SECONDS_MAX, toFinish + toSave);
     context.takeOverAt = own ? undefined : Date.now() + 1000 * noticeSeconds;
     lock.takeOver({ noticeSeconds, own });
   };

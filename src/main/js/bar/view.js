@@ -22,6 +22,7 @@ import { isInvalid } from "../handle/results.js";
  */
 
 const UNAUTHORIZED = 401;
+const TOO_LARGE = 413;
 /** A response is shown to the user only if it is one short line without markup. */
 const READABLE = /^[^<{\n]{1,200}$/;
 /** The causes of the errors that another save does not resolve. */
@@ -37,6 +38,7 @@ function explain(error, { unsaved }) {
   if (detail?.cause === "NOT_MERGED") return { text: "reloaded" };
   if (detail?.cause === "WAITS_FOR_ITSELF") return { text: "waitingForThisPage", reason };
   if (LOCK_OPERATIONS.includes(operation)) return { text: "refused", reason };
+  if (status === TOO_LARGE) return { text: "tooLarge", reason };
   const message = status < 500 && typeof body === "string" && READABLE.test(body.trim()) ? body.trim() : "";
   return { text: unsaved || operation === "save" ? "saveFailed" : "loadFailed", message, reason };
 }
@@ -65,6 +67,8 @@ function mainView(state, context) {
   const { grant, phase, takingOver } = state;
   if (grant) return whileHeld(state);
   if (phase === "idle") return whileIdle(state, context);
+  // The grant ends a moment before the service says who is next.
+  if (phase === "connecting" && state.lost?.detail.cause === "REVOKED") return view("connecting", { text: "ending" });
   if (phase !== "waiting") return view("connecting", { text: phase === "loading" ? "loading" : "connecting" });
   const shown = whileWaiting({ ...context, owner: state }, { ...state, error: undefined });
   return { ...shown, endsAt: takingOver ? context.takeOverAt : undefined };
@@ -105,7 +109,7 @@ export function handleView(state, context) {
   const isQuiet = state.autosave;
   const isStuck = !grant && phase !== "connecting" && phase !== "loading";
   if (unsaved && isStuck) shown.warnings.unshift({ text: "unsavedKept" });
-  else if (unsaved && problem?.text !== "saveFailed") shown.notes.unshift({ text: "unsaved", isQuiet });
+  else if (unsaved && problem?.text !== "saveFailed" && problem?.text !== "tooLarge") shown.notes.unshift({ text: "unsaved", isQuiet });
   // Say "saved" only if the handle has the value. Otherwise the app may have edits that the handle does not know about.
   else if (!unsaved && grant && value !== undefined && !drafts.length && !problem) shown.notes.unshift({ text: "saved", isQuiet });
   // A bar that is scrolled out of sight floats at the top of the window if it has a warning, or if `acceptsInput` is false. A page can have

@@ -57,9 +57,16 @@ function createSharedClaim(port, first, onOver) {
       keepSeconds,
       minHoldSeconds,
       retry: all.some(({ retry }) => retry),
-      onWaiting: ({ position }) => queueMicrotask(() => state.grant || set({ position })),
+      onWaiting: ({ position }) => queueMicrotask(() => state.grant || onPosition(position)),
       onWanted: ({ queue }) => queueMicrotask(() => set({ waiters: queue })),
     };
+  };
+
+  /** A take-over is first in line. It only moves back if another has replaced it, which the service does not announce. */
+  const onPosition = (/** @type {number} */ position) => {
+    const isReplaced = keeper.claim.takeOver && state.position === 1 && position > 1;
+    if (isReplaced) keeper.cancelTakeOver();
+    set({ position });
   };
 
   const keeper = port.keep(options(), {

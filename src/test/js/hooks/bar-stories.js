@@ -66,8 +66,8 @@ const followsAnEditor = (mount) => async (scene) => {
   mount(scene, options);
   await says(/Bob Lee is editing. You are number 1/);
   press("Übernehmen");
-  await says(/Taking over.*\n\d s left/);
-  await says(/You are editing.*\nAll changes are saved.\nBob Lee is waiting/, 12_000);
+  await says(/Taking over.*\n1[45] s left/);
+  await says(/You are editing.*\nAll changes are saved.\nBob Lee is waiting/, 18_000);
   await says(/You have been inactive/, 10_000);
   press("Keep editing");
   await says(/^(?![^]*inactive)[^]*All changes are saved/);
@@ -196,7 +196,7 @@ export async function outageOrLostLock_bringsTheBarIntoSight(scene) {
   mountPlain(scene, TEXT);
   await scene.pass();
   dispatchEvent(new Event("offline"));
-  assertEqual(/You are offline/.test(textsOf(scene, "floating")), true);
+  assertEqual(/cannot be reached/.test(textsOf(scene, "floating")), true);
   dispatchEvent(new Event("online"));
   assertEqual(textsOf(scene, "floating"), []);
   lockHandle(scene.bob, PAPER).takeOver({ noticeSeconds: 0 });

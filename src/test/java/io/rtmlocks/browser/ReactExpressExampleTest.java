@@ -4,6 +4,7 @@ package io.rtmlocks.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.BrowserContext;
+import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import io.rtmlocks.harness.FreePorts;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -97,9 +99,9 @@ class ReactExpressExampleTest {
                 awaitStored(alice, "By Bob.");
 
                 node.close();
-                assertThat(bob.getByText("You are offline.")).isVisible();
+                assertThat(bob.getByText("The lock service cannot be reached.")).isVisible();
                 startNode();
-                assertThat(bob.getByText("You are offline.")).isHidden();
+                assertThat(bob.getByText("The lock service cannot be reached.")).isHidden();
                 bob.locator("textarea").fill("By Bob, after the restart.");
                 bob.getByText("Sign out").click();
                 assertThat(bob.getByText("Sign in")).isVisible();
@@ -110,6 +112,9 @@ class ReactExpressExampleTest {
                 Page carol = signIn(window, "carol");
                 keepsEachTextInItsDocument(carol);
                 editsAProduct(carol);
+                keepsSpaceAndFocus(carol);
+                signsOutOfAllTabs(carol, alice);
+                signsOutDespiteAHangingBackend(signIn(window, "dave"));
             }
         }
     }
@@ -163,7 +168,8 @@ class ReactExpressExampleTest {
                 .hasText(new String[] {"(empty)", "Made of <ash>.", "Oiled Waxed"});
         PageChecks.takeScreenshot(page, "example-product");
 
-        page.locator("[part~=discard-draft]").first().click();
+        page.locator("[part~=discard-draft]").first().dblclick();
+        assertThat(page.locator("[part=draft]")).hasCount(2);
         page.getByText("Restore all").click();
 
         assertThat(page.locator(".tiptap")).hasText("Made of <ash>.");
@@ -171,6 +177,77 @@ class ReactExpressExampleTest {
         Assertions.assertThat(page.evaluate("fetch('/products/chair').then((response) => response.text())"))
                 .asString()
                 .contains("Chair", "&lt;ash&gt;", "Oiled", "Waxed");
+    }
+
+    /** The user goes on typing after a reload, and after her editor was read-only for a moment. */
+    private void keepsSpaceAndFocus(Page page) {
+        page.getByText("Remove").first().dblclick();
+        assertThat(page.getByText("Remove")).hasCount(1);
+        Locator description = page.locator(".tiptap");
+        description.fill("");
+        description.pressSequentially("made of ");
+        assertThat(page.getByText("All changes are saved.")).isVisible();
+        page.reload();
+        assertThat(description).hasAttribute("contenteditable", "true");
+        description.click();
+        page.keyboard().press("Control+End");
+        page.keyboard().type("oak");
+
+        node.close();
+        assertThat(description).hasAttribute("contenteditable", "false");
+        startNode();
+        assertThat(description).hasAttribute("contenteditable", "true");
+        page.keyboard().type(" wood");
+
+        assertThat(description).hasText("made of oak wood");
+    }
+
+    /** A sign-out just after typing saves the text without a question, and frees the lock of another tab. */
+    private void signsOutOfAllTabs(Page page, FreezablePage observer) {
+        Page otherTab = page.context().newPage();
+        otherTab.navigate(appUrl + "/#budget");
+        assertThat(otherTab.locator("textarea")).isEditable();
+        List<String> questions = new ArrayList<>();
+        page.onDialog(dialog -> {
+            questions.add(dialog.type());
+            dialog.dismiss();
+        });
+        page.bringToFront();
+        page.getByLabel("Name").fill("Stool");
+
+        page.getByText("Sign out").click();
+
+        assertThat(page.getByLabel("Your name")).isVisible();
+        assertThat(otherTab.getByText("You are signed out.")).isVisible();
+        Assertions.assertThat(questions).isEmpty();
+        observer.awaitCondition("document.body.innerText.includes('budget: free')");
+        Assertions.assertThat(observer.evaluate("fetch('/products/chair').then((response) => response.text())")
+                        .getAsString())
+                .contains("Stool");
+    }
+
+    /** The page also says so if it cannot start. */
+    private void signsOutDespiteAHangingBackend(Page page) {
+        assertThat(page.locator("nav")).isVisible();
+        page.route("**/me", Route::abort, new Page.RouteOptions().setTimes(1));
+        page.reload();
+        assertThat(page.getByText("The app could not start.")).isVisible();
+        page.reload();
+        page.getByText("budget").click();
+        assertThat(page.locator("textarea")).isEditable();
+        page.route("**/documents/budget", route -> {});
+        List<String> questions = new ArrayList<>();
+        page.onDialog(dialog -> {
+            questions.add(dialog.type());
+            dialog.accept();
+        });
+        page.locator("textarea").fill("Never stored.");
+
+        page.getByText("Sign out").click();
+
+        assertThat(page.getByText("Saving and signing out…")).isVisible();
+        assertThat(page.getByLabel("Your name")).isVisible();
+        Assertions.assertThat(questions).containsExactly("confirm");
     }
 
     /** Bob has only opened the document when Alice's save arrives, so nothing but the fencing token refuses it. */

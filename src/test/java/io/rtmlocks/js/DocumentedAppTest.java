@@ -232,7 +232,7 @@ class DocumentedAppTest {
             await service.disconnect("alice");
             type(" three");
             await service.advance(20_000);
-            assert.deepEqual([textarea.readOnly, textarea.status.startsWith("You are offline.")], [true, true]);
+            assert.deepEqual([textarea.readOnly, textarea.status.startsWith("The lock service cannot")], [true, true]);
             await bob.lock.acquireLock(budget);
             await service.reconnect("alice");
             await service.advance(15_000);
