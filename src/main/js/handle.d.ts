@@ -33,10 +33,9 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * `NOT_MERGED`, the handle shows the stored record, and the edits made since that save become a draft.
  *
  * **Saving.** The handle saves `saveAfterMs` after an edit. It saves before `release`, `give`, an `update` to another lock, an idle
- * release, `logout` and a `withLock` that uses the handle's grant, and waits for that save.
- * It also saves two seconds before an announced end of its grant. If the app uses tickets, it
- * saves five seconds before, because the service issues no tickets in the last three seconds. It also saves when the page is hidden or
- * left. With `autosave: false`, the handle makes none of these saves, and never repeats a save.
+ * release, `logout` and a `withLock` that uses the handle's grant, and waits for that save. It also saves two seconds before an announced
+ * end of its grant. If the app uses tickets, it saves five seconds before, because the service issues no tickets in the last three seconds.
+ * It also saves when the page is hidden or left. With `autosave: false`, the handle makes none of these saves, and never repeats a save.
  *
  * **Leaving the page.** A save of `documentAt` outlives the page if it has at most 60,000 bytes. In your own `save`, pass `keepalive: true`
  * and no `signal` to `fetch`, and await nothing but `grant.ticket()` before it. If you have asked for a ticket before, as in `load`, the

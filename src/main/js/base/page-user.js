@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Records who is using the page: the user of its newest client. It is global, because the client and the handle are separate bundles. @format */
+/**
+ * Records who is using the page: the user of its newest client. It is global, because the client and the handle are separate bundles.
+ * @format
+ */
 
 const KEY = Symbol.for("rtm-locks.pageUser");
 
