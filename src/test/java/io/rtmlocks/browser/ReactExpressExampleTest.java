@@ -202,7 +202,7 @@ class ReactExpressExampleTest {
         assertThat(description).hasText("made of oak wood");
     }
 
-    /** A sign-out just after typing saves the text without a question, and frees the lock of another tab. */
+    /** A sign-out just after typing saves the text without a question, and ends the other tab's editing. */
     private void signsOutOfAllTabs(Page page, FreezablePage observer) {
         Page otherTab = page.context().newPage();
         otherTab.navigate(appUrl + "/#budget");
@@ -220,15 +220,14 @@ class ReactExpressExampleTest {
         assertThat(page.getByLabel("Your name")).isVisible();
         assertThat(otherTab.getByText("You are signed out.")).isVisible();
         Assertions.assertThat(questions).isEmpty();
-        observer.awaitCondition("document.body.innerText.includes('budget: free')");
         Assertions.assertThat(observer.evaluate("fetch('/products/chair').then((response) => response.text())")
                         .getAsString())
                 .contains("Stool");
     }
 
-    /** The page also says so if it cannot start. */
+    /** The previous user's other tab has freed its lock. The page also says so if it cannot start. */
     private void signsOutDespiteAHangingBackend(Page page) {
-        assertThat(page.locator("nav")).isVisible();
+        assertThat(page.getByText("budget: free")).isVisible();
         page.route("**/me", Route::abort, new Page.RouteOptions().setTimes(1));
         page.reload();
         assertThat(page.getByText("The app could not start.")).isVisible();
