@@ -47,7 +47,7 @@ class Element {
   append = (...children) => children.filter((child) => child instanceof Element).forEach(this.appendChild);
   replaceChildren = (...children) => ((this.children = []), this.append(...children));
   remove = () => void (this.parentElement.children = this.parentElement.children.filter((child) => child !== this));
-  addEventListener = () => {};
+  addEventListener = (type, listener) => type === "click" && (this.click = () => listener({ detail: 1 }));
   dispatchEvent = () => true;
 
   get lastElementChild() {
@@ -112,7 +112,7 @@ function openPage({ rtm, attributes, navigationType = "navigate", WebSocket, has
     host,
     form,
     loads,
-    press: (name) => host.shadowRoot.querySelectorAll("button").find(({ attributes: { part } }) => part === `button ${name}`).onclick(),
+    press: (name) => host.shadowRoot.querySelectorAll("button").find(({ attributes: { part } }) => part === `button ${name}`).click(),
     /** Reports a change of an attribute, or without one a change of the children. */
     notify: (target, attributeName = null) => onMutations([{ target, attributeName }]),
   };
