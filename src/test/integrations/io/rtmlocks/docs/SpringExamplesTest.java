@@ -49,8 +49,8 @@ class SpringExamplesTest {
             Class<?> type = controller(node, classes);
             Object controller = type.getConstructor(JdbcClient.class).newInstance(database);
             Method open = type.getMethod("open", String.class, String.class, Principal.class);
-            Method save =
-                    type.getMethod("save", String.class, String.class, String.class, int.class, String.class, Principal.class);
+            Method save = type.getMethod(
+                    "save", String.class, String.class, String.class, int.class, String.class, Principal.class);
             Principal alice = () -> "alice";
             Principal bob = () -> "bob";
             String first = ticketOfNextOwner(node, "alice");

@@ -91,10 +91,14 @@ class BackendListingsSuite {
 
         assertThat(alice.get(TICKET, first).headers().firstValue(SAVE_ID)).hasValue("none");
         assertThat(alice.put("no version", TICKET, first).statusCode()).isIn(400, 428);
-        assertThat(alice.put(TEXT, TICKET, first, VERSION, "1", SAVE_ID, "a1").headers().firstValue(VERSION))
+        assertThat(alice.put(TEXT, TICKET, first, VERSION, "1", SAVE_ID, "a1")
+                        .headers()
+                        .firstValue(VERSION))
                 .hasValue("2");
-        assertThat(bob.put("another user's ticket", TICKET, first, VERSION, "2").statusCode()).isEqualTo(403);
-        assertThat(alice.put("an invalid ticket", TICKET, "invalid", VERSION, "2").statusCode())
+        assertThat(bob.put("another user's ticket", TICKET, first, VERSION, "2").statusCode())
+                .isEqualTo(403);
+        assertThat(alice.put("an invalid ticket", TICKET, "invalid", VERSION, "2")
+                        .statusCode())
                 .isEqualTo(403);
         assertThat(alice.put("no ticket", VERSION, "2").statusCode()).isEqualTo(403);
 
@@ -114,7 +118,9 @@ class BackendListingsSuite {
                 .isEqualTo(409);
         int version = 2;
         for (String text : List.of("long ".repeat(50_000), "")) {
-            assertThat(bob.put(text, TICKET, second, VERSION, String.valueOf(version++)).statusCode()).isBetween(200, 204);
+            assertThat(bob.put(text, TICKET, second, VERSION, String.valueOf(version++))
+                            .statusCode())
+                    .isBetween(200, 204);
             assertThat(bob.get(TICKET, second).body()).isEqualTo(backend.bodyOf(text));
         }
         assertThat(bob.get(TICKET, second).headers().firstValue(SAVE_ID)).hasValue("none");
