@@ -141,7 +141,7 @@ const MUTATIONS = [
     aChangeOfHandsGoesUnnoticed: [nobodyInBetween, OVERWRITE, 11],
     aWriteOfThePageGoesUnnoticed: [inWriters({ noteWrite() {} }), OVERWRITE, 2],
     anotherPageOfTheTabGoesUnnoticed: [inWriters({ otherPages: () => 0 }), OVERWRITE, 28],
-    aTaskWritesBesideASave: [inWriters({ turnOfTask() {} }), OVERWRITE, 11],
+    aTaskWritesBesideASave: [inWriters({ turnOfTask() {} }), OVERWRITE, 2],
     aReleaseDoesNotWaitForTheSave: [savesAreNotAwaited, "theLastSaveComesFirst"],
     aDraftIsNotReported: [inHandles(() => ({ onDraft() {} })), KEPT],
     aDraftIsNotStored: [draftsStayInMemory, KEPT],

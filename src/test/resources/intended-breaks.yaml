@@ -27,3 +27,27 @@
     - log event data-set-aside
     - log event leases-unprotected
     - log event earlier-grants-unknown
+
+- check: sdk
+  step: "`isCurrent` and `onConflict` are errors"
+  differences:
+    - HandleOptions.isCurrent is missing
+    - HandleOptions.onConflict is missing
+
+- check: sdk
+  step: "`load` must return a `value`"
+  differences:
+    - Loaded has changed from *
+
+- check: sdk
+  step: In TypeScript, replace `FunctionalEdit`
+  differences:
+    - FunctionalEdit is missing from the types of rtm-locks
+    - FunctionalEdit is missing from the types of rtm-locks/handle
+    - EditArgument is missing from the types of rtm-locks
+    - StatedOrAny is missing from the types of rtm-locks
+
+- check: sdk
+  step: remove `closedLost`
+  differences:
+    - BarTextName has changed from *
