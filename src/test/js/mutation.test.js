@@ -72,7 +72,10 @@ const nobodyInBetween = inFrames(() => {
 
 const savesAreNotAwaited = inHandles(({ save }) => ({ save: save && ((...args) => void save(...args).catch(() => {})) }));
 
-const conflictsCountAsSaved = inHandles(({ save }) => ({ save: save && ((...args) => save(...args).then(() => undefined)) }));
+/** It has to make up a version, because the handle checks a save whose result has none. */
+const conflictsCountAsSaved = inHandles(({ save }) => ({
+  save: save && ((grant, data) => save(grant, data).then((result) => (result === "conflict" ? `after ${data.version}` : result))),
+}));
 
 const draftsStayInMemory = inBrowser(({ sessionStorage }) => ({
   sessionStorage: Object.assign(Object.create(sessionStorage), {
@@ -140,7 +143,7 @@ const MUTATIONS = [
     aTimerIsLeft: [timerLeaks, "noTimerIsLeft"],
     aChangeOfHandsGoesUnnoticed: [nobodyInBetween, OVERWRITE, 11],
     aWriteOfThePageGoesUnnoticed: [inWriters({ noteWrite() {} }), OVERWRITE, 2],
-    anotherPageOfTheTabGoesUnnoticed: [inWriters({ otherPages: () => 0 }), OVERWRITE, 28],
+    anotherPageOfTheTabGoesUnnoticed: [inWriters({ otherPages: () => 0 }), OVERWRITE, -4],
     aTaskWritesBesideASave: [inWriters({ turnOfTask() {} }), OVERWRITE, 2],
     aReleaseDoesNotWaitForTheSave: [savesAreNotAwaited, "theLastSaveComesFirst"],
     aDraftIsNotReported: [inHandles(() => ({ onDraft() {} })), KEPT],
