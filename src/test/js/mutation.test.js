@@ -77,6 +77,10 @@ const conflictsCountAsSaved = inHandles(({ save }) => ({
   save: save && ((grant, data) => save(grant, data).then((result) => (result === "conflict" ? `after ${data.version}` : result))),
 }));
 
+const refusalsCountAsSaved = inHandles(({ save }) => ({
+  save: save && ((grant, data) => save(grant, data).catch(() => `after ${data.version}`)),
+}));
+
 const draftsStayInMemory = inBrowser(({ sessionStorage }) => ({
   sessionStorage: Object.assign(Object.create(sessionStorage), {
     setItem: (key, text) => sessionStorage.setItem(key, key.includes("drafts") ? "[]" : text),
@@ -148,16 +152,16 @@ const MUTATIONS = [
     aReleaseDoesNotWaitForTheSave: [savesAreNotAwaited, "theLastSaveComesFirst"],
     aDraftIsNotReported: [inHandles(() => ({ onDraft() {} })), KEPT],
     aDraftIsNotStored: [draftsStayInMemory, KEPT],
-    aRefusedSaveCountsAsStored: [conflictsCountAsSaved, KEPT, 9],
-    aDeadlineIsIgnored: [deadlinesLookRenewable, "aDeadlineIsFinal", 37],
-    tasksTakeNoTurns: [tasksTakeNoTurns, "tasksExcludeEachOther", 7],
+    aRefusedSaveCountsAsStored: [refusalsCountAsSaved, KEPT, 2],
+    aDeadlineIsIgnored: [deadlinesLookRenewable, "aDeadlineIsFinal", 7],
+    tasksTakeNoTurns: [tasksTakeNoTurns, "tasksExcludeEachOther", 6],
     theEndOfAWatchUnsubscribes: [endOfAWatchUnsubscribes, "watchingNeverAffectsHolding"],
     retriesDoNotWait: [scaledTimeouts(0.01), "nothingSpins"],
   }],
   [SavingSimulation, SAVING_SEEDS, {
     aConflictCountsAsStored: [conflictsCountAsSaved, VISIBLE],
-    aRedirectCountsAsStored: [inFetch(async (send) => ({ ...(await send()), redirected: false })), VISIBLE],
-    aFailureIsNotShown: [errorsAreHidden, VISIBLE],
+    aRedirectCountsAsStored: [inFetch(async (send) => ({ ...(await send()), redirected: false })), VISIBLE, -5],
+    aFailureIsNotShown: [errorsAreHidden, VISIBLE, 7],
     aSaveEndsWithItsPage: [inFetch((send) => send({ keepalive: false })), LAST_SAVE],
     aDiscardDoesNothing: [discardDoesNothing, "aDiscardLeavesNothing"],
     theLastSaveWaitsForATicket: [leavingIsNotAnnounced, LAST_SAVE],
