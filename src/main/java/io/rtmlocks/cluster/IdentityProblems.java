@@ -14,9 +14,9 @@ public final class IdentityProblems {
             "If most disks are lost for good, stop all nodes, and run 'data restore --replace' on the remaining folders";
 
     private static final String JOIN_OR_RESTORE =
-            " To join the other cluster, stop this node, move its data folder to a safe place, and"
-                    + " start it again, with a node.name that no running node has. To go on with this data instead, stop both clusters, and run"
-                    + " 'data restore --replace' on this one's folders";
+            " To join the other cluster, stop this node, move its data folder to a safe place,"
+                    + " and start it again, with a node.name that no running node has. To go on with this data instead, stop both"
+                    + " clusters, and run 'data restore --replace' on this one's folders";
 
     static final String SUSPENDED =
             "an earlier release suspended this node when it met a second cluster, so it does not serve, and its"

@@ -27,7 +27,7 @@ enum Shortage {
             Limit.GRANT_PAUSE,
             ErrorCode.UNAVAILABLE,
             ErrorCause.GRANTS_PAUSED,
-            "the service has been restored, and grants no locks until all earlier grants have expired: try again later");
+            "the service may have forgotten earlier grants, so it grants no locks for a while: try again later");
 
     final Limit limit;
     final ErrorCode code;

@@ -74,7 +74,7 @@ final class DataFolder extends VerticleBase implements MemberStorage {
         ShardContents stored = nodeStorage.restore();
         this.state = readOrCreate(stored, config.cluster());
         checkState(disk, config.cluster());
-        if (stored.state().getOrDefault(NodeState.Key.RECOVERY.ordinal(), new byte[0]).length > 0) {
+        if (stored.state().getOrDefault(NodeState.RECOVERY_KEY, new byte[0]).length > 0) {
             throw new StorageException(
                     "an earlier release was stopped while it recovered shards in " + disk
                             + ": start it once more to finish that, or run 'data restore' on the latest folder in set-aside",
@@ -279,9 +279,9 @@ final class DataFolder extends VerticleBase implements MemberStorage {
         return StoredIdentity.write(nodeStorage, identity);
     }
 
-    /** Whether the folder of a single node has an ID, or the data of an earlier release. */
+    /** Whether the folder of a single node has an ID, or an earlier release has created or used it. */
     boolean hasBegunAlone() {
-        return storedIdentity == null || storedIdentity.id() != null;
+        return storedIdentity == null || storedIdentity.id() != null || state.usedVersion() > 0;
     }
 
     /** The lowest {@link FormatVersion} that another node must support to be of the same cluster; 0 if that is not known. */

@@ -126,7 +126,11 @@ public final class DevNodes {
 
     /** Whether the generated login secret is used: clients log in with tokens, and no environment variable sets the signing secret. */
     private boolean isLoginSecretOwn() {
-        return "jwt".equals(variable(ConfigKey.AUTH_MODE)) && isUnset(ConfigKey.AUTH_HMAC_SECRET);
+        return checksTokens() && isUnset(ConfigKey.AUTH_HMAC_SECRET);
+    }
+
+    private boolean checksTokens() {
+        return "jwt".equals(variable(ConfigKey.AUTH_MODE));
     }
 
     private boolean isUnset(ConfigKey key) {
@@ -174,7 +178,7 @@ public final class DevNodes {
         defaults.put(ConfigKey.HTTP_DEMO, true);
         defaults.put(ConfigKey.AUTH_MODE, "none");
         defaults.put(ConfigKey.CLUSTER_INIT_BEFORE, Instant.now().plus(INIT_WITHIN));
-        if ("jwt".equals(variable(ConfigKey.AUTH_MODE))) {
+        if (checksTokens()) {
             defaults.put(ConfigKey.AUTH_HMAC_SECRET, loginSecret);
             defaults.put(ConfigKey.AUTH_TOKEN_LIFE_MAX_SECONDS, 0);
             if (isUnset(ConfigKey.AUTH_KEYS_URL)) {
@@ -185,10 +189,10 @@ public final class DevNodes {
         settings.putAll(defaults);
     }
 
-    /** The variables for login tokens, unless {@code auth.mode} is set. A developer's shell often has the secret for the app's backend. */
+    /** The variables for login tokens, unless the nodes check them. A developer's shell often has the secret for the app's backend. */
     private List<String> ignoredVariables() {
         return Stream.of(ConfigKey.values())
-                .filter(key -> key.isForLoginTokens() && isUnset(ConfigKey.AUTH_MODE))
+                .filter(key -> key.isForLoginTokens() && !checksTokens())
                 .flatMap(key -> key.environmentVariables().stream())
                 .filter(environment::containsKey)
                 .toList();

@@ -58,7 +58,7 @@ final class DiskSpeed {
     /** Writes an empty record to the node's own part of the log, and tells on the log's thread whether its sync was fast. */
     Future<Boolean> syncsFast(ShardStorage nodeStorage) {
         try {
-            nodeStorage.saveState(NodeState.Key.SYNC_TEST.ordinal(), new byte[0]);
+            nodeStorage.saveState(NodeState.SYNC_TEST_KEY, new byte[0]);
         } catch (LogUnavailableException e) {
             return Future.succeededFuture(false);
         }

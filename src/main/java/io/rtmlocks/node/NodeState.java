@@ -33,14 +33,11 @@ record NodeState(
     /** The shard number under which this record is stored in the log. It is higher than that of any real shard. */
     static final int STORAGE = 1_024;
 
-    /** The values under {@link #STORAGE}. Their ordinals are stored, so a new one goes last. */
-    enum Key {
-        STATE,
-        /** Releases up to 1.4.0 have a value here while they recover shards from a copy in the subfolder {@code set-aside}. */
-        RECOVERY,
-        SYNC_TEST,
-        IDENTITY
-    }
+    // The keys of all values under STORAGE.
+    private static final int KEY = 0;
+    static final int RECOVERY_KEY = 1;
+    static final int SYNC_TEST_KEY = 2;
+    static final int IDENTITY_KEY = 3;
 
     private static final int RESUME_KEY_BYTES = 32;
     private static final BinaryCodec<NodeState> CODEC = BinaryCodecs.of(NodeState.class);
@@ -57,7 +54,7 @@ record NodeState(
      * @throws StorageException if a later release wrote it
      */
     static @Nullable NodeState read(ShardContents contents) throws StorageException {
-        byte[] found = contents.state().get(Key.STATE.ordinal());
+        byte[] found = contents.state().get(KEY);
         if (found == null) {
             return null;
         }
@@ -86,8 +83,6 @@ record NodeState(
     }
 
     void write(ShardStorage storage) {
-        storage.saveState(
-                Key.STATE.ordinal(),
-                new BinaryWriter(usedVersion).value(this, CODEC).toBytes());
+        storage.saveState(KEY, new BinaryWriter(usedVersion).value(this, CODEC).toBytes());
     }
 }

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredIdentity {
 
-    private static final int KEY = NodeState.Key.IDENTITY.ordinal();
     private static final BinaryCodec<ClusterIdentity> CODEC = BinaryCodecs.of(ClusterIdentity.class);
 
     private StoredIdentity() {}
@@ -29,7 +28,7 @@ final class StoredIdentity {
      * @return null if the folder has none
      */
     static @Nullable ClusterIdentity read(ShardContents node) throws StorageException {
-        byte[] found = node.state().get(KEY);
+        byte[] found = node.state().get(NodeState.IDENTITY_KEY);
         try {
             return found == null ? null : CODEC.decode(new BinaryReader(found));
         } catch (BadMessageException e) {
@@ -40,7 +39,9 @@ final class StoredIdentity {
     /** @return false if the disk takes no writes now */
     static boolean write(ShardStorage node, ClusterIdentity identity) {
         try {
-            node.saveState(KEY, new BinaryWriter().value(identity, CODEC).toBytes());
+            node.saveState(
+                    NodeState.IDENTITY_KEY,
+                    new BinaryWriter().value(identity, CODEC).toBytes());
             return true;
         } catch (LogUnavailableException e) {
             return false;

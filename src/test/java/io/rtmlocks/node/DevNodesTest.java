@@ -2,7 +2,6 @@
 package io.rtmlocks.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.auth.Rights;
 import io.rtmlocks.config.AuthSettings;
@@ -74,14 +73,14 @@ class DevNodesTest {
     }
 
     @Test
-    void secretWithoutAMode_isIgnoredWithAHint_butRefusedBesideNone() {
+    void secretWithoutTheModeJwt_isIgnoredWithAHint() {
         String secret = "mine".repeat(8);
         DevNodes nodes = new DevNodes(1, null, Map.of("RTM_AUTH_HMAC_SECRET", secret));
 
         assertThat(nodes.configs().get(0).auth().mode()).isEqualTo(AuthSettings.Mode.NONE);
         assertThat(nodes.hints()).singleElement().asString().contains("RTM_AUTH_HMAC_SECRET", "RTM_AUTH_MODE=jwt");
-        assertThatThrownBy(() -> configOf(Map.of("RTM_AUTH_HMAC_SECRET", secret, "RTM_AUTH_MODE", "none")))
-                .hasMessageContaining("remove auth.hmacSecret");
+        assertThat(new DevNodes(1, null, Map.of("RTM_AUTH_HMAC_SECRET", secret, "RTM_AUTH_MODE", "none")).hints())
+                .isEqualTo(nodes.hints());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.rtmlocks.cluster.ClusterIdentity;
 import io.rtmlocks.cluster.GrantPause;
 import io.rtmlocks.config.Config;
 import io.rtmlocks.harness.Futures;
+import io.rtmlocks.lock.version.FormatVersion;
 import io.rtmlocks.shard.storage.ShardContents;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The identity shares its part of the log with the record that tests the disk when another node asks whether it may stop. */
+/** What a data folder says about its cluster, whatever else this release or an earlier one has written to it. */
 class StoredIdentityTest {
 
     @Test
@@ -32,6 +33,21 @@ class StoredIdentityTest {
         reopened.close();
 
         assertThat(reopened.storedIdentity()).isEqualTo(identity);
+    }
+
+    @Test
+    void folderAwaitedInit_andWasThenUsedByAnEarlierRelease_hasBegun(@TempDir Path folder) throws Exception {
+        Config config = Config.of(Map.of("data.dir", folder.toString()));
+        DataFolder data = DataFolder.open(config);
+        assertThat(data.hasBegunAlone()).isFalse();
+        data.noteUsedVersion(FormatVersion.PREVIOUS);
+        Futures.await(data.synced());
+        data.close();
+
+        DataFolder reopened = DataFolder.open(config);
+        reopened.close();
+
+        assertThat(reopened.hasBegunAlone()).isTrue();
     }
 
     @Test
