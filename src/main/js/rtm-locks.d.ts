@@ -1249,7 +1249,7 @@ export type NotInferred<Value> = [Value][Value extends unknown ? 0 : never];
 export interface Loaded<Value = any> {
   /** Anything that JSON can represent. For a document that does not exist yet, pass `""`, `null` or a prefilled record. */
   value: Value;
-  /** Without a version, nothing stops a late save from overwriting a newer one. */
+  /** Without a version, nothing stops a late save from overwriting a newer one. Return null if the document does not exist yet. */
   version?: any;
   /**
    * The `data.saveId` of the save that has made this version, or `"none"` if other code has made it. With it, the handle knows what has

@@ -813,3 +813,26 @@ test("saveEdits_waitsForASaveButton_butDoesNotPressIt", withBackend(async ({ bac
   handle.type("half typed");
   assert.deepEqual([(await sdk.saveEdits()).length, backend.value.body], [1, "submitted"]);
 }));
+
+test("nullVersion_ofANewDocument_isFollowedByThoseThatSaveReturns", withBackend(async ({ open }) => {
+  const given = [];
+  const handle = await open({ load: () => ({ value: "", version: null }), save: (_, { version }) => given.push(version) });
+  for (const text of ["one", "two"]) {
+    handle.edit(text);
+    await handle.save();
+  }
+  assert.deepEqual(given, [null, 1]);
+}));
+
+test("nullVersion_ofABackendWithoutVersions_hidesNoSave", withBackend(async ({ advance, open }) => {
+  const stored = [""];
+  function save(_, { value }) {
+    if (stored.push(value) === 3) return { unclear: true };
+  }
+  const handle = await open({ load: () => ({ value: stored.at(-1), version: null }), save });
+  for (const text of ["one", "two"]) {
+    handle.edit(text);
+    await advance(5000);
+  }
+  assert.deepEqual([stored, handle.state.unsaved, handle.state.error], [["", "one", "two"], false, undefined]);
+}));

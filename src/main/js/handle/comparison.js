@@ -54,6 +54,9 @@ export function isSameContent(a, b) {
   return isComparable && isSameJson(a.json, b.json) && hasSameHidden(a, b);
 }
 
+/** A document that does not exist yet may have the version null. @param {unknown} version */
+export const isVersion = (version) => version !== undefined && version !== null;
+
 /** A version is a string if it comes from a header. @param {Base} base @param {unknown} version */
 export const hasVersion = (base, version) => isSameValue(digitsOf(base.version), digitsOf(version));
 
