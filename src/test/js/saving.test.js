@@ -836,3 +836,9 @@ test("nullVersion_ofABackendWithoutVersions_hidesNoSave", withBackend(async ({ a
   }
   assert.deepEqual([stored, handle.state.unsaved, handle.state.error], [["", "one", "two"], false, undefined]);
 }));
+
+test("saveWithoutAChange_sendsNothing_ifTheValueWasNotLoaded", withBackend(async ({ open }) => {
+  const sent = [];
+  const handle = await open({ load: undefined, preview: undefined, value: "stale", save: (_, { value }) => void sent.push(value) });
+  assert.deepEqual([handle.status, await handle.save(), sent], ["held", true, []]);
+}));
