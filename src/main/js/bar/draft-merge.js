@@ -88,6 +88,9 @@ function overlap(merge, mine) {
   return mine;
 }
 
+/** Whether two texts would meet in the middle of a word. @param {string} left @param {string} right */
+const splitsWord = (left, right) => /[^\s>]$/.test(left) && /^[^\s<]/.test(right);
+
 /** @param {Merge} merge @param {string[]} sides */
 function mergeTexts(merge, sides) {
   /** @type {Resolver} */
@@ -95,11 +98,10 @@ function mergeTexts(merge, sides) {
     const [before, my, their] = [base, mine, theirs].map((words) => words.join(""));
     if (!my.startsWith(before) || !their.startsWith(before)) return overlap(merge, mine);
     // Both have only added text. One addition contains the other if an earlier save of the draft was stored.
-    if (my.startsWith(their)) return mine;
-    if (their.startsWith(my)) return theirs;
+    if (my.startsWith(their)) return splitsWord(their, my.slice(their.length)) ? overlap(merge, mine) : mine;
+    if (their.startsWith(my)) return splitsWord(my, their.slice(my.length)) ? overlap(merge, mine) : theirs;
     if (before.trim() || !sides[0]) return overlap(merge, mine);
-    const needsSpace = /[^\s>]$/.test(their) && /^[^\s<]/.test(my);
-    return [their, needsSpace ? " " : "", my];
+    return [their, splitsWord(their, my) ? " " : "", my];
   };
   return mergeSequences(merge.diff, sides.map(wordsOf), resolve).join("");
 }
