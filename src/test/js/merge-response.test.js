@@ -227,3 +227,16 @@ story("lostAnswer_ofABackendThatRewritesHerField_leavesADraft", async ({ advance
     ],
   );
 });
+
+for (const [loaded, valueOf] of [
+  [[], (rows) => rows],
+  [null, (rows) => ({ rows })],
+  [{}, (rows) => ({ rows })],
+]) {
+  story(`valueThatSaveReturns_isMerged_whateverWasLoaded: ${JSON.stringify(loaded)}`, async ({ open }) => {
+    const stored = valueOf([row("milk", 1)]);
+    const handle = await open({ load: () => ({ value: loaded, version: 1 }), save: () => ({ value: stored, version: 2 }) });
+    handle.edit(valueOf([row("milk")]));
+    assert.deepEqual([await handle.save(), handle.state.value], [true, stored]);
+  });
+}
