@@ -15,9 +15,9 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * same lock and mode share one grant, and their loads and saves take turns.
  *
  * **Loading.** The handle loads before the user may edit, and again whenever somebody else may have written, which includes a `save` that
- * answered `"conflict"`. Unsaved edits survive if `load` finds the version or the value on which they are based, or a value that the handle
- * has sent while trying to save them. Otherwise the edits become a draft, and `error` has the cause `CONFLICT` until the next save. Drafts
- * belong to a user and a lock, so give each separately edited value its own lock.
+ * answered `"conflict"`. Unsaved edits survive if `load` finds the value on which they are based, or a value that the handle has sent while
+ * trying to save them. If nobody else has had the lock, the same version is enough. Otherwise the edits become a draft, and `error` has the
+ * cause `CONFLICT` until the next save. Drafts belong to a user and a lock, so give each separately edited value its own lock.
  *
  * **Confirming a save.** Only a new version, without a redirect, confirms a save. So does the same version if the save changed nothing.
  * After any other result, and after a lost answer, a load decides. If it has a `saveId`, that alone says whether the save was stored.

@@ -842,3 +842,15 @@ test("saveWithoutAChange_sendsNothing_ifTheValueWasNotLoaded", withBackend(async
   const handle = await open({ load: undefined, preview: undefined, value: "stale", save: (_, { value }) => void sent.push(value) });
   assert.deepEqual([handle.status, await handle.save(), sent], ["held", true, []]);
 }));
+
+for (const before of ["nothing", "aSave", "anEdit"]) {
+  test(`otherContentUnderTheSameVersion_isShown: after ${before}`, withBackend(async ({ advance, backend, bob, open }) => {
+    const handle = await open({ autosave: false });
+    if (before !== "nothing") handle.type("mine");
+    if (before === "aSave") await handle.save();
+    await bob.lock.withLock({ ...handle.state.lock, takeOver: {} }, () => (backend.value = { ...FIRST, body: "created again" }));
+    await advance(5000);
+    const drafts = handle.state.drafts.map(({ value }) => value.body);
+    assert.deepEqual([handle.state.value.body, drafts], ["created again", before === "anEdit" ? ["mine"] : []]);
+  }));
+}
