@@ -27,7 +27,8 @@ export type { Draft, HandleOptions, HandleState, Loaded, LockHandle, LockPhase, 
  * **Merging.** The fields that your backend sets during a save, such as a timestamp or the `id` of a new row, are taken into `value`. They
  * come from the answer if that is the whole record, and otherwise from a load (see `mergeResponse`). A field that the user has changed
  * keeps her value. A field that the record leaves out is kept too, so answer with null to clear one. `contentKey` does not change, so an
- * editor that keeps its own copy must pass only the changed field to `edit`.
+ * editor that keeps its own copy must pass only the changed field to `edit`. A load that still has an earlier version, as from a replica,
+ * is repeated for about eight seconds. After that, the handle keeps the saved value without those fields.
  *
  * Rows are paired by `id`, by `key`, by equal content, or as the only one left. If a new row cannot be paired, `error` has the cause
  * `NOT_MERGED`, the handle shows the stored record, and the edits made since that save become a draft.

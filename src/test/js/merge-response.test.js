@@ -240,3 +240,24 @@ for (const [loaded, valueOf] of [
     assert.deepEqual([await handle.save(), handle.state.value], [true, stored]);
   });
 }
+
+for (const lagMs of [200, 3000, Infinity]) {
+  story(`loadThatLagsBehindTheSave_keepsTheSavedText: ${lagMs} ms`, async ({ advance, backend, open }) => {
+    const handle = await open();
+    const { contentKey } = handle.state;
+    Object.assign(backend, {
+      normalize: (value) => ({ ...value, at: 1 }),
+      PUT: (serve) => (serve(), answer(200, "", backend)),
+      GET: () => answer(200, FIRST, { version: 1 }),
+    });
+    handle.type("mine");
+    await handle.save();
+    await advance(Math.min(lagMs, 20_000));
+    if (lagMs < Infinity) backend.GET = undefined;
+    await advance(20_000);
+    assert.deepEqual([handle.state.value.body, handle.state.value.at], ["mine", lagMs < Infinity ? 1 : undefined]);
+    change(handle, { body: "more" });
+    await advance(20_000);
+    assert.deepEqual([backend.value.body, handle.state.error, handle.state.contentKey], ["more", undefined, contentKey]);
+  });
+}
