@@ -1303,6 +1303,7 @@ export interface HandleOptions<Value = any>
    * Your function that saves the edits. It should store `data.value` only if the stored data still has `data.version`. It then resolves to
    * the new version, to `{ value, version }` with the stored record, or to a `Response` with the header `Document-Version`. If the versions
    * differ, it should resolve to `"conflict"`. If `load` returns no version, an ok `Response` or no result at all confirms a save too.
+   * Return a version that is an object, other than a `Date`, as `{ version }`.
    *
    * A thrown error, a response that is not `ok`, and any result with `ok: false` and a numeric `status` are a failed save. After a redirect
    * or any other result, such as `{ errors }`, the handle calls `load` to see what is stored. If the save is not, or there is no `load`,

@@ -854,3 +854,9 @@ for (const before of ["nothing", "aSave", "anEdit"]) {
     assert.deepEqual([handle.state.value.body, drafts], ["created again", before === "anEdit" ? ["mine"] : []]);
   }));
 }
+
+test("versionThatIsAnObject_confirmsASave_ifItIsWrapped", withBackend(async ({ open }) => {
+  const handle = await open({ load: () => ({ value: "", version: { seconds: 1 } }), save: () => ({ version: { seconds: 2 } }) });
+  handle.edit("mine");
+  assert.deepEqual([await handle.save(), handle.state.version], [true, { seconds: 2 }]);
+}));
