@@ -860,3 +860,13 @@ test("versionThatIsAnObject_confirmsASave_ifItIsWrapped", withBackend(async ({ o
   handle.edit("mine");
   assert.deepEqual([await handle.save(), handle.state.version], [true, { seconds: 2 }]);
 }));
+
+test("editBeforeTheFirstLoad_isIgnored_withOneWarning", withBackend(async ({ advance, open, warnings }) => {
+  let finish;
+  const handle = await open({ preview: undefined, load: () => new Promise((resolve) => (finish = resolve)) });
+  for (const text of ["early", "earlier"]) handle.edit(text);
+  finish({ value: "loaded", version: 1 });
+  await advance(100);
+  assert.deepEqual([handle.state.value, warnings.length], ["loaded", 1]);
+  assert.match(warnings[0], /before the first load/);
+}));
