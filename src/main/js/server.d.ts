@@ -95,7 +95,8 @@ export interface DocumentRouteOptions<Value = any> {
   /**
    * Stores all four fields of `next` in one atomic step, but only if the row still has the `version` and the `fencingToken` of `stored`.
    * Returns the row as it is stored, or nothing if that condition fails. It also runs when a new owner loads the document, with only
-   * another `fencingToken`, so put the rules for a save into `accept`.
+   * another `fencingToken`, so put the rules for a save into `accept`. If the version stays the same, leave the value alone: writing it
+   * back would round the long numbers in a JSON column.
    */
   write(
     id: string, next: DocumentRow<Value>, stored: DocumentRow<Value>,
@@ -105,7 +106,10 @@ export interface DocumentRouteOptions<Value = any> {
    * refuses it, such as a 422. It runs again if `write` finds that the row has changed.
    */
   accept?(sent: any, save: { id: string; userId: string; stored: Value }): Value | Response | Promise<Value | Response>;
-  /** Whether the value travels as JSON, as with the same option of `documentAt`. By default, it is plain text. */
+  /**
+   * Whether the value travels as JSON, as with the same option of `documentAt`. By default, it is plain text. A save rounds integers beyond
+   * 2^53 and decimals with more than 15 digits, so store those as strings.
+   */
   json?: boolean;
   /** The size of the largest save. A larger one gets the status 413. Defaults to 1,000,000. */
   maxBytes?: number;

@@ -6,7 +6,7 @@ import { db } from "./db.js";
 import { locks } from "./lock-service.js";
 
 const ROW = `body as value, version, fencing_token as "fencingToken", save_id as "saveId"`;
-const WRITE = `update document set body = $2, version = $3, fencing_token = $4, save_id = $5
+const WRITE = `update document set body = case when version = $3 then body else $2 end, version = $3, fencing_token = $4, save_id = $5
   where id = $1 and version = $6 and fencing_token = $7 returning ${ROW}`;
 
 const route = locks.documentRoute({

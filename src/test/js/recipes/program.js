@@ -55,6 +55,13 @@ const parsed = documentAt("/parsed/documents/minutes");
 await rtm.lock.withLock(lock, async (grant) => parsed.save(grant, { ...(await parsed.load(grant)), value: '"Ophelia"' }));
 assert.equal(await stored(), '"Ophelia"');
 
+// Opening a document leaves its value alone, even if the driver does not read it exactly, as with a long number in JSON.
+const query = db.query.bind(db);
+db.query = async (...args) => ({ rows: (await query(...args)).rows.map((row) => ({ ...row, value: "inexact" })) });
+await rtm.lock.withLock(lock, minutes.load);
+db.query = query;
+assert.equal(await stored(), '"Ophelia"');
+
 // A late write of a former owner comes after the next owner has opened the document, and before that one saves.
 const lateTicket = await rtm.lock.withLock(lock, ({ ticket }) => ticket());
 await rtm.lock.withLock(lock, async (grant) => {

@@ -3,7 +3,7 @@
 import { currentUser, db, locks } from "../../backend.js";
 
 const ROW = `fields as value, version, fencing_token as "fencingToken", save_id as "saveId"`;
-const WRITE = `update request set fields = $2, version = $3, fencing_token = $4, save_id = $5
+const WRITE = `update request set fields = case when version = $3 then fields else $2 end, version = $3, fencing_token = $4, save_id = $5
   where id = $1 and version = $6 and fencing_token = $7 returning ${ROW}`;
 
 const route = locks.documentRoute({
