@@ -163,8 +163,7 @@ final class DataCommand extends ConsoleCommand implements Runnable {
         if (node.isNodeKnown()) {
             out.println("shards    " + node.shardCount()
                     + (node.isClusterMember() ? " of a cluster" : " of a single node"));
-            out.println("cluster   " + node.clusterId().orElse("without an ID")
-                    + (node.isReplaced() ? ", replaced by a later one" : ""));
+            out.println("cluster   " + node.describeCluster());
             node.lastChange().ifPresent(time -> out.println("changed   " + time.truncatedTo(ChronoUnit.SECONDS)));
         } else {
             out.println("shards    unknown: the node's metadata is damaged");

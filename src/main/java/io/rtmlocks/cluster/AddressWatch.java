@@ -5,10 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
-/**
- * Keeps a node's {@link NodeAddresses} current while somebody asks for them, without making the caller wait for a name server. A name that
- * no longer resolves keeps its addresses, or a failure of the name server would let waiting nodes begin a cluster.
- */
+/** Keeps a node's {@link NodeAddresses} current while somebody asks for them, without making the caller wait for a name server. */
 final class AddressWatch {
 
     static final long REFRESH_MILLIS = 2_000;
@@ -26,10 +23,10 @@ final class AddressWatch {
      * @param executor runs the later ones, which may block too
      */
     AddressWatch(MemberAddresses source, Executor executor, LongSupplier clockMillis) {
-        this.source = source.withLastKnownAddresses();
+        this.source = source;
         this.executor = executor;
         this.clockMillis = clockMillis;
-        latest = this.source.toReport();
+        latest = source.toReport();
         lookedUpMillis = clockMillis.getAsLong();
     }
 

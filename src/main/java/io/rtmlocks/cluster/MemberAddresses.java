@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -48,15 +47,6 @@ record MemberAddresses(
         } catch (SocketException e) {
             return List.of();
         }
-    }
-
-    /** A view in which a name that no longer resolves keeps the addresses that it last had. */
-    MemberAddresses withLastKnownAddresses() {
-        Map<String, List<InetAddress>> lastKnown = new ConcurrentHashMap<>();
-        return new MemberAddresses(
-                cluster,
-                host -> lastKnown.merge(host, resolver.apply(host), (known, found) -> found.isEmpty() ? known : found),
-                machine);
     }
 
     /** Where to look for other nodes, as {@code host:port}. Hazelcast itself would try only the first address of a name. */

@@ -101,7 +101,7 @@ public final class DataRestore {
         for (Path backup : backups) {
             StoredNode node = read(backup);
             nodes.add(node);
-            if (node.isReplaced()) {
+            if (node.identity().replacement() != null) {
                 warnings.add("A later cluster has replaced that of " + backup
                         + ". Starting a restore with --replace stops it for good.");
             }

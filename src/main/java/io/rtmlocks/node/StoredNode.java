@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.rtmlocks.node;
 
-import io.rtmlocks.cluster.ClusterId;
 import io.rtmlocks.cluster.ClusterIdentity;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.shard.log.ShardLogEntry;
@@ -71,14 +70,11 @@ public final class StoredNode {
         }
     }
 
-    /** Empty if the folder is empty, or comes from an earlier release. */
-    public Optional<String> clusterId() throws StorageException {
-        return Optional.ofNullable(identity().id()).map(ClusterId::toString);
-    }
-
-    /** Whether the node has stopped serving for good, because it has learned of a later cluster. */
-    public boolean isReplaced() throws StorageException {
-        return identity().replacement() != null;
+    /** The cluster that the folder belongs to, for an operator. */
+    public String describeCluster() throws StorageException {
+        ClusterIdentity identity = identity();
+        String id = Objects.toString(identity.id(), "without an ID");
+        return identity.replacement() == null ? id : id + ", replaced by a later one";
     }
 
     ClusterIdentity identity() throws StorageException {

@@ -89,16 +89,16 @@ class MemberAddressesTest {
     }
 
     @Test
-    void watchedName_followsTheNameServer_butOutlastsItsFailure() {
+    void watchedName_followsTheNameServer_andCountsAsMissingWhileThatFails() {
         AtomicLong clock = new AtomicLong();
         AddressWatch watch = new AddressWatch(of("192.0.2.1", "all:5701"), Runnable::run, clock::get);
 
         names.put("all", "");
         clock.addAndGet(AddressWatch.REFRESH_MILLIS);
-        assertThat(watch.latest().listed()).hasSize(3);
+        assertThat(watch.latest().notAmong(List.of())).containsExactly("all:5701");
 
         names.put("all", "192.0.2.1 192.0.2.2");
-        assertThat(watch.latest().listed()).hasSize(3);
+        assertThat(watch.latest().notAmong(List.of())).containsExactly("all:5701");
         clock.addAndGet(AddressWatch.REFRESH_MILLIS);
         assertThat(watch.latest().listed()).containsExactly("192.0.2.1:5701", "192.0.2.2:5701");
     }

@@ -82,18 +82,6 @@ final class GroupMembership {
                         && effectiveGroup().equals(reportedGroup));
     }
 
-    /**
-     * Whether this replica's log has an uncommitted membership change, and the changed group has lost its majority for good. The replica
-     * can then never be elected. It also refuses to vote for replicas that lack the change, because their logs are shorter, even if they
-     * are a majority of the committed group.
-     */
-    boolean isStranded() {
-        List<ReplicaEndpoint> effective =
-                ReplicaEndpoint.listOf(raft.node().getEffectiveMembers().getVotingMembers());
-        return !effective.equals(voters())
-                && effective.stream().filter(each -> !repair.isEarlier(each)).count() <= effective.size() / 2;
-    }
-
     /** The latest membership in the log, committed or not. Elections and commits need a majority of these voters. */
     ReplicaGroup effectiveGroup() {
         return ReplicaEndpoint.groupOf(raft.node().getEffectiveMembers());

@@ -75,7 +75,7 @@ final class MembershipRepair {
      * Whether this member is stale: its node is known to have another endpoint now. A member that is newer than the endpoint known for its
      * node is not stale, because that knowledge can lag.
      */
-    boolean isEarlier(ReplicaEndpoint member) {
+    private boolean isEarlier(ReplicaEndpoint member) {
         ReplicaEndpoint known = endpointsByNode.getOrDefault(member.node(), member);
         return !known.equals(member) && !member.isLaterThan(known);
     }

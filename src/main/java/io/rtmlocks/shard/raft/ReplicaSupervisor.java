@@ -263,17 +263,10 @@ final class ReplicaSupervisor implements ShardLog, ReplicatedLog.Host {
         }
     }
 
-    /**
-     * Whether this replica votes, or did when it stopped. A {@linkplain GroupMembership#isStranded stranded} replica, which can never be
-     * elected, still counts as a voter if its state is on disk, because that copy of the shard is not lost.
-     */
+    /** Whether this replica votes, or did when it stopped. */
     @Override
     public boolean isVoter() {
-        if (log == null) {
-            return wasVoter;
-        }
-        GroupMembership membership = log.membership();
-        return membership.isVoter() && (storage != null || !membership.isStranded());
+        return log == null ? wasVoter : log.membership().isVoter();
     }
 
     @Override

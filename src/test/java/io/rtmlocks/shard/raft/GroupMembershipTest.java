@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.microraft.MembershipChangeMode;
 import io.rtmlocks.shard.log.ReplicaGroup;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -40,23 +39,5 @@ class GroupMembershipTest {
 
         replica.log().membership().plan(new ReplicaGroup(2, List.of("a", "b", "c"), List.of()), Set.of());
         assertThat(replica.log().membership().isVoter()).isTrue();
-    }
-
-    @Test
-    void groupShrinksToTwo_replicaIsStrandedOnlyIfTheOtherIsCertainlyGone() {
-        List<ReplicaEndpoint> pair = List.of(A, B.afterRestarts(1));
-        ScriptedReplica replica = new ScriptedReplica(null, INITIAL_MEMBERS);
-        replica.receive(appendRequest(1, 0, 0, List.of(change(1, MembershipChangeMode.REMOVE_MEMBER, C, pair, pair))));
-        GroupMembership membership = replica.log().membership();
-
-        assertThat(membership.isStranded()).as("its node is unreachable").isFalse();
-        membership.updateEndpoints(Map.of("b", B));
-        assertThat(membership.isStranded())
-                .as("only its first endpoint is known")
-                .isFalse();
-        membership.updateEndpoints(Map.of("b", B.afterRestarts(2)));
-        assertThat(membership.isStranded()).isTrue();
-        membership.updateEndpoints(Map.of("b", new ReplicaEndpoint("b", "another")));
-        assertThat(membership.isStranded()).isTrue();
     }
 }

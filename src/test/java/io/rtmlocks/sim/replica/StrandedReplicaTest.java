@@ -2,28 +2,21 @@
 package io.rtmlocks.sim.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.rtmlocks.shard.raft.EffectiveGroup;
 import io.rtmlocks.sim.Simulation;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group of three shrinks to two, and its leader loses its state while the other remaining voter does not know of the commit. */
 class StrandedReplicaTest {
 
-    @Test
-    void inMemory_theShardStartsOver() {
-        GroupSimulation simulation = new GroupSimulation(1, false);
-        strandFollower(simulation);
-
-        assertThatThrownBy(() -> simulation.runFor(15_000)).hasMessageContaining("begins a shard anew");
-    }
-
-    @Test
-    void withDisks_theShardDoesNotRecoverFromTheOlderCopy() {
-        GroupSimulation simulation = new GroupSimulation(1, true);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shard_doesNotRecoverFromTheOlderCopy(boolean hasDisks) {
+        GroupSimulation simulation = new GroupSimulation(1, hasDisks);
         GroupNode follower = strandFollower(simulation);
 
         simulation.runFor(60_000);
