@@ -91,6 +91,7 @@ class LimitScenarioTest {
     /**
      * {@link OverloadTest}, {@link AdmissionTest} and {@link TransportTest} have the limits that depend on time, {@link
      * AllowanceLimitsTest}, {@link BufferLimitsTest}, {@code UserFootprintTest} and {@code CrowdMemoryIT} the budgets.
+     * {@code LocksUnderPressureTest} has the idempotency keys, and {@code GrantPauseTest} the pause.
      */
     @Test
     void everyLimit_hasAScenario() {
@@ -116,6 +117,8 @@ class LimitScenarioTest {
                         Limit.LOGIN_QUEUE,
                         Limit.DISK_SPACE,
                         Limit.CLOSED_SESSION_BYTES,
+                        Limit.IDEMPOTENCY_KEYS,
+                        Limit.GRANT_PAUSE,
                         Limit.CONNECTION_MEMORY);
     }
 

@@ -8,6 +8,7 @@ import io.rtmlocks.cluster.Member;
 import io.rtmlocks.cluster.ShardBootstrap;
 import io.rtmlocks.cluster.ShardBootstrap.StoredBootstrap;
 import io.rtmlocks.config.Config;
+import io.rtmlocks.harness.Futures;
 import io.rtmlocks.harness.RunningCluster;
 import io.rtmlocks.harness.RunningNode;
 import io.rtmlocks.harness.Tags;
@@ -26,6 +27,7 @@ import io.rtmlocks.shard.storage.SmallDisk;
 import io.rtmlocks.shard.storage.StorageException;
 import io.rtmlocks.shard.storage.StorageListener;
 import io.rtmlocks.shard.storage.StorageSettings;
+import io.vertx.core.Promise;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -137,11 +139,14 @@ class ShardCopyTest {
         ShardBootstrap next = recovered(bootstrapOf(data), hasCopy ? data.newMember("n0") : new Member("n1", "other"));
         data.replicas().forEach((shard, replica) -> {
             ReplicaTampering.discard(replica);
+            Promise<Void> written = Promise.promise();
             if (hasCopy) {
-                StoredReplica.write(replica, next.encode(), "n0", next.initialMembersOf(shard), stored, () -> {});
+                StoredReplica.write(
+                        replica, next.encode(), "n0", next.initialMembersOf(shard), stored, written::complete);
             } else {
-                replica.writeBootstrap(next.encode(), () -> {});
+                replica.writeBootstrap(next.encode(), written::complete);
             }
+            Futures.await(written.future());
         });
         data.close();
     }
